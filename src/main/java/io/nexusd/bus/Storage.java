@@ -69,7 +69,9 @@ public final class Storage {
         FAILED_JOBS(8),
         /** The delayed jobs for which its memory was full, by group and due time. */
         DELAYED_JOBS(10),
-        /** The count of all rows that {@link #DELAYED_JOBS} has had. */
+        /** The ordered jobs for which its memory was full, by group and order number. */
+        ORDERED_JOBS(19),
+        /** The count of all rows that the {@linkplain #isSorted sorted} tables have had. */
         DELAYED_COUNT(11),
         /** The deduplication ids, by the name of their group and their end. */
         JOB_IDS(12),
@@ -107,7 +109,12 @@ public final class Storage {
 
         /** Whether it has jobs for which the memory was full. */
         public boolean isSpill() {
-            return this == SPILLED_JOBS || this == FAILED_JOBS || this == DELAYED_JOBS;
+            return this == SPILLED_JOBS || this == FAILED_JOBS || isSorted();
+        }
+
+        /** Whether its rows are numbered by a property of their jobs, and so are not written in order. */
+        public boolean isSorted() {
+            return this == DELAYED_JOBS || this == ORDERED_JOBS;
         }
 
         /** Empty for a table of a later release. */
@@ -165,10 +172,7 @@ public final class Storage {
     public record Share(Table table, String group) {
         /** The share to which a row belongs. */
         public static Share of(Table table, String key) {
-            return table == Table.JOBS
-                            || table == Table.SPILLED_JOBS
-                            || table == Table.FAILED_JOBS
-                            || table == Table.DELAYED_JOBS
+            return table == Table.JOBS || table.isSpill()
                     ? new Share(Table.JOBS, key)
                     : new Share(table == Table.SESSION_REPLICAS ? Table.SESSIONS : table, "");
         }

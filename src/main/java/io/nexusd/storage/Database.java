@@ -9,7 +9,11 @@ import java.util.Map;
 public interface Database {
     /** The tables whose rows are counted at the start, and read later. */
     List<Storage.Table> JOB_TABLES = List.of(
-            Storage.Table.JOBS, Storage.Table.SPILLED_JOBS, Storage.Table.FAILED_JOBS, Storage.Table.DELAYED_JOBS);
+            Storage.Table.JOBS,
+            Storage.Table.SPILLED_JOBS,
+            Storage.Table.FAILED_JOBS,
+            Storage.Table.DELAYED_JOBS,
+            Storage.Table.ORDERED_JOBS);
 
     /** A row in its stored form. Without a message, that array is empty. */
     @SuppressWarnings("ArrayRecordComponent") // It is passed on, and never compared.

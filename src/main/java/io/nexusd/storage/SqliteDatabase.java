@@ -75,7 +75,8 @@ final class SqliteDatabase implements Database {
                 Format.extend(connection);
                 execute("COMMIT");
             }
-            deletions = new Deletions(connection);
+            Tallies.upgrade(connection);
+deletions = new Deletions(connection);
             delete(Long.MAX_VALUE);
             LogPairing.begin(directory.file().getParent(), connection);
             jobs = Tallies.jobs(connection);

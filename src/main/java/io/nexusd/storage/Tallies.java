@@ -45,18 +45,33 @@ final class Tallies {
                 UPDATE tallies SET bytes = entries * (SELECT CAST(avg(size) AS INTEGER) FROM (
                     SELECT %2$s AS size FROM entries e WHERE e.tbl = tallies.tbl AND e.key = tallies.key LIMIT 64));
                 INSERT INTO tallies SELECT tbl, '', count(*), sum(%2$s) FROM entries e WHERE NOT %1$s GROUP BY tbl;
+                """.formatted(IS_JOB, size("e")));
+createTriggers(sql);
+}
+
+/** Replaces the triggers of a release that knew fewer tables of jobs, in one transaction. That release works with the new ones. */
+static void upgrade(Connection connection) throws SQLException {
+if (Format.number(connection, "SELECT instr(sql, '" + IS_JOB + "') FROM sqlite_schema WHERE name = 'inserted'") == 0) {
+try (Statement sql = connection.createStatement()) {
+sql.executeUpdate("BEGIN IMMEDIATE; DROP TRIGGER inserted; DROP TRIGGER updated; DROP TRIGGER deleted");
+createTriggers(sql);
+sql.executeUpdate("COMMIT");
+}}}
+
+private static void createTriggers(Statement sql) throws SQLException {
+sql.executeUpdate("""
                 CREATE TRIGGER inserted AFTER INSERT ON entries BEGIN
-                    INSERT INTO tallies VALUES (new.tbl, %3$s, 1, %4$s)
+                    INSERT INTO tallies VALUES (new.tbl, %1$s, 1, %2$s)
                     ON CONFLICT DO UPDATE SET entries = entries + 1, bytes = bytes + excluded.bytes;
                 END;
-                CREATE TRIGGER updated AFTER UPDATE ON entries WHEN %4$s <> %6$s BEGIN
-                    UPDATE tallies SET bytes = bytes + %4$s - %6$s WHERE tbl = old.tbl AND key = %5$s;
+                CREATE TRIGGER updated AFTER UPDATE ON entries WHEN %2$s <> %4$s BEGIN
+                    UPDATE tallies SET bytes = bytes + %2$s - %4$s WHERE tbl = old.tbl AND key = %3$s;
                 END;
                 CREATE TRIGGER deleted AFTER DELETE ON entries BEGIN
-                    UPDATE tallies SET entries = entries - 1, bytes = iif(entries = 1, 0, max(0, bytes - %6$s))
-                    WHERE tbl = old.tbl AND key = %5$s;
+                    UPDATE tallies SET entries = entries - 1, bytes = iif(entries = 1, 0, max(0, bytes - %4$s))
+                    WHERE tbl = old.tbl AND key = %3$s;
                 END;
-                """.formatted(IS_JOB, size("e"), holder("new"), size("new"), holder("old"), size("old")));
+                """.formatted(holder("new"), size("new"), holder("old"), size("old")));
     }
 
     /** Removes those of holders without rows. */

@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +49,44 @@ class StoredJobsUpgradeIT {
     private TestDaemon.Builder server(String name, Path jar) {
         return node(name, jar)
                 .environment("NEXUSD_DATA_DIR", parent.resolve(name).toString());
+    }
+
+    private static void put(TestDaemon node, int from, boolean isOrdered) {
+        try (NexusdClient client =
+                NexusdClient.connect("127.0.0.1:" + node.awaitReady().appPort())) {
+            IntStream.range(from, from + JOBS)
+                    .mapToObj(i -> Message.of("j", String.valueOf(i)))
+                    .map(job -> client.publishAsync(isOrdered ? job.orderKey("k") : job))
+                    .toList()
+                    .forEach(confirmed -> confirmed.toCompletableFuture().join());
+        }
+    }
+
+    @Test
+    void shouldKeepEveryJobThroughAnUpgradeADowngradeAndAnotherUpgrade() {
+        List<Path> jars = List.of(Release.V0_4.jar(), TestDaemon.jar(), Release.V0_4.jar());
+        for (int i = 0; i < jars.size(); i++) {
+            try (TestDaemon node = server("a", jars.get(i))
+                    .environment("NEXUSD_MESH_PORT", seed)
+                    .start()) {
+                put(node, i * JOBS, i == 1);
+                node.kill();
+            }
+        }
+
+        try (TestDaemon node = server("a", TestDaemon.jar())
+                        .environment("NEXUSD_MESH_PORT", seed)
+                        .start();
+                NexusdClient worker =
+                        NexusdClient.connect("127.0.0.1:" + node.awaitReady().appPort())) {
+            List<Integer> done = new CopyOnWriteArrayList<>();
+            worker.subscribe(Subscribe.to("j").group("w").acknowledged(), job -> done.add(Integer.valueOf(job.text())));
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).hasSize(3 * JOBS));
+            assertThat(done)
+                    .doesNotHaveDuplicates()
+                    .filteredOn(job -> job / JOBS == 1)
+                    .isSorted();
+        }
     }
 
     @ParameterizedTest

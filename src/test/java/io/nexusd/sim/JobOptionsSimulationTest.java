@@ -176,7 +176,7 @@ class JobOptionsSimulationTest {
     void shouldLetOtherKeysPassOneThatARetryHolds(boolean hasDisks) {
         start(JobDesk.mesh(7, 2, hasDisks).set("jobs.backlog-bytes", 100_000));
         List<String> hot = confirmed(a.publish(job(ORDER_KEY, "hot"), 200));
-        assertThat(hot).hasSizeBetween(50, 70);
+        assertThat(hot).hasSizeBetween(hasDisks ? 200 : 50, hasDisks ? 200 : 70);
         assertThat(b.work(JobDesk.worker("w", "j/#"), AckRequest.newBuilder().setRedeliveryDelayMs(60_000)))
                 .hasSize(1);
         List<String> cold = confirmed(b.publish(job(ORDER_KEY, "cold"), 20));
@@ -248,8 +248,7 @@ class JobOptionsSimulationTest {
                             GrpcClient.message("j/a", "x".repeat(64 * 1024)).putHeaders(ORDER_KEY, "k" + key), 100)));
         }
         sim.run(ofSeconds(2));
-        assertThat(sim.node(0).metric("nexusd_jobs_bytes"))
-                .isGreaterThan(0.9 * sim.node(0).metric("nexusd_jobs_limit_bytes"));
+        assertThat(sim.node(0).metric("nexusd_jobs_bytes") + sim.node(0).disk().rows(Table.ORDERED_JOBS) * 64.0 * 1024).isGreaterThan(0.9 * sim.node(0).metric("nexusd_jobs_limit_bytes"));
         for (SimNode node : sim.nodes()) {
             node.stop().start();
             sim.awaitMesh();

@@ -188,6 +188,22 @@ class TwoDisksSimulationTest {
     }
 
     @Test
+    void shouldNotRepeatJobsWhenAKilledNodeStartsBeforeThoseThatRanThem() {
+        mesh(10, 3).up();
+        put(0, 100, 2);
+        sim.node(0).kill();
+        sim.awaitMesh();
+        assertThat(desk(1).take("w", "j/#")).hasSize(100);
+        sim.select(1, 2).forEach(SimNode::vanish);
+
+        sim.up(0).run(ofSeconds(30));
+        assertThat(desk(0).take("w", "j/#")).isEmpty();
+        sim.up(1, 2);
+        assertThat(desk(0).take("w", "j/#")).isEmpty();
+        assertThat(desk(0).group("w").getBacklog()).isZero();
+    }
+
+    @Test
     void shouldKeepJobsWhenTheLastVolumeOfAShutdownIsLost() {
         mesh(5, 3).up();
         List<String> ids = put(0, 100, 2);

@@ -162,7 +162,16 @@ public final class JobNode {
         restoration = new Restoration(parts, paging, takeovers);
         submitted = new Submitted(parts, admissions, intake, adoption, post, () -> this.rules);
         keyed = new KeyedJobs(
-                parts, room, replication, handover, adoption, volumes, () -> this.rules, submitted::isBusy);
+                parts,
+                room,
+                replication,
+                handover,
+                adoption,
+                volumes,
+                () -> this.rules,
+                submitted::isBusy,
+                this::mayLoad,
+                post);
         submitter = new Submitter(parts, keyed.holders(), post, () -> this.rules);
         late = new LateJobs(parts, intake, submitter);
         resends = new Resends(peers.clock(), store, () -> this.rules);
@@ -343,6 +352,7 @@ public final class JobNode {
     /** A member was added to the table of peers. */
     public void onUp(NodeId peer) {
         members.onUp(peer);
+        room.ordered().review();
         volumes.onReset(peer);
         keyed.holders().onChanged(peer, true);
         restoration.onMet();
@@ -428,6 +438,10 @@ public final class JobNode {
         return restoration.isCleared() && volumes.mayLoad(run);
     }
 
+    private boolean mayLoad(RunId run) {
+        return isCurrent(run) && !operations.pins(run);
+    }
+
     private boolean step() {
         adoption.adoptFromEnded();
         members.relay();
@@ -454,12 +468,13 @@ public final class JobNode {
         leases.flush();
         waits |= grants.offerElsewhere();
         waits |= handover.advance();
+        waits |= keyed.advanceSpill();
         waits |= store.advanceLeases(peers.isDraining(peers.self()));
         waits |= volumes.advance(run -> !operations.pins(run));
         waits |= replication.advance();
         waits |= intake.advance();
         clockSteps.advance();
-        waits |= paging.advance(run -> isCurrent(run) && !operations.pins(run), keyed::needsRows);
+        waits |= paging.advance(this::mayLoad, keyed::needsRows);
         adoption.passOnTakeovers();
         return census.advance() || waits || isRestoring || isOperating;
     }
@@ -476,7 +491,7 @@ public final class JobNode {
         diskRoom.tick();
         grants.tick();
         pollers.tick();
-        keyed.holders().tick();
+        keyed.tick();
         resends.trim();
         submitter.fences().tick();
         adoption.tick();

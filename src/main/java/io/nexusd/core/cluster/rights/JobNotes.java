@@ -201,7 +201,7 @@ final class JobNotes {
                     }
                     // Every node repeats the holders that it knows.
                     case KIND_NOT_SET -> false;
-                    case VERDICTS, FOUND, SETTLED, PARCEL, PARCEL_TAKEN ->
+                    case VERDICTS, FOUND, SETTLED, PARCEL, PARCEL_TAKEN, FETCH, FETCHED, SPILL_FOUND, SPILL_ENDED ->
                         sidecar.rights().refuse("keys");
                 };
         return Sidecar.passIf(

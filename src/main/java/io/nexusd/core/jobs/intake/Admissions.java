@@ -208,6 +208,11 @@ public final class Admissions {
         if (job.status().phase() == JobStatus.Phase.DELAYED && !maySchedule(bytes)) {
             return Optional.of(tooManyDelayed());
         }
+        if (!key.isEmpty() && room.ordered().isOn()) {
+            return !room.ordered().isCongested() && room.hasMemory(bytes) && diskRoom.reserve(group, bytes)
+                    ? Optional.empty()
+                    : refusal(group, bytes).refusal();
+        }
         if (!key.isEmpty() && room.isKeyFull(group, key)) {
             return Optional.of("the jobs with the order key '" + SafeText.excerpt(key)
                     + "' have their share of jobs.backlog-bytes; publish later, or see with JOBS LIST "
@@ -219,6 +224,11 @@ public final class Admissions {
                                 : hasRoom(group, bytes, isRequired))
                 ? Optional.empty()
                 : refusal(group, bytes).refusal();
+    }
+
+    /** Whether the disk is about to make room for ordered jobs. */
+    boolean isSpillingOrdered() {
+        return room.ordered().isOn() && room.ordered().isCongested();
     }
 
     /** Whether a full group lets a message pass to its other receivers. */

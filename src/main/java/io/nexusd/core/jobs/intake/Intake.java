@@ -155,7 +155,7 @@ public final class Intake {
                     room.spills() && !room.fitsInMemory(group, job) && !(isKeyed && OrderKey.of(job.message()) != null);
             admit(job, spills);
             hasOptions |= isKeyed || job.status().phase() == JobStatus.Phase.DELAYED;
-            if (!spills && (isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
+            if (!hasSpilled && (isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
                 slowing.add(group);
             }
             return displacing == Admission.QUEUED && group.workers() == 0 ? Admission.UNATTENDED : displacing;
@@ -169,6 +169,7 @@ public final class Intake {
                 return;
             }
             Job added = store.admit(job, entry);
+            hasSpilled |= added.isInOrder() && room.ordered().isSurplus(added);
             if (entry != JobStore.Entry.AT_ONCE) {
                 unconfirmed.add(added);
             }

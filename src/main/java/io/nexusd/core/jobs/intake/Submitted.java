@@ -309,7 +309,9 @@ public final class Submitted {
             if (refusal.isPresent()) {
                 boolean waits = note.getSubmissions().getMinCopies() > 0
                         && !key.isEmpty()
-                        && store.keyQueues().isMoving(group, key, peers.clock().nowNs());
+                        && (admissions.isSpillingOrdered()
+                                || store.keyQueues()
+                                        .isMoving(group, key, peers.clock().nowNs()));
                 return verdict(
                         waits
                                 ? Verdict.Kind.LATER

@@ -6,6 +6,8 @@ import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What this node knows of the holder of one group. Not thread-safe. */
 public final class KeyClaim {
@@ -36,6 +38,8 @@ public final class KeyClaim {
 
     boolean isRestoring;
 
+    /** The shared filters whose ordered jobs may have spilled, on any node. */
+    final Set<String> spilled = new TreeSet<>();
     /** The names of the nodes whose data directories are awaited. */
     List<String> awaited = List.of();
 
@@ -73,12 +77,14 @@ public final class KeyClaim {
 
         isRestoring = row.getHasOrderedJobs();
         hasOrderedRows |= isRestoring;
+        spilled.addAll(row.getSpilledList());
     }
 
     Bytes row() {
         return Bytes.wrap(StoredKeyHolder.newBuilder()
                 .setHolder(holder)
                 .setHasOrderedJobs(hasOrderedRows)
+                .addAllSpilled(spilled)
                 .build()
                 .toByteArray());
     }

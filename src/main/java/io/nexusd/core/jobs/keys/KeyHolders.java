@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.store.Horizons;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.Bytes;
@@ -105,6 +106,7 @@ public final class KeyHolders {
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
 
         store.keyQueues().onFirstJob(group -> setOrderedRows(attend(group), true));
+        store.horizons().onRows(group -> setSpilled(group, true));
     }
 
     void restore(String group, StoredKeyHolder row) {
@@ -175,6 +177,18 @@ public final class KeyHolders {
         }
     }
 
+    /** Notes whether ordered jobs under a shared filter may have spilled, so that the next holder asks for them. */
+    void setSpilled(String group, boolean mayBe) {
+        KeyClaim claim = claim(Horizons.nameOf(group));
+        if (mayBe ? claim.spilled.add(group) : claim.spilled.remove(group)) {
+            store(claim);
+        }
+    }
+
+    List<NodeId> replicatedOwners() {
+        return keys.replicated();
+    }
+
     public static Note note(KeyClaim claim, KeyNote.Builder content) {
         Wire.Keys.Builder keys = Wire.Keys.newBuilder().setNote(content.setHolder(claim.holder));
         return Note.newBuilder().setKeys(keys).build();
@@ -183,6 +197,7 @@ public final class KeyHolders {
     KeyState state(KeyClaim claim) {
         KeyState.Builder state = KeyState.newBuilder()
                 .setHasKeys(hasKeys(claim))
+                .addAllSpilled(claim.spilled)
                 .setKnewHolder(claim.wasMember && (disk.isOn() || !peers.isRanked() || keys.wereAdopted(claim.node)))
                 .addAllProcesses(claim.node == null || isRunning(claim.node.value()) ? List.of() : processes)
                 .addAllProcesses(keys.dismissed());
@@ -191,7 +206,7 @@ public final class KeyHolders {
         return state.build();
     }
 
-    private boolean hasKeys(KeyClaim claim) {
+    boolean hasKeys(KeyClaim claim) {
         return claim.isRestoring || keys.has(claim.group);
     }
 
@@ -243,6 +258,14 @@ public final class KeyHolders {
         if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked())) {
             successor(claim).ifPresent(node -> appoint(claim, node));
         }
+        if (!claim.spilled.isEmpty()
+                && claim.node != null
+                && peers.isMember(claim.node)
+                && !peers.has(claim.node, Capability.ORDERED_SPILL)
+                && !peers.isDraining(peers.self())) {
+            // That holder would never fetch them.
+            appoint(claim, peers.self());
+        }
         if (claim.node != null && peers.isMember(claim.node)) {
             claim.wasMember = true;
             claim.seenNs = peers.clock().nowNs();
@@ -268,7 +291,9 @@ public final class KeyHolders {
     private Optional<NodeId> successor(KeyClaim claim) {
         List<NodeId> heirs = peers.placement()
                 .heirs(
-                        node -> peers.has(node, Capability.JOB_STATUS)
+                        node -> peers.has(
+                                        node,
+                                        claim.spilled.isEmpty() ? Capability.JOB_STATUS : Capability.ORDERED_SPILL)
                                 && (peers.isDraining(peers.self())
                                         || peers.placement().isAbove(node)),
                         disk.isOn() || !hasKeys(claim));
@@ -393,6 +418,8 @@ public final class KeyHolders {
             claim.isReady = !others.getHasKeys() && !(claim.isRestoring && keys.isLoading());
             store.keyQueues().setHeld(claim.group, claim.isReady);
             if (claim.isReady) {
+                others.getSpilledList()
+                        .forEach(group -> store.horizons().obtain(group).reset());
                 effects.holding(claim.group);
             }
         } else if (!awaitsDirectories(claim, others) && (hasKeys(claim) || !others.getHasKeys())) {

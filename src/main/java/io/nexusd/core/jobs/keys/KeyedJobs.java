@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.keys;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
@@ -12,7 +13,9 @@ import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.core.jobs.store.OrderedSpill;
 import io.nexusd.core.jobs.store.Room;
+import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.volumes.JobVolumes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
@@ -41,6 +44,9 @@ public final class KeyedJobs {
     private final Predicate<String> unconfirmed;
     private final KeyHolders holders;
     private final JobHandover handover;
+    private final OrderedSpill spill;
+    private final SpillSource source;
+    private final SpillFetches fetches;
 
     /** Creates the keys of a node, which stay here while new jobs under their name are {@code unconfirmed}. */
     public KeyedJobs(
@@ -51,7 +57,9 @@ public final class KeyedJobs {
             Adoption adoption,
             JobVolumes volumes,
             Supplier<JobRules> rules,
-            Predicate<String> unconfirmed) {
+            Predicate<String> unconfirmed,
+            Predicate<RunId> mayLoad,
+            JobPost post) {
         this.parts = parts;
         peers = parts.peers();
         store = parts.store();
@@ -61,10 +69,28 @@ public final class KeyedJobs {
         this.volumes = volumes;
         this.unconfirmed = unconfirmed;
         holders = new KeyHolders(parts, replication, rules, new LocalKeys());
+        spill = room.ordered();
+        source = new SpillSource(parts, holders, volumes, spill, post, mayLoad);
+        fetches = new SpillFetches(parts, room, holders, spill, post);
     }
 
     public KeyHolders holders() {
         return holders;
+    }
+
+    /** Moves ordered jobs to and from the disks; returns whether something waits for a timeout. */
+    public boolean advanceSpill() {
+        boolean waits = spill.advance(name -> holders.isOwn(holders.claim(name)));
+        waits |= source.advance();
+        return fetches.advance() || waits;
+    }
+
+    /** To be called about once a second. */
+    public void tick() {
+        holders.tick();
+        spill.review();
+        source.tick();
+        fetches.tick();
     }
 
     private final class LocalKeys implements KeyHolders.Keys {
@@ -130,6 +156,9 @@ public final class KeyedJobs {
     /** To be called after the last row. */
     public void onRestored() {
         holders.onRestored();
+        // Release 0.4 drops these from the rows of the claims.
+        store.spilledGroups(Table.ORDERED_JOBS).forEach(group -> holders.setSpilled(group, true));
+        spill.review();
     }
 
     /** Jobs that come with the note may take {@code roomBytes}. */
@@ -165,6 +194,15 @@ public final class KeyedJobs {
                         from,
                         note.getSerial(),
                         note.getParcelTaken() && !(note.getSingleCopy() && holders.reclaim(claim, from)));
+            case FETCH -> source.onFetch(from, note.getSerial(), note.getFetch());
+            case FETCHED -> fetches.onFetched(from, note.getSerial(), note.getFetched());
+            case SPILL_FOUND -> {
+                if (claim.isReady() && store.horizons().get(note.getSpillFound()) == null) {
+                    store.horizons().obtain(note.getSpillFound()).reset();
+                }
+            }
+            case SPILL_ENDED ->
+                holders.setSpilled(note.getSpillEnded(), store.spilled(Table.ORDERED_JOBS, note.getSpillEnded()) > 0);
             default -> {}
         }
     }

@@ -105,7 +105,7 @@ public final class GroupCensus {
     private long spilledOnce(String group) {
         return !disk.isOn()
                 ? 0
-                : Stream.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.FAILED_JOBS)
+                : Stream.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.FAILED_JOBS, Table.ORDERED_JOBS)
                         .flatMap(table -> store.runs(table, group).stream())
                         .mapToLong(volumes::singleCopies)
                         .sum();
@@ -262,14 +262,13 @@ public final class GroupCensus {
 
     /** This reads every blocked job, so the metrics go without it. */
     private Figures withBlocked(Figures group) {
-        GroupQueue queue = store.queue(group.getGroup());
-        return queue == null
-                ? group
-                : group.toBuilder()
-                        .setBlocked(queue.jobs(Job.State.BLOCKED).stream()
-                                .filter(job -> store.keyQueues().blocker(job).isPresent())
-                                .count())
-                        .build();
+        long inMemory = Stream.ofNullable(store.queue(group.getGroup()))
+                .flatMap(queue -> queue.jobs(Job.State.BLOCKED).stream())
+                .filter(job -> store.keyQueues().blocker(job).isPresent())
+                .count();
+        return group.toBuilder()
+                .setBlocked(inMemory + store.spilled(Table.ORDERED_JOBS, group.getGroup()))
+                .build();
     }
 
     private long ageMs(Envelope message) {

@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.core.jobs.store.OrderKey;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
@@ -69,8 +70,9 @@ public final class JobChanges {
                         parts.groups().obtain(successor.group(), peers.clock().next(), 0))
                 .ifPresent(parts.groups()::touch);
         JobCopy job = JobEdits.renumbered(successor, peers.self(), peers.clock().next());
-        if (isOnDisk) {
-            store.admitSpilled(job);
+        // Only the holder spills a job in the order of its key. If it cannot, a later turn is better than a full memory.
+boolean joinsKey = !job.status().isFailed() && OrderKey.of(job.message()) != null && store.keyQueues().jobBytes() < 2 * backlogBytes();
+if (isOnDisk && !joinsKey) { store.admitSpilled(job);
         } else {
             store.admit(job, JobStore.Entry.AT_ONCE);
         }
@@ -101,7 +103,12 @@ public final class JobChanges {
         }
     }
 
-    private static Optional<String> targetOf(Job job) {
+    long backlogBytes() {
+        return rules.get().backlogBytes();
+    }
+
+    /** The group to which a job moves when its turn has come. */
+    static Optional<String> targetOf(Job job) {
         return SharedFilter.of(job.message().header(MOVES_TO))
                 .filter(target -> Topic.matches(target.filter(), job.message().topic()))
                 .map(SharedFilter::interest);
@@ -113,7 +120,9 @@ public final class JobChanges {
             return false;
         }
         List<Job> due = store.keyQueues().sameKey(first).stream()
-                .takeWhile(job -> job.state() == State.BLOCKED && targetOf(job).isPresent())
+                .takeWhile(job -> job.state() == State.BLOCKED
+                        && !store.horizons().hides(job)
+                        && targetOf(job).isPresent())
                 .toList();
         for (Job job : due) {
             parts.effects().dropped(Removal.MOVED, job.copy());

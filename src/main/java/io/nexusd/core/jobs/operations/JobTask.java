@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OrderKey;
 import io.nexusd.core.jobs.store.RowVisitor;
 import io.nexusd.core.jobs.store.RunId;
+import io.nexusd.core.jobs.store.SpillStamp;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.JobCommand;
@@ -62,6 +63,7 @@ final class JobTask implements RowVisitor {
 
     private final long lastSpilledRow;
     private final long beganNs;
+    private final OrderedMove orderedMove;
 
     /** Within the present rows: the last one that was seen, and the count and highest number of the listed jobs. */
     private long row;
@@ -83,14 +85,22 @@ final class JobTask implements RowVisitor {
         lastNumber = Math.min(now, command.getIssued() + CLOCK_SLACK_NS);
         lastSpilledRow = store.lastRow();
         beganNs = peers.clock().nowNs();
+        orderedMove = new OrderedMove(
+                parts, movesInOrder() ? command.getGroupsList() : List.of(), lastNumber, changes.backlogBytes());
+        isIncomplete = movesInOrder()
+                && command.getGroupsList().stream().anyMatch(store.horizons().unattended()::contains);
         NavigableSet<Job> selected = new TreeSet<>(OLDEST_FIRST);
         for (String group : command.getGroupsList()) {
             selectInMemory(group, selected);
-            Stream.of(Table.DELAYED_JOBS, Table.JOBS, Table.SPILLED_JOBS, Table.FAILED_JOBS)
+            Stream.of(Table.DELAYED_JOBS, Table.JOBS, Table.SPILLED_JOBS, Table.FAILED_JOBS, Table.ORDERED_JOBS)
                     .filter(table -> mayMatch(table, group))
                     .forEach(table -> onDisk.addAll(store.runs(table, group)));
         }
         inMemory.addAll(selected);
+    }
+
+    private boolean movesInOrder() {
+        return command.getVerb() == Verb.MOVE && !command.getDryRun() && ids.isEmpty() && wants(JobState.STATE_WAITING);
     }
 
     private boolean isQuery() {
@@ -138,6 +148,12 @@ final class JobTask implements RowVisitor {
     }
 
     private boolean mayMatch(Table table, String group) {
+        if (table == Table.ORDERED_JOBS) {
+            return parts.disk().isOn()
+                    && wants(JobState.STATE_WAITING)
+                    && command.getVerb() != Verb.RETRY
+                    && !movesInOrder();
+        }
         boolean isThere = table == Table.FAILED_JOBS ? parts.disk().isOn() : store.spilled(table, group) > 0;
         return isThere
                 && switch (command.getState()) {
@@ -176,7 +192,7 @@ final class JobTask implements RowVisitor {
     }
 
     boolean isEnded() {
-        return hasBegun && !isWaiting && inMemory.isEmpty() && onDisk.isEmpty();
+        return hasBegun && !isWaiting && orderedMove.isEnded() && inMemory.isEmpty() && onDisk.isEmpty();
     }
 
     JobProgress progress(List<String> away) {
@@ -200,6 +216,15 @@ final class JobTask implements RowVisitor {
         if (peers.isDraining(peers.self()) && command.getGroupsCount() > 0) {
             // Jobs are on their way to nodes that may have ended their part.
             abort();
+        }
+        if (inMemory.isEmpty()) {
+            inMemory.addAll(orderedMove.next(job -> matches(job.copy(), state(job))
+                    && !job.isLeaving()
+                    && JobEdits.successor(job.copy(), state(job), command).isPresent()));
+        }
+        if (inMemory.isEmpty() && orderedMove.isStalled()) {
+            isIncomplete = true;
+            orderedMove.end();
         }
         if (!hasBegun || !inMemory.isEmpty()) {
             hasBegun = true;
@@ -225,6 +250,7 @@ final class JobTask implements RowVisitor {
     }
 
     private void abort() {
+        orderedMove.end();
         isIncomplete = true;
         inMemory.clear();
         onDisk.clear();
@@ -240,7 +266,9 @@ final class JobTask implements RowVisitor {
                     : List.of(first);
             boolean isKeyBusy = first.isInOrder()
                     && together.stream()
-                            .anyMatch(job -> job.mayRun() || job.status().hasLease());
+                            .anyMatch(job -> job.mayRun()
+                                    || job.status().hasLease()
+                                    || JobChanges.targetOf(job).isPresent());
             for (Job job : together) {
                 if (inMemory.remove(job) && visit(job, isKeyBusy)) {
                     room -= Job.bytes(job.message());
@@ -260,7 +288,9 @@ final class JobTask implements RowVisitor {
 
     /** Lists or changes a job, and returns whether the caller is to remove it. */
     private boolean visit(Job job, boolean isKeyBusy) {
-        if (job.state() == State.CLOSED || !matches(job.copy(), state(job))) {
+        if (job.state() == State.CLOSED
+                || (movesInOrder() && store.horizons().hides(job))
+                || !matches(job.copy(), state(job))) {
             return false;
         }
         if (isQuery()) {
@@ -278,7 +308,9 @@ final class JobTask implements RowVisitor {
     }
 
     @Override
-    public boolean take(JobCopy job, long itsRow) {
+    public boolean take(JobCopy stored, long itsRow) {
+        boolean isOrdered = onDisk.element().table() == Table.ORDERED_JOBS;
+        JobCopy job = isOrdered ? SpillStamp.remove(stored) : stored;
         JobState state = onDisk.element().table() == Table.DELAYED_JOBS
                 ? JobState.STATE_DELAYED
                 : JobListing.state(job.status(), false, peers.clock().nowNs());

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes room on the disk for a group in use whose share is full: abandoned groups give up their oldest jobs, and so do its own failed jobs
@@ -94,7 +95,10 @@ public final class DiskRoom {
         }
         Optional<Group> yielding = group.workers() > 0 ? nextAbandoned() : Optional.empty();
         if (yielding.isPresent()) {
-            Table table = store.spill().jobs(Table.JOBS, yielding.get().key) > 0 ? Table.JOBS : Table.SPILLED_JOBS;
+            Table table = Stream.of(Table.JOBS, Table.ORDERED_JOBS)
+                    .filter(one -> store.spilled(one, yielding.get().key) > 0)
+                    .findFirst()
+                    .orElse(Table.SPILLED_JOBS);
             return free(yielding.get(), bytes, GroupQueue::oldest, table, Removal.GROUP_ABANDONED);
         }
         return store.failed(group.key) > waiting(group)

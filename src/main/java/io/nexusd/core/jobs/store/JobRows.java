@@ -122,12 +122,17 @@ final class JobRows {
         return new SpillPosition(last, delayedCount);
     }
 
-    private long delayedRow(JobStatus status) {
+    /** Counts a row of a sorted table. */
+    long nextCount() {
         delayedCount += uncounted;
         uncounted = 0;
         disk.put(Table.DELAYED_COUNT, "", 0, RowStates.encode(++delayedCount), null);
+        return delayedCount;
+    }
+
+    private long delayedRow(JobStatus status) {
         long second = (disk.rowMs() + status.delayMs(clock.nowNs())) / 1000;
-        return (second << DELAYED_COUNT_BITS) + delayedCount % (1 << DELAYED_COUNT_BITS);
+        return (second << DELAYED_COUNT_BITS) + nextCount() % (1 << DELAYED_COUNT_BITS);
     }
 
     /** The wall clock at the start of the second in which the delayed job of a row is due. */
@@ -135,9 +140,14 @@ final class JobRows {
         return (row >> DELAYED_COUNT_BITS) * 1000;
     }
 
-    /** Stores a job that is not kept in memory, and returns its row. That is the last one, unless the job is delayed. */
+    /** Stores a job that is not kept in memory, and returns its row. That is the last one, unless the table is sorted. */
     long spill(Table table, JobCopy job) {
-        long row = table == Table.DELAYED_JOBS ? delayedRow(job.status()) : ++last;
+        long row =
+                switch (table) {
+                    case DELAYED_JOBS -> delayedRow(job.status());
+                    case ORDERED_JOBS -> OrderKey.of(job.message()).number();
+                    default -> ++last;
+                };
         disk.put(
                 table,
                 job.group(),

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -366,7 +367,11 @@ public final class JobStore {
 
     /** Moves a job to the disk alone. The caller tells the standby once that is committed. */
     void stow(Job job) {
-        spill.add(job.copy());
+        if (job.isInOrder()) {
+            spill.addOrdered(job.copy());
+        } else {
+            spill.add(job.copy());
+        }
         close(job, Transition.SPILL);
     }
 
@@ -469,6 +474,11 @@ public final class JobStore {
         spill.listener().whenLearned(proceed);
     }
 
+    /** See {@link SpillListener#watchRemovals}. */
+    public BooleanSupplier watchUnspilled() {
+        return spill.listener().watchRemovals();
+    }
+
     public Durability durability() {
         return durability;
     }
@@ -479,6 +489,10 @@ public final class JobStore {
 
     public KeyQueues keyQueues() {
         return table.keyQueues;
+    }
+
+    public Horizons horizons() {
+        return table.keyQueues.horizons();
     }
 
     public OwnedIds ids() {
@@ -573,6 +587,17 @@ public final class JobStore {
         return spill.jobs(in, group);
     }
 
+    /** The groups with spilled jobs in a table. */
+    public List<String> spilledGroups(Table in) {
+        return spill.isEmpty()
+                ? List.of()
+                : spill.runs().stream()
+                        .filter(run -> run.table() == in)
+                        .map(RunId::group)
+                        .distinct()
+                        .toList();
+    }
+
     /** The highest number of a row so far. */
     public long lastRow() {
         return rows.last();
@@ -598,6 +623,7 @@ public final class JobStore {
         return table.bytes
                 + table.errors.bytes()
                 + table.keyQueues.indexBytes()
+                + horizons().bytes()
                 + ids.table().bytes()
                 + chargedBytes;
     }

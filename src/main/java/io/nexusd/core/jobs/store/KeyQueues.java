@@ -87,6 +87,14 @@ public final class KeyQueues {
     private final List<KeyQueue> unconfirmed = new ArrayList<>();
     private final Set<KeyQueue> onHold = new LinkedHashSet<>();
     private KeyHolds holds;
+    /** The keys whose first job waits for a horizon or a move. */
+    private final Set<KeyQueue> hidden = new LinkedHashSet<>();
+
+    private final Horizons horizons = new Horizons(() -> {
+        changed.addAll(hidden);
+        hidden.clear();
+    });
+    private Consumer<Job> onJoined = job -> {};
     private Predicate<Job> divert = job -> false;
     private Consumer<String> onFirstJob = name -> {};
     private long revision;
@@ -102,6 +110,14 @@ public final class KeyQueues {
     /** Sets what gets the name of a group that has had no ordered job here. */
     public void onFirstJob(Consumer<String> action) {
         onFirstJob = action;
+    }
+
+    void onJoined(Consumer<Job> action) {
+        onJoined = action;
+    }
+
+    Horizons horizons() {
+        return horizons;
     }
 
     /** Has the holder of a group informed that this node has got ids for it. */
@@ -220,6 +236,7 @@ public final class KeyQueues {
         queue.jobs.add(job);
         job.keyQueue = queue;
         lastNumber = Math.max(lastNumber, job.order.number());
+        onJoined.accept(job);
         return queue;
     }
 
@@ -236,6 +253,7 @@ public final class KeyQueues {
         if (queue.jobs.isEmpty()) {
             // The confirmation of the next publish follows that of this end.
             queue.group.queues.remove(queue.key);
+            hidden.remove(queue);
         } else if (wasAhead) {
             queue.obstacles++;
             queue.progressNs = table.nowNs();
@@ -274,9 +292,8 @@ public final class KeyQueues {
             if (queue.unblocked != null && !queue.unblocked.equals(next) && isOffered(queue.unblocked)) {
                 block(queue.unblocked);
             }
-            if (next != null && next.state == State.BLOCKED && !divert.test(next)) {
-                queue.unblocked = next;
-                table.rest(next, Transition.UNBLOCK);
+            if (next != null && next.state == State.BLOCKED) {
+                unblock(queue, next);
             }
         }
         if (!unconfirmed.isEmpty()) {
@@ -287,6 +304,46 @@ public final class KeyQueues {
                 changed.addAll(queues);
             });
         }
+    }
+
+    private void unblock(KeyQueue queue, Job first) {
+        if (isHidden(queue, first) || (!divert.test(first) && horizons.isMoving(first.id.group()))) {
+            hidden.add(queue);
+        } else if (first.isOpen()) {
+            queue.unblocked = first;
+            table.rest(first, Transition.UNBLOCK);
+        }
+    }
+
+    /** The filters of one scope share their keys, so each of their horizons applies. */
+    private boolean isHidden(KeyQueue queue, Job job) {
+        for (Horizon horizon : horizons.all()) {
+            if (horizon.name.equals(queue.group.name)
+                    && horizon.hides(job.order)
+                    && queue.group.scopes.of(horizon.group) == queue.key.scope()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The jobs of a key that are in memory. */
+    record KeyLoad(Job first, long bytes, boolean isStalled) {}
+
+    private KeyLoad load(KeyQueue queue) {
+        return new KeyLoad(queue.jobs.first(), queue.bytes, table.nowNs() - queue.progressNs >= STALLED_NS);
+    }
+
+    Optional<KeyLoad> load(Group group, String key) {
+        return Optional.ofNullable(find(group, key)).map(this::load);
+    }
+
+    /** The keys whose first job is in a group. */
+    Stream<KeyLoad> loads(Group group) {
+        return Stream.ofNullable(byName.get(group.shared.group()))
+                .flatMap(of -> of.queues.values().stream())
+                .map(this::load)
+                .filter(load -> load.first().id.group().equals(group.key));
     }
 
     private void block(Job job) {
@@ -339,7 +396,7 @@ public final class KeyQueues {
         return of == null ? null : of.queues.get(new Key(of.scopes.of(group.key), key));
     }
 
-    long jobBytes() {
+    public long jobBytes() {
         return jobBytes;
     }
 

@@ -38,6 +38,10 @@ public final class ReplicaRows {
 
     /** Stores the replica of a spilled job under the row that it has at its owner. */
     public void putSpilled(RunId run, long row, JobCopy job) {
+        if (run.table() == Table.ORDERED_JOBS) {
+            parts.store().horizons().noteRows(run.group());
+        }
+
         parts.disk()
                 .put(
                         run.storedTable(),

@@ -37,6 +37,7 @@ public final class Room {
     private final JobEffects effects;
     private final JobDisk disk;
     private final Supplier<JobRules> rules;
+    private final OrderedSpill ordered;
 
     /** The queues of abandoned groups at the last tick, the largest first. */
     private final Deque<GroupQueue> abandoned = new ArrayDeque<>();
@@ -67,6 +68,11 @@ public final class Room {
         this.effects = effects;
         this.disk = disk;
         this.rules = rules;
+        ordered = new OrderedSpill(new JobParts(peers, groups, store, effects, disk), this);
+    }
+
+    public OrderedSpill ordered() {
+        return ordered;
     }
 
     public BacklogPolicy policy(Group group) {
@@ -81,11 +87,11 @@ public final class Room {
         return disk.isOn() && (!rules.get().needsStandby() || store.replicator().canStore());
     }
 
-    private long limit() {
+    long limit() {
         return rules.get().backlogBytes();
     }
 
-    private long margin() {
+    long margin() {
         return limit() / MARGIN_DIVISOR;
     }
 
@@ -120,7 +126,7 @@ public final class Room {
         if (job.status().isScheduled(peers.clock().nowNs())) {
             return store.table().scheduledBytes + bytes <= limit() / 4 && isFree(bytes);
         }
-        return store.spill().jobs(group.key) == 0
+        return store.spilled(group.key) == store.spilled(Table.ORDERED_JOBS, group.key)
                 && hasMemory(bytes)
                 && (fits(bytes, limit()) || fitsInMargin(group, bytes, limit()));
     }
@@ -137,7 +143,7 @@ public final class Room {
         return store.keyQueues().jobBytes(group, key) > Math.max(limit() - used, margin() / MARGIN_DIVISOR);
     }
 
-    /** Whether a job with a key has room. Ordered ones never leave the memory, because the standby must have all of them. */
+    /** Whether a job with a key has room, which for an ordered one means memory. */
     public boolean reserveKeyed(Group group, long bytes, boolean isOrdered) {
         if (!spills()) {
             return reserve(group, bytes, limit());

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * Does no I/O. Not thread-safe.
  */
 final class Spill {
-    private static final List<Table> OPEN = List.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS);
+    private static final List<Table> OPEN =
+            List.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.ORDERED_JOBS);
 
     private record Visit(RunId key, long afterRow, RowVisitor visitor) {}
 
@@ -178,16 +179,24 @@ final class Spill {
     }
 
     void add(JobCopy job) {
-        Table table = rows.tableOf(job.status());
+        add(rows.tableOf(job.status()), job);
+    }
+
+    /** Adds an ordered job whose number has no row. */
+    void addOrdered(JobCopy job) {
+        add(Table.ORDERED_JOBS, SpillStamp.add(job, rows.nextCount()));
+    }
+
+    private void add(Table table, JobCopy job) {
         Run run = runs.computeIfAbsent(
-                RunId.own(table, job.group()), key -> new Run(key, table == Table.DELAYED_JOBS ? 0 : rows.last()));
+                RunId.own(table, job.group()), key -> new Run(key, table.isSorted() ? 0 : rows.last()));
         count(run, 1);
         long row = rows.spill(table, job);
         replicator.onAdded(new Replica.Spilled(run.key, row, job, rows.position()));
         run.byPrincipal.add(job.principal(), Job.bytes(job.message()));
         if (run.isDelayed()) {
             noteDue(run.key, JobRows.dueSecondMs(row));
-        } else {
+        } else if (!table.isSorted()) {
             run.uncommitted.put(row, job);
         }
     }
@@ -210,7 +219,7 @@ final class Spill {
 
     /** The jobs of a group that are not known to be failed or delayed. */
     long jobs(String group) {
-        return jobs(Table.JOBS, group) + jobs(Table.SPILLED_JOBS, group);
+        return jobs(Table.JOBS, group) + jobs(Table.SPILLED_JOBS, group) + jobs(Table.ORDERED_JOBS, group);
     }
 
     long jobs() {
@@ -239,7 +248,7 @@ final class Spill {
             if (run != null) {
                 long through = run.isFound()
                         ? rows.lastOfPredecessors()
-                        : run.isDelayed() || !key.isOwn() ? Long.MAX_VALUE : rows.last();
+                        : table.isSorted() || !key.isOwn() ? Long.MAX_VALUE : rows.last();
                 disk.delete(key.storedTable(), key.storedKey(), run.cursor + 1, through);
                 count(run, -run.jobs);
                 if (!run.isFound()) {
@@ -270,7 +279,7 @@ final class Spill {
         }
         Optional<Run> next = runs.values().stream()
                 .filter(run -> !run.isPaused
-                        && !run.isDelayed()
+                        && !run.key.table().isSorted()
                         && (run.isFound() || jobs(Table.JOBS, run.key.group()) == 0)
                         && mayReturn.test(run.key))
                 .findFirst();
@@ -392,7 +401,11 @@ final class Spill {
             }
             if (row.message().isEmpty() || visitor.take(rows.job(run.key.group(), row.state(), row), lastRow)) {
                 run.uncommitted.remove(lastRow);
-                taken.put(lastRow, numberOf(row));
+                taken.put(
+                        lastRow,
+                        run.key.table() == Table.ORDERED_JOBS
+                                ? row.message().map(SpillStamp::of).orElse(0L)
+                                : numberOf(row));
                 disk.delete(row.table(), row.key(), lastRow, lastRow);
                 uncount(run, row);
             }

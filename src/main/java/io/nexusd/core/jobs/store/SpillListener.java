@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.store;
 
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 
 /** Gets the removals of spilled jobs, which their second volume has to learn. */
 public interface SpillListener {
@@ -16,5 +17,10 @@ public interface SpillListener {
     /** Runs an action, perhaps at once, when the volumes in reach have learned of the removals so far. */
     default void whenLearned(Runnable proceed) {
         proceed.run();
+    }
+
+    /** A condition that holds once the volumes in reach have learned of the removals so far, except for those whose disks lag. */
+    default BooleanSupplier watchRemovals() {
+        return () -> true;
     }
 }

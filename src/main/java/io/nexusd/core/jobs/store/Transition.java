@@ -55,7 +55,7 @@ public enum Transition {
     /** That owner has not taken it. */
     RECALL(Set.of(LEAVING), DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
     /** It continues on the disk alone. */
-    SPILL(Set.of(WAITING, DELAYED, FAILED), CLOSED),
+    SPILL(Set.of(WAITING, DELAYED, BLOCKED, FAILED), CLOSED),
     /** It ends for one of the reasons of {@code Removal}, or continues elsewhere. */
     REMOVE(EnumSet.complementOf(EnumSet.of(NEW, CLOSED)), CLOSED);
 

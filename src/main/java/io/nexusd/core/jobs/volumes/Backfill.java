@@ -1,6 +1,5 @@
 package io.nexusd.core.jobs.volumes;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Replica;
 import io.nexusd.core.jobs.store.ReplicaRows;
@@ -102,7 +101,7 @@ final class Backfill implements RowVisitor {
                 ? 0
                 : Math.min(
                         jobs,
-                        run.table() == Table.DELAYED_JOBS
+                        run.table().isSorted()
                                 ? missing.delayedCount() - copied.delayedCount()
                                 : missing.row() - copied.row());
     }
@@ -129,12 +128,12 @@ final class Backfill implements RowVisitor {
             isWaiting = true;
             isPageLost = false;
             pageJobs = 0;
-            store.visit(unread.element(), isDelayed() ? row : Math.max(row, copied.row()), this);
+            store.visit(unread.element(), isSorted() ? row : Math.max(row, copied.row()), this);
         }
     }
 
-    private boolean isDelayed() {
-        return unread.element().table() == Table.DELAYED_JOBS;
+    private boolean isSorted() {
+        return unread.element().table().isSorted();
     }
 
     private void finish() {
@@ -156,7 +155,7 @@ final class Backfill implements RowVisitor {
     public boolean take(JobCopy job, long itsRow) {
         RunId run = unread.element();
         pageJobs++;
-        if (end != null && copied.precedes(run.table(), itsRow, end)) {
+        if (end != null && copied.precedes(run.table(), itsRow, job, end)) {
             store.replicator().onAdded(new Replica.Spilled(run, itsRow, job, SpillPosition.START));
         }
         return false;
@@ -169,7 +168,7 @@ final class Backfill implements RowVisitor {
             if (end != null && lastRow >= 0 && !isPageLost) {
                 row = lastRow;
                 read.merge(unread.element(), pageJobs, Long::sum);
-                if (lastRow == 0 || (!isDelayed() && lastRow >= end.row())) {
+                if (lastRow == 0 || (!isSorted() && lastRow >= end.row())) {
                     unread.remove();
                     row = 0;
                 }

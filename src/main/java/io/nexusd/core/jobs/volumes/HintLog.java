@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -33,6 +34,8 @@ import java.util.function.LongConsumer;
  */
 final class HintLog implements SpillListener {
     private static final int PAGE_BYTES = 128 * 1024;
+
+    private static final long LAG_NS = 3_000_000_000L;
 
     private record Waiter(long through, Runnable proceed) {}
 
@@ -123,8 +126,20 @@ final class HintLog implements SpillListener {
 
     /** Whether the volumes in reach have applied their hints up to one. */
     boolean areLearned(long through) {
-        return volumes.all().stream()
-                .noneMatch(volume -> isInReach(volume) && volume.confirmedHint < Math.min(through, volume.lastHint));
+        return volumes.all().stream().allMatch(volume -> hasLearned(volume, through));
+    }
+
+    @Override
+    public BooleanSupplier watchRemovals() {
+        long through = last;
+        return () -> volumes.all().stream()
+                .allMatch(volume -> hasLearned(volume, through)
+                        || (volume.sentHint > volume.confirmedHint
+                                && peers.clock().nowNs() - volume.hintedNs > LAG_NS));
+    }
+
+    private boolean hasLearned(Volume volume, long through) {
+        return !isInReach(volume) || volume.confirmedHint >= Math.min(through, volume.lastHint);
     }
 
     private boolean isInReach(Volume volume) {
@@ -176,6 +191,7 @@ final class HintLog implements SpillListener {
             }
         }
         volume.sentHint = hints.getThrough();
+        volume.hintedNs = peers.clock().nowNs();
         peers.send(
                 volume.node,
                 Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHints(hints)));

@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.RowVisitor;
 import io.nexusd.core.jobs.store.RunId;
+import io.nexusd.core.jobs.store.SpillStamp;
 import io.nexusd.model.JobCopy;
 import io.nexusd.proto.jobs.Hint;
 import io.nexusd.proto.jobs.Hints;
@@ -101,7 +102,10 @@ final class HintReader implements RowVisitor {
     public boolean take(JobCopy job, long itsRow) {
         int index = Collections.binarySearch(reading.getRowsList(), itsRow);
         long number = job.message().number();
-        boolean isTaken = index >= 0 ? reading.getNumbers(index) == number : number <= reading.getPublishedThrough();
+        boolean isTaken = index >= 0
+                ? reading.getNumbers(index)
+                        == (reading.getTable() == Table.ORDERED_JOBS.id() ? SpillStamp.of(job) : number)
+                : number <= reading.getPublishedThrough();
         if (isTaken) {
             parts.effects().superseded();
         }

@@ -267,15 +267,20 @@ public final class JobVolumes implements Replication.Volumes {
 
     /** Whether this node has just started, and has not met a volume that was in use. Meeting sidecars is enough to join the mesh. */
     public boolean expectsServers() {
-        return volumes.all().stream()
-                .anyMatch(volume -> volume.wasRunning
-                        && !volume.wasSeen
-                        && !volume.row.getReplaced()
-                        && peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS);
+        return volumes.awaitsSeveral()
+                || volumes.all().stream()
+                        .anyMatch(volume -> volume.wasRunning
+                                && !volume.wasSeen
+                                && !volume.row.getReplaced()
+                                && peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS);
     }
 
-    /** Whether spilled jobs may be loaded. Another volume may have run them while this one was away. */
+    /** Whether stored jobs may be loaded. Another volume may have run them while this one was away. */
     public boolean mayLoad(RunId run) {
+        if (run.isOwn() && run.table().isSpill() && volumes.awaitsSeveral()) {
+            return false;
+        }
+
         if (!run.isOwn() || !run.table().isSpill()) {
             return true;
         }
@@ -298,6 +303,23 @@ public final class JobVolumes implements Replication.Volumes {
                 && run.table().isSpill()
                 && (singleCopies(run) == 0
                         || peers.placement().heirs(any -> true, true).isEmpty());
+    }
+
+    /** Whether the rows of a run need another place, because their volume is lost or this node is leaving. */
+    public boolean mustMove(RunId run) {
+        return peers.isDraining(peers.self())
+                ? !stays(run)
+                : lost.stream().anyMatch(volume -> volume.id.equals(run.volume()));
+    }
+
+    /** Whether each volume is in use, or else the running nodes have its spilled jobs or have waited long enough. */
+    public boolean isComplete() {
+        return volumes.all().stream()
+                .allMatch(volume -> volume.isPresent()
+                        || (volume.isServed && !volume.row.getStranded())
+                        || (!volume.isCleared && !volume.wasRunning && volume.row.getReplaced())
+                        || peers.clock().nowNs() - volume.awaySinceNs
+                                >= Math.max(LOST_NS, rules.get().keys().holderWaitNs()));
     }
 
     /** At most this many jobs of a run are on no other running node. */
@@ -376,7 +398,8 @@ public final class JobVolumes implements Replication.Volumes {
         found.advance(this::isDue);
         backfill.advance(this::hasCurrentStandby);
         for (Volume volume : lost) {
-            served.absorb(volume, run -> mayMove.test(run) && replication.canStore());
+            served.absorb(
+                    volume, run -> run.table() != Table.ORDERED_JOBS && mayMove.test(run) && replication.canStore());
         }
         return reader.advance();
     }

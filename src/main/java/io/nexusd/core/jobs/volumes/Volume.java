@@ -35,6 +35,8 @@ final class Volume {
     long lastTakenHint;
     long sentHint;
     long confirmedHint;
+    /** When the last hints were sent. */
+    long hintedNs;
     /** The last of its hints that this node has applied. */
     long appliedHint;
 

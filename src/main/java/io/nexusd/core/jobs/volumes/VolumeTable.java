@@ -178,9 +178,7 @@ final class VolumeTable {
             own.getLastBuilder().setEndedAt(peers.clock().next());
             storeOwn();
         }
-        long missing = all().stream()
-                .filter(volume -> volume.wasRunning && !volume.wasSeen && !volume.row.getReplaced())
-                .count();
+        long missing = missing().count();
         for (Volume volume : all()) {
             long awayNs = peers.clock().nowNs() - volume.awaySinceNs;
             if (volume.isPresent() && peers.isDraining(volume.node)) {
@@ -203,6 +201,16 @@ final class VolumeTable {
                 }
             }
         }
+    }
+
+    /** The volumes that were in use at the end of the last process, and have not appeared since. */
+    private Stream<Volume> missing() {
+        return all().stream().filter(volume -> volume.wasRunning && !volume.wasSeen && !volume.row.getReplaced());
+    }
+
+    /** Whether more volumes are missing than may be lost. They have probably run the jobs of this one. */
+    boolean awaitsSeveral() {
+        return missing().filter(volume -> !volume.isCleared).count() > 1;
     }
 
     void store(Volume volume) {
