@@ -38,10 +38,12 @@ final class Deletions {
     }
 
     private final Connection connection;
+    private final Statements statements;
     /** For each key, a span that covers all noted ones. */
     private final Map<Key, Span> pending = new HashMap<>();
 
-    Deletions(Connection connection) {
+    Deletions(Connection connection, Statements statements) {
+        this.statements = statements;
         this.connection = connection;
     }
 
@@ -118,16 +120,15 @@ final class Deletions {
     /** Returns the number of spans that are finished. */
     private int delete(List<Span> spans) throws SQLException {
         int room = STEP_ROWS;
-        try (PreparedStatement whole = connection.prepareStatement("DELETE" + RANGE)) {
-            for (int i = 0; i < spans.size(); i++) {
-                Span span = spans.get(i);
-                if (Long.compareUnsigned(span.last() - span.first(), room) < 0) {
-                    room -= span.update(whole);
-                } else {
-                    room -= deleteFirst(span, room);
-                    if (room == 0) {
-                        return i;
-                    }
+        PreparedStatement whole = statements.get("DELETE" + RANGE);
+        for (int i = 0; i < spans.size(); i++) {
+            Span span = spans.get(i);
+            if (Long.compareUnsigned(span.last() - span.first(), room) < 0) {
+                room -= span.update(whole);
+            } else {
+                room -= deleteFirst(span, room);
+                if (room == 0) {
+                    return i;
                 }
             }
         }

@@ -2,7 +2,6 @@ package io.nexusd.storage;
 
 import io.nexusd.bus.Storage;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -53,6 +52,7 @@ final class SqliteDatabase implements Database {
     private final FileStore fileSystem;
     private final Object fileKey;
     private final long pageBytes;
+    private final Statements statements;
     private final Deletions deletions;
     private final List<Storage.Extent> jobs;
     private final AtomicLong steps = new AtomicLong();
@@ -76,7 +76,8 @@ final class SqliteDatabase implements Database {
                 execute("COMMIT");
             }
             Tallies.upgrade(connection);
-deletions = new Deletions(connection);
+            statements = new Statements(connection);
+            deletions = new Deletions(connection, statements);
             delete(Long.MAX_VALUE);
             LogPairing.begin(directory.file().getParent(), connection);
             jobs = Tallies.jobs(connection);
@@ -151,42 +152,32 @@ deletions = new Deletions(connection);
 
     /** Writes the rows with messages, in several transactions if they are many, and then the others. Adds their numbers to present sets. */
     private void put(List<Entry> entries, Map<Deletions.Key, NavigableSet<Long>> written) throws SQLException {
-        try (PreparedStatement put = connection.prepareStatement("INSERT INTO entries (" + Format.COLUMNS
-                + ") VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE"
-                + " SET state = excluded.state, message = excluded.message, checksum = excluded.checksum")) {
-            List<Entry> last = new ArrayList<>();
-            long bytes = 0;
-            for (Entry entry : entries) {
-                NavigableSet<Long> numbers = written.get(new Deletions.Key(entry.table(), entry.key()));
-                if (numbers != null) {
-                    numbers.add(entry.number());
-                }
-                if (entry.message().length == 0) {
-                    last.add(entry);
-                    continue;
-                }
-                if (bytes >= STEP_BYTES) {
-                    execute("COMMIT; BEGIN IMMEDIATE");
-                    bytes = 0;
-                }
-                bytes += ROW_BYTES + entry.message().length;
-                put(put, entry);
+        Inserts inserts = new Inserts(statements);
+        List<Entry> last = new ArrayList<>();
+        long bytes = 0;
+        for (Entry entry : entries) {
+            NavigableSet<Long> numbers = written.get(new Deletions.Key(entry.table(), entry.key()));
+            if (numbers != null) {
+                numbers.add(entry.number());
             }
-            for (Entry entry : last) {
-                put(put, entry);
+            if (entry.message().length == 0) {
+                last.add(entry);
+                continue;
             }
+            if (bytes >= STEP_BYTES) {
+                inserts.flush();
+                execute("COMMIT; BEGIN IMMEDIATE");
+                bytes = 0;
+            }
+            bytes += ROW_BYTES + entry.message().length;
+            inserts.add(entry);
+            steps.incrementAndGet();
         }
-    }
-
-    private void put(PreparedStatement put, Entry entry) throws SQLException {
-        put.setInt(1, entry.table());
-        put.setString(2, entry.key());
-        put.setLong(3, entry.number());
-        put.setBytes(4, entry.state());
-        put.setBytes(5, entry.message());
-        put.setInt(6, Format.checksum(entry, entry.key().getBytes(StandardCharsets.UTF_8)));
-        put.executeUpdate();
-        steps.incrementAndGet();
+        for (Entry entry : last) {
+            inserts.add(entry);
+            steps.incrementAndGet();
+        }
+        inserts.flush();
     }
 
     @Override
@@ -287,7 +278,7 @@ deletions = new Deletions(connection);
                     Format.number(connection, "PRAGMA page_count") * pageBytes - unused,
                     unused + fileSystem.getUsableSpace(),
                     fileSystem.getTotalSpace(),
-                    Tallies.largest(connection));
+                    Tallies.largest(statements));
         } catch (SQLException | IOException e) {
             throw new StorageException(e.getMessage(), e);
         }
@@ -352,9 +343,9 @@ deletions = new Deletions(connection);
         return Files.readAttributes(directory.file(), BasicFileAttributes.class).fileKey();
     }
 
-    private void execute(String statements) throws SQLException {
+    private void execute(String script) throws SQLException {
         try (Statement sql = connection.createStatement()) {
-            sql.executeUpdate(statements);
+            sql.executeUpdate(script);
         }
     }
 }

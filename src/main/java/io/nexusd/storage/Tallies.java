@@ -11,16 +11,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The number and size of the rows of each group and of each other table, so that neither a start nor a commit has to count them. Triggers
  * keep them, also while release 0.3 uses the file.
  */
 final class Tallies {
-    private static final String IS_JOB = Database.JOB_TABLES.stream()
-            .map(table -> String.valueOf(table.id()))
-            .collect(Collectors.joining(", ", "tbl IN (", ")"));
+    /** A bit for each table of jobs. For a list after IN, SQLite would build a temporary table each time that a trigger runs. */
+    private static final long JOB_BITS =
+            Database.JOB_TABLES.stream().mapToLong(table -> 1L << table.id()).sum();
+
+    private static final String IS_JOB = isJob("tbl");
     /** Smaller holders than so many others are within their shares for as long as there is room. */
     private static final int LARGEST = 256;
 
@@ -32,7 +33,11 @@ final class Tallies {
     }
 
     private static String holder(String row) {
-        return "iif(%1$s.%2$s, %1$s.key, '')".formatted(row, IS_JOB);
+        return "iif(%s, %s.key, '')".formatted(isJob(row + ".tbl"), row);
+    }
+
+    private static String isJob(String table) {
+        return "((" + JOB_BITS + " >> " + table + ") & 1)";
     }
 
     /** Adds them to a file, within a transaction. The size of a group's present jobs is estimated from the first, since all may take minutes. */
@@ -46,20 +51,25 @@ final class Tallies {
                     SELECT %2$s AS size FROM entries e WHERE e.tbl = tallies.tbl AND e.key = tallies.key LIMIT 64));
                 INSERT INTO tallies SELECT tbl, '', count(*), sum(%2$s) FROM entries e WHERE NOT %1$s GROUP BY tbl;
                 """.formatted(IS_JOB, size("e")));
-createTriggers(sql);
-}
+        createTriggers(sql);
+    }
 
-/** Replaces the triggers of a release that knew fewer tables of jobs, in one transaction. That release works with the new ones. */
-static void upgrade(Connection connection) throws SQLException {
-if (Format.number(connection, "SELECT instr(sql, '" + IS_JOB + "') FROM sqlite_schema WHERE name = 'inserted'") == 0) {
-try (Statement sql = connection.createStatement()) {
-sql.executeUpdate("BEGIN IMMEDIATE; DROP TRIGGER inserted; DROP TRIGGER updated; DROP TRIGGER deleted");
-createTriggers(sql);
-sql.executeUpdate("COMMIT");
-}}}
+    /** Replaces the triggers of a release that knew fewer tables of jobs, in one transaction. That release works with the new ones. */
+    static void upgrade(Connection connection) throws SQLException {
+        if (Format.number(
+                        connection,
+                        "SELECT instr(sql, '" + isJob("new.tbl") + "') FROM sqlite_schema WHERE name = 'inserted'")
+                == 0) {
+            try (Statement sql = connection.createStatement()) {
+                sql.executeUpdate("BEGIN IMMEDIATE; DROP TRIGGER inserted; DROP TRIGGER updated; DROP TRIGGER deleted");
+                createTriggers(sql);
+                sql.executeUpdate("COMMIT");
+            }
+        }
+    }
 
-private static void createTriggers(Statement sql) throws SQLException {
-sql.executeUpdate("""
+    private static void createTriggers(Statement sql) throws SQLException {
+        sql.executeUpdate("""
                 CREATE TRIGGER inserted AFTER INSERT ON entries BEGIN
                     INSERT INTO tallies VALUES (new.tbl, %1$s, 1, %2$s)
                     ON CONFLICT DO UPDATE SET entries = entries + 1, bytes = bytes + excluded.bytes;
@@ -98,11 +108,11 @@ sql.executeUpdate("""
         return jobs;
     }
 
-    static Map<Storage.Share, Long> largest(Connection connection) throws SQLException {
+    static Map<Storage.Share, Long> largest(Statements statements) throws SQLException {
         Map<Storage.Share, Long> shares = new HashMap<>();
-        try (Statement sql = connection.createStatement();
-                ResultSet rows = sql.executeQuery(
-                        "SELECT tbl, key, bytes FROM tallies WHERE bytes > 0 ORDER BY bytes DESC LIMIT " + LARGEST)) {
+        try (ResultSet rows = statements
+                .get("SELECT tbl, key, bytes FROM tallies WHERE bytes > 0 ORDER BY bytes DESC LIMIT " + LARGEST)
+                .executeQuery()) {
             while (rows.next()) {
                 Optional<Table> table = Table.withId(rows.getInt(1));
                 if (table.isPresent()) {

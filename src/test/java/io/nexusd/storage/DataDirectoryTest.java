@@ -244,7 +244,7 @@ class DataDirectoryTest {
         database.commit(List.of(), entries("many", 5000, 20));
         database.close();
         try (Connection connection = Format.connect(file, false)) {
-            Deletions deletions = new Deletions(connection);
+            Deletions deletions = new Deletions(connection, new Statements(connection));
             deletions.begin(List.of(new Storage.Range(Table.SPILLED_JOBS, "many", 0, 5000)), Map.of());
             assertThat(deletions.areLeft()).isTrue();
         }
