@@ -9,7 +9,6 @@ import io.nexusd.k8s.cluster.app.JobWorker;
 import io.nexusd.testkit.Program;
 import java.io.IOException;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,73 +19,28 @@ class DataKubeIT {
     private static final String BACKLOGS = "kubectl exec deployment/traffic -- java " + Backlogs.class.getName();
     private static final String TAKE_ORDER = "SUB orders --durable billing --count 1 --timeout 60000";
 
-    /** Kubernetes does not apply fsGroup to a hostPath volume, so a container of root stands in for that. */
-    private static final String OVERLAY = """
-            components: [../../k8s/components/data]
-            replicas: [{name: nexusd, count: %d}]
-            patches:
-              - target: {kind: Namespace}
-                patch: '- {op: remove, path: /metadata/labels/pod-security.kubernetes.io~1enforce}'
-              - patch: |-
-                  apiVersion: apps/v1
-                  kind: StatefulSet
-                  metadata: {name: nexusd}
-                  spec:
-                    template:
-                      spec:
-                        initContainers:
-                          - name: group
-                            image: busybox:1.36
-                            command: [sh, -c, "chgrp 65532 /volume && chmod 2775 /volume"]
-                            securityContext: {runAsUser: 0, runAsNonRoot: false}
-                            volumeMounts: [{name: data, mountPath: /volume}]
-                        containers:
-                          - name: nexusd
-                            env: [{name: NEXUSD_JOBS_GROUPS, value: workers/jobs}]
-            """;
-
-    private static final String VOLUME = """
-            apiVersion: v1
-            kind: PersistentVolume
-            metadata: {name: %1$s-%2$d, labels: {test: %1$s}}
-            spec:
-              capacity: {storage: 2Gi}
-              accessModes: [ReadWriteOnce]
-              claimRef: {namespace: %3$s, name: data-nexusd-%2$d}
-              hostPath: {path: /var/lib/%1$s-%2$d, type: DirectoryOrCreate}
-            """;
-
-    private final String volumes = "nexusd-" + UUID.randomUUID();
-
     @Test
     void shouldFinishEveryJobAfterAllPodsAreDeletedByForce() throws IOException {
-        try (Kube kube = new Kube(Workloads.SMALL)) {
-            try {
-                provideVolumes(kube, PODS);
-                Workloads.installMesh(kube, OVERLAY.formatted(PODS));
-                Workloads.install(kube, "traffic");
-                kube.run("kubectl rollout status --timeout=4m deployment traffic");
-                kube.awaitMesh("nexusd", PODS);
-                kube.run(RUN.formatted(JobPublisher.class.getName()));
+        try (Kube kube = new Kube(Workloads.SMALL);
+                StoredMesh mesh = new StoredMesh(kube)) {
+            mesh.install(PODS, "traffic");
+            kube.awaitMesh("nexusd", PODS);
+            kube.run(RUN.formatted(JobPublisher.class.getName()));
 
-                kube.run("kubectl delete pod nexusd-0 nexusd-1 --force --grace-period=0 --wait=false");
-                for (int i = 0; i < PODS; i++) {
-                    kube.awaitOutput(
-                            "kubectl get pod nexusd-" + i + " -o jsonpath='<{..containerStatuses[0].ready}>'",
-                            "<true>");
-                }
-                assertThat(kube.run("kubectl logs --tail=-1 -c nexusd -l app.kubernetes.io/name=nexusd"))
-                        .containsPattern("data directory opened .* rows=[1-9]\\d\\d");
-                assertThat(kube.run("kubectl exec nexusd-0 -c nexusd -- stat -c '<%u %a>' /var/lib/nexusd/data"))
-                        .containsPattern("<65532 2?700>");
+            kube.run("kubectl delete pod nexusd-0 nexusd-1 --force --grace-period=0 --wait=false");
+            for (int i = 0; i < PODS; i++) {
+                kube.awaitOutput(
+                        "kubectl get pod nexusd-" + i + " -o jsonpath='<{..containerStatuses[0].ready}>'", "<true>");
+            }
+            assertThat(kube.run("kubectl logs --tail=-1 -c nexusd -l app.kubernetes.io/name=nexusd"))
+                    .containsPattern("data directory opened .* rows=[1-9]\\d\\d");
+            assertThat(kube.run("kubectl exec nexusd-0 -c nexusd -- stat -c '<%u %a>' /var/lib/nexusd/data"))
+                    .containsPattern("<65532 2?700>");
 
-                try (Program worker = kube.start(RUN.formatted(JobWorker.class.getName()))) {
-                    await("distinct jobs done")
-                            .atMost(Kube.LIMIT)
-                            .until(() -> Set.copyOf(worker.lines("done ")).size(), done -> done == JobPublisher.JOBS);
-                }
-            } finally {
-                kube.run("kubectl delete persistentvolumes --wait=false -l test=" + volumes);
+            try (Program worker = kube.start(RUN.formatted(JobWorker.class.getName()))) {
+                await("distinct jobs done")
+                        .atMost(Kube.LIMIT)
+                        .until(() -> Set.copyOf(worker.lines("done ")).size(), done -> done == JobPublisher.JOBS);
             }
         }
     }
@@ -94,52 +48,42 @@ class DataKubeIT {
     @Test
     @Timeout(1200)
     void shouldLoseNothingFromThreePodsToNoneAndBackAndThenToTwo() throws IOException {
-        try (Kube kube = new Kube(Workloads.LARGE)) {
-            try {
-                provideVolumes(kube, 3);
-                Workloads.installMesh(kube, OVERLAY.formatted(3));
-                Workloads.install(kube, "traffic");
-                kube.run("kubectl rollout status --timeout=4m deployment traffic");
-                kube.awaitMesh("nexusd", 3);
-                cli(kube, 2, "PUB orders first --retain");
-                cli(kube, 2, TAKE_ORDER + " --retained");
-                cli(kube, 2, "PUB orders before-the-outage");
-                kube.run(BACKLOGS + " fill" + address(0) + address(1) + address(2));
+        try (Kube kube = new Kube(Workloads.LARGE);
+                StoredMesh mesh = new StoredMesh(kube)) {
+            mesh.install(3, "traffic");
+            kube.awaitMesh("nexusd", 3);
+            cli(kube, 2, "PUB orders first --retain");
+            cli(kube, 2, TAKE_ORDER + " --retained");
+            cli(kube, 2, "PUB orders before-the-outage");
+            kube.run(BACKLOGS + " fill" + StoredMesh.address(0) + StoredMesh.address(1) + StoredMesh.address(2));
 
-                for (int pods : new int[] {2, 1, 0}) {
-                    scaleDown(kube, pods);
-                }
-                for (int pods = 1; pods <= 3; pods++) {
-                    // The first pause outlasts the time for which a node waits for its former members.
-                    kube.run("sleep " + (pods == 2 ? 25 : 3) + "; kubectl scale statefulset nexusd --replicas=" + pods);
-                    kube.awaitMesh("nexusd", pods);
-                }
-
-                assertThat(cli(kube, 2, TAKE_ORDER)).contains("before-the-outage");
-                assertThat(kube.run(BACKLOGS + " work" + address(0) + " 3"))
-                        .contains(3 * Backlogs.JOBS_PER_POD + " jobs done");
-                kube.run(BACKLOGS + " fill" + address(2).repeat(4));
-                cli(kube, 2, "PUB orders before-the-retirement");
-
-                assertThat(cli(kube, 2, "RETIRE nexusd-2")).contains("its volume can be deleted");
-                kube.assertNoRestarts();
-                scaleDown(kube, 2);
-                kube.run("kubectl delete persistentvolumeclaim data-nexusd-2");
-
-                assertThat(cli(kube, 0, TAKE_ORDER)).contains("before-the-retirement");
-                assertThat(cli(kube, 1, "SUB orders --retained --count 1 --timeout 60000"))
-                        .contains("first");
-                assertThat(kube.run(BACKLOGS + " work" + address(0) + " 4"))
-                        .contains(4 * Backlogs.JOBS_PER_POD + " jobs done");
-                kube.assertNoRestarts();
-            } finally {
-                kube.run("kubectl delete persistentvolumes --wait=false -l test=" + volumes);
+            for (int pods : new int[] {2, 1, 0}) {
+                scaleDown(kube, pods);
             }
-        }
-    }
+            for (int pods = 1; pods <= 3; pods++) {
+                // The first pause outlasts the time for which a node waits for its former members.
+                kube.run("sleep " + (pods == 2 ? 25 : 3) + "; kubectl scale statefulset nexusd --replicas=" + pods);
+                kube.awaitMesh("nexusd", pods);
+            }
 
-    private static String address(int pod) {
-        return " $(kubectl get pod nexusd-" + pod + " -o jsonpath='{.status.podIP}'):5672";
+            assertThat(cli(kube, 2, TAKE_ORDER)).contains("before-the-outage");
+            assertThat(kube.run(BACKLOGS + " work" + StoredMesh.address(0) + " 3"))
+                    .contains(3 * Backlogs.JOBS_PER_POD + " jobs done");
+            kube.run(BACKLOGS + " fill" + StoredMesh.address(2).repeat(4));
+            cli(kube, 2, "PUB orders before-the-retirement");
+
+            assertThat(cli(kube, 2, "RETIRE nexusd-2")).contains("its volume can be deleted");
+            kube.assertNoRestarts();
+            scaleDown(kube, 2);
+            kube.run("kubectl delete persistentvolumeclaim data-nexusd-2");
+
+            assertThat(cli(kube, 0, TAKE_ORDER)).contains("before-the-retirement");
+            assertThat(cli(kube, 1, "SUB orders --retained --count 1 --timeout 60000"))
+                    .contains("first");
+            assertThat(kube.run(BACKLOGS + " work" + StoredMesh.address(0) + " 4"))
+                    .contains(4 * Backlogs.JOBS_PER_POD + " jobs done");
+            kube.assertNoRestarts();
+        }
     }
 
     private static String cli(Kube kube, int pod, String command) {
@@ -149,13 +93,5 @@ class DataKubeIT {
     private static void scaleDown(Kube kube, int pods) {
         kube.run("kubectl scale statefulset nexusd --replicas=" + pods
                 + "; kubectl wait --for=delete --timeout=4m pod/nexusd-" + pods + "; sleep 3");
-    }
-
-    private void provideVolumes(Kube kube, int pods) {
-        if (!kube.run("kubectl get storageclasses").contains("(default)")) {
-            for (int i = 0; i < pods; i++) {
-                kube.apply(VOLUME.formatted(volumes, i, kube.namespace()));
-            }
-        }
     }
 }
