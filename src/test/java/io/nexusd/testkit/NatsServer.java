@@ -56,11 +56,11 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /** Starts a single server or a cluster with the program that {@code -Dnexusd.nats} names, so that a second version is tested. */
-    public static List<NatsServer> ofOtherVersion(Path directory, int size) {
+    public static List<NatsServer> ofOtherVersion(Path directory, int size, String... options) {
         // On a busy machine, JetStream sometimes forms a cluster that never places a stream on all servers.
         for (int attempt = 1; ; attempt++) {
-            List<NatsServer> servers =
-                    launchOtherVersion(attempt == 1 ? directory : directory.resolve("attempt-" + attempt), size);
+            List<NatsServer> servers = launchOtherVersion(
+                    attempt == 1 ? directory : directory.resolve("attempt-" + attempt), size, options);
             try {
                 if (size > 1) {
                     servers.get(0).awaitPlacement(size);
@@ -88,7 +88,7 @@ public final class NatsServer implements AutoCloseable {
         });
     }
 
-    private static List<NatsServer> launchOtherVersion(Path directory, int size) {
+    private static List<NatsServer> launchOtherVersion(Path directory, int size, String... options) {
         List<String> routes = Stream.generate(() -> "nats://127.0.0.1:" + FreePort.tcp())
                 .limit(size)
                 .toList();
@@ -98,17 +98,20 @@ public final class NatsServer implements AutoCloseable {
                 servers.add(new NatsServer(
                         System.getProperty("nexusd.nats", "nats-server"),
                         directory.resolve("nats-" + i),
-                        size == 1
-                                ? List.of()
-                                : List.of(
-                                        "--name",
-                                        String.valueOf(i),
-                                        "--cluster_name",
-                                        "test",
-                                        "--cluster",
-                                        routes.get(i),
-                                        "--routes",
-                                        String.join(",", routes))));
+                        Stream.concat(
+                                        Stream.of(options),
+                                        size == 1
+                                                ? Stream.empty()
+                                                : Stream.of(
+                                                        "--name",
+                                                        String.valueOf(i),
+                                                        "--cluster_name",
+                                                        "test",
+                                                        "--cluster",
+                                                        routes.get(i),
+                                                        "--routes",
+                                                        String.join(",", routes)))
+                                .toList()));
             }
             servers.forEach(NatsServer::awaitReady);
         } catch (RuntimeException e) {

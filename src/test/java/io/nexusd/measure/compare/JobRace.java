@@ -22,11 +22,17 @@ import io.nexusd.measure.Turns;
 import io.nexusd.measure.Waiting;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.TestDaemon;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
@@ -53,6 +59,7 @@ public final class JobRace implements Callable<Integer> {
     private static final int WARM_UP_ROUNDS = 5;
     private static final int ROUNDS = 5;
     private static final int KEYS = 10_000;
+    private static final String SYNCED = "sync_interval: always";
 
     /** Publishes a job. */
     private interface Queue extends Function<byte[], CompletionStage<?>> {}
@@ -68,6 +75,14 @@ public final class JobRace implements Callable<Integer> {
 
     @Option(names = "--beside", paramLabel = "JAR", description = "Another release takes the place of JetStream.")
     Path otherJar;
+
+    @Option(
+            names = "--sync-always",
+            description = "With --stored, JetStream also runs with sync_interval: always, on a fiftieth of the jobs.")
+    boolean hasSyncedPeer;
+
+    /** The CPU time of all servers for a job in the last round, in µs. */
+    private final Map<Queue, Double> cpuUs = new HashMap<>();
 
     private final Semaphore done = new Semaphore(0);
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -116,21 +131,27 @@ public final class JobRace implements Callable<Integer> {
                         jar.toAbsolutePath().toString()))))
                 .<Queue>map(client -> job -> client.publishAsync(Message.of("jobs", job)))
                 .toList();
-        Turns<Queue, Double> rates =
-                Turns.take(queues, WARM_UP_ROUNDS, ROUNDS, queue -> JOBS / seconds(queue, new int[JOBS]));
+        Turns<Queue, Double> rates = Turns.take(queues, WARM_UP_ROUNDS, ROUNDS, queue -> rate(queue, JOBS));
         Table table = table();
         compare(table, "plain, beside " + otherJar, rates, queues.get(0), queues.get(1));
         table.print();
     }
 
     private Table table() {
-        return new Table("Jobs on " + nodes + " nodes", "jobs", "per second", "the other, per second", "ratio");
+        return new Table(
+                "Jobs on " + nodes + " nodes",
+                "jobs",
+                "per second",
+                "the other, per second",
+                "ratio",
+                "CPU µs for a job");
     }
 
     private void run() throws Exception {
         boolean isPlainOnly = directory.isPresent() || hasSidecars;
         NexusdClient client = nexusd(Launch::bin);
-        JetStream stream = jetStream();
+        List<NatsServer> servers = nats();
+        JetStream stream = jetStream(servers, "jobs", nodes);
         Queue nexusd = job -> client.publishAsync(Message.of("jobs", job));
         Queue withIds = job -> client.publishAsync(Message.of("jobs", job).dedupId("job-" + ++published));
         Queue withKeys = job -> client.publishAsync(Message.of("jobs", job).orderKey("key-" + ++published % KEYS));
@@ -139,20 +160,29 @@ public final class JobRace implements Callable<Integer> {
                 "jobs",
                 job,
                 PublishOptions.builder().messageId("job-" + ++published).build());
+        Map<String, Queue> peers = new LinkedHashMap<>(Map.of(nodes + " replicas", jetStream));
+        if (nodes > 2) {
+            peers.put("2 replicas", plain(servers, "pairs", 2));
+        }
+        if (hasSyncedPeer) {
+            Path config = Files.writeString(
+                    Launch.directory("race").resolve("synced.conf"), "jetstream { sync_interval: always }\n");
+            peers.put(SYNCED, plain(nats("-c", config.toString()), "jobs", nodes));
+        }
+        List<Queue> queues = new ArrayList<>(peers.values());
+        queues.addAll(isPlainOnly ? List.of(nexusd) : List.of(nexusd, withIds, jetStreamWithIds, withKeys));
         Turns<Queue, Double> rates = Turns.take(
-                isPlainOnly
-                        ? List.of(nexusd, jetStream)
-                        : List.of(nexusd, jetStream, withIds, jetStreamWithIds, withKeys),
+                queues,
                 WARM_UP_ROUNDS,
                 ROUNDS,
-                queue -> JOBS / seconds(queue, new int[JOBS]));
+                queue -> rate(queue, queue.equals(peers.get(SYNCED)) ? JOBS / 50 : JOBS));
         int[] mixed = new Random(1)
                 .ints(400, 0, 100)
                 .map(die -> die < 5 ? 1000 : die < 30 ? 200 : die < 60 ? 20 : 0)
                 .toArray();
         double ideal = IntStream.of(mixed).sum() / 1000.0 / WORKERS;
         Table table = table();
-        compare(table, "plain, beside JetStream", rates, nexusd, jetStream);
+        peers.forEach((name, peer) -> compare(table, "plain, beside JetStream with " + name, rates, nexusd, peer));
         if (!isPlainOnly) {
             compare(table, "with ids, beside JetStream with Nats-Msg-Id", rates, withIds, jetStreamWithIds);
             compare(table, "with 10,000 order keys, beside plain jobs", rates, withKeys, nexusd);
@@ -164,10 +194,30 @@ public final class JobRace implements Callable<Integer> {
                 seconds(nexusd, mixed) / ideal);
     }
 
-    private static void compare(Table table, String name, Turns<Queue, Double> rates, Queue one, Queue other) {
+    private void compare(Table table, String name, Turns<Queue, Double> rates, Queue one, Queue other) {
         Function<Queue, Object> median = queue -> Median.withRange(
                 rates.of(queue).stream().mapToDouble(rate -> rate).toArray());
-        table.row(name, median.apply(one), median.apply(other), rates.ratio(one, other, rate -> rate));
+        table.row(
+                name,
+                median.apply(one),
+                median.apply(other),
+                rates.ratio(one, other, rate -> rate),
+                String.format(Locale.ROOT, "%.0f and %.0f", cpuUs.get(one), cpuUs.get(other)));
+    }
+
+    private double rate(Queue queue, int jobs) {
+        long beforeNs = serversCpuNs();
+        double rate = jobs / seconds(queue, new int[jobs]);
+        cpuUs.put(queue, (serversCpuNs() - beforeNs) / 1000.0 / jobs);
+        return rate;
+    }
+
+    private static long serversCpuNs() {
+        return ProcessHandle.current()
+                .descendants()
+                .flatMap(server -> server.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toNanos)
+                .sum();
     }
 
     /** The time until jobs of these durations are confirmed and done. */
@@ -213,16 +263,25 @@ public final class JobRace implements Callable<Integer> {
         return keep(NexusdClient.connect(fleet.address(hasSidecars ? nodes : 0)));
     }
 
-    private JetStream jetStream() throws Exception {
-        List<NatsServer> servers = NatsServer.ofOtherVersion(Launch.directory("race"), nodes);
+    private List<NatsServer> nats(String... options) throws Exception {
+        List<NatsServer> servers = NatsServer.ofOtherVersion(Launch.directory("race"), nodes, options);
         servers.forEach(open::push);
+        return servers;
+    }
+
+    private Queue plain(List<NatsServer> servers, String subject, int replicas) throws Exception {
+        JetStream stream = jetStream(servers, subject, replicas);
+        return job -> stream.publishAsync(subject, job);
+    }
+
+    private JetStream jetStream(List<NatsServer> servers, String subject, int replicas) throws Exception {
         Connection publisher = keep(servers.get(0).connect());
         StreamConfiguration stream = StreamConfiguration.builder()
-                .name("JOBS")
-                .subjects("jobs")
+                .name(subject)
+                .subjects(subject)
                 .retentionPolicy(RetentionPolicy.WorkQueue)
                 .storageType(directory.isPresent() ? StorageType.File : StorageType.Memory)
-                .replicas(nodes)
+                .replicas(replicas)
                 .build();
         await().atMost(Waiting.LIMIT)
                 .ignoreExceptions()
@@ -230,11 +289,11 @@ public final class JobRace implements Callable<Integer> {
         publisher
                 .jetStreamManagement()
                 .addOrUpdateConsumer(
-                        "JOBS",
+                        subject,
                         ConsumerConfiguration.builder().durable("workers").build());
         for (int i = 0; i < WORKERS; i++) {
             ConsumerContext consumer =
-                    keep(servers.get((1 + i % 2) % nodes).connect()).getConsumerContext("JOBS", "workers");
+                    keep(servers.get((1 + i % 2) % nodes).connect()).getConsumerContext(subject, "workers");
             open.push(consumer.consume(job -> {
                 work(job.getData());
                 job.ack();
