@@ -19,8 +19,10 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -45,6 +47,7 @@ class OrderedSpillSimulationTest {
     private final Map<String, List<String>> published = new TreeMap<>();
 
     private final List<Message> done = new ArrayList<>();
+    private final Set<Long> acknowledged = new HashSet<>();
     private Simulation sim;
 
     private Simulation mesh(long seed, int size) {
@@ -99,9 +102,14 @@ class OrderedSpillSimulationTest {
                         Collectors.mapping(Message::getMessageId, Collectors.toList())));
     }
 
+    private int count() {
+        return published.values().stream().mapToInt(List::size).sum();
+    }
+
     private void assertEachRanOnceInOrder(int node) {
-        assertThat(done)
-                .hasSize(published.values().stream().mapToInt(List::size).sum());
+        sim.untilAsserted(
+                () -> assertThat(rows(Table.JOBS) + rows(Table.ORDERED_JOBS)).isZero());
+        assertThat(done).hasSize(count());
         assertThat(doneByKey()).isEqualTo(published);
         assertThat(done).noneMatch(job -> job.containsHeaders("nexusd-spill-count"));
         desk(node).awaitBalance();
@@ -109,11 +117,10 @@ class OrderedSpillSimulationTest {
 
     /** Completes the jobs that meet a condition, until a time has passed. */
     private void workFor(Duration time, int node, GrpcSubscription worker, Predicate<Message> isDone) {
-        for (long ms = 0; ms < time.toMillis(); ms += 50) {
+        for (long ms = 0; ms < time.toMillis() && done.size() < count(); ms += 50) {
             sim.run(ofMillis(50));
             List<Message> due = worker.messages().stream()
-                    .filter(job -> isDone.test(job)
-                            && done.stream().noneMatch(other -> other.getDeliveryId() == job.getDeliveryId()))
+                    .filter(job -> isDone.test(job) && acknowledged.add(job.getDeliveryId()))
                     .toList();
             done.addAll(due);
             if (!due.isEmpty()) {
@@ -140,7 +147,6 @@ class OrderedSpillSimulationTest {
         put(size - 1, 30, keys);
         work(size - 1, "w");
         assertEachRanOnceInOrder(0);
-        assertThat(rows(Table.ORDERED_JOBS)).isZero();
     }
 
     @ParameterizedTest(name = "{0} of them")

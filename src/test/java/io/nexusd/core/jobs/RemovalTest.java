@@ -94,6 +94,8 @@ class RemovalTest {
                         "Backfill.advance",
                         "HintReader.advance",
                         "ServedVolumes.absorb",
+                        "Reading.advance",
+                        "OrderedSpill.advance",
                         "ClockSteps.advance");
     }
 }

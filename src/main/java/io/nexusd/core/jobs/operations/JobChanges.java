@@ -70,9 +70,13 @@ public final class JobChanges {
                         parts.groups().obtain(successor.group(), peers.clock().next(), 0))
                 .ifPresent(parts.groups()::touch);
         JobCopy job = JobEdits.renumbered(successor, peers.self(), peers.clock().next());
-        // Only the holder spills a job in the order of its key. If it cannot, a later turn is better than a full memory.
-boolean joinsKey = !job.status().isFailed() && OrderKey.of(job.message()) != null && store.keyQueues().jobBytes() < 2 * backlogBytes();
-if (isOnDisk && !joinsKey) { store.admitSpilled(job);
+        // Only the holder spills a job in the order of its key. If it cannot, a later turn is better than a full
+        // memory.
+        boolean joinsKey = !job.status().isFailed()
+                && OrderKey.of(job.message()) != null
+                && store.keyQueues().jobBytes() < 2 * backlogBytes();
+        if (isOnDisk && !joinsKey) {
+            store.admitSpilled(job);
         } else {
             store.admit(job, JobStore.Entry.AT_ONCE);
         }

@@ -26,7 +26,12 @@ public final class LongJobs {
         for (int i = 0; i < addresses.length; i++) {
             NexusdClient client = NexusdClient.connect(addresses[i]);
             client.subscribe(
-                    Subscribe.to("jobs").group("workers").acknowledged().concurrency(keysEach).autoExtend(Duration.ofHours(1)), job -> {
+                    Subscribe.to("jobs")
+                            .group("workers")
+                            .acknowledged()
+                            .concurrency(keysEach)
+                            .autoExtend(Duration.ofHours(1)),
+                    job -> {
                         System.out.println("job " + job.text() + " begun");
                         if (job.text().endsWith("first")) {
                             begun.release();
