@@ -245,6 +245,27 @@ class OrderedSpillSimulationTest {
     }
 
     @Test
+    void shouldWaitAndWarnWhileTheOnlyCopiesAreAway() {
+        mesh(9, 3).up();
+        put(0, 200, 2);
+        sim.run(ofSeconds(2));
+        int keeper = sim.node(1).disk().rows(Table.JOB_REPLICAS) > 0 ? 1 : 2;
+        int last = 3 - keeper;
+        for (int node : List.of(0, keeper)) {
+            sim.node(node).kill();
+            sim.awaitMesh().run(ofSeconds(2));
+        }
+        put(last, 10, 2);
+        work(last, "w");
+        sim.untilAsserted(() ->
+                assertThat(sim.node(last).log()).anyMatch(line -> line.contains("wait for a server or its disk")));
+
+        sim.up(0, keeper).run(ofSeconds(6));
+        work(last, "w");
+        assertEachRanOnceInOrder(last);
+    }
+
+    @Test
     void shouldRunNewJobsAfterAPurge() {
         mesh(8, 2).up();
         put(0, 200, 2);

@@ -1,11 +1,11 @@
 package io.nexusd.core.jobs.groups;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Spread;
 import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
@@ -102,16 +102,11 @@ public final class Pauses {
     }
 
     public void restore(Row row) {
-        try {
-            Pause stored = Pause.parser()
-                    .parseFrom(
-                            row.state().array(),
-                            row.state().offset(),
-                            row.state().size());
-            put(Entry.of(stored, disk.rowMs() * 1_000_000, peers.clock().nowNs(), true));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the stored pause of '" + row.key() + "' is damaged; restore a backup", e);
-        }
+        put(Entry.of(
+                RowStates.parse(row, Pause.parser()),
+                disk.rowMs() * 1_000_000,
+                peers.clock().nowNs(),
+                true));
     }
 
     /** Gives the order of an operator a version above all known ones, and turns its duration into an end. */

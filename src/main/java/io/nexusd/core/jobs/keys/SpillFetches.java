@@ -32,6 +32,8 @@ final class SpillFetches {
     private static final long FULL_PAUSE_NS = 20_000_000L;
 
     private static final long RETRY_NS = 100_000_000L;
+    /** Longer than a failover. */
+    private static final long WARNING_NS = 30_000_000_000L;
 
     private final NotePeers peers;
     private final JobParts parts;
@@ -98,6 +100,7 @@ final class SpillFetches {
         /** When the open round fails, or else the next one may begin. */
         private long dueNs = peers.clock().nowNs();
 
+        private long warningNs = dueNs + WARNING_NS;
         private long pageEnd;
         private int turn;
         private boolean needsEvacuation;
@@ -182,6 +185,17 @@ final class SpillFetches {
                 horizon.reset();
             }
             horizons.raise(horizon, clearThrough);
+            if (!isValid && warningNs - dueNs <= 0) {
+                warn();
+            }
+            warningNs = isValid || warningNs - dueNs <= 0 ? dueNs + WARNING_NS : warningNs;
+        }
+
+        private void warn() {
+            parts.effects()
+                    .warn(
+                            "spilled ordered jobs of the group '" + horizon.name
+                                    + "' wait for a server or its disk; start the nodes that GROUPS names, check their disks, or lower jobs.holder-wait-ms");
         }
 
         /** Whether the answers cover all volumes: no server has left rows to a node that was not asked. */
