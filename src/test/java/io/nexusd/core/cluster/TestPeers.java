@@ -45,4 +45,24 @@ public final class TestPeers {
         }
         return id;
     }
+
+    /** Removes a member. */
+    public static void remove(NotePeers peers, NodeId member) {
+        peers.onDown(member);
+    }
+
+    public static void setLinked(NotePeers peers, NodeId member, boolean isLinked) {
+        peers.setLinked(member, isLinked);
+    }
+    /** The host of a member refuses connections. */
+    public static void refuse(NotePeers peers, NodeId member) {
+        peers.setLinked(member, false);
+        peers.setRefused(member, true);
+    }
+    /** Adds a member that is linked and has greeted. */
+    public static void meet(NotePeers peers, NodeIdentity member) {
+        peers.onUp(member);
+        peers.setLinked(member.id(), true);
+        peers.onGreeted(member.id());
+    }
 }

@@ -1,0 +1,159 @@
+package io.nexusd.core.jobs;
+
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Rank;
+import io.nexusd.model.Settings;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Job nodes that exchange notes in memory, without daemons, so that a scenario takes milliseconds. As in the daemon, a node advances only after an input,
+ * at a tick, or while it reports a wait. Each action of a {@link MeshNode} runs until the mesh is quiet.
+ */
+final class JobMesh {
+    private static final long POLL_MS = 20;
+    final TestRules rules = new TestRules();
+    final List<MeshNode> nodes = new ArrayList<>();
+    long nowNs = JobFixture.START_NS;
+    private int processes;
+
+    MeshNode server(String name) {
+        return start(name, Rank.SERVER, newDisk());
+    }
+
+    MeshNode withDisk(String name) {
+        return start(name, Rank.SERVER_WITH_DISK, newDisk());
+    }
+
+    MeshNode sidecar(String name) {
+        return start(name, Rank.SIDECAR, newDisk());
+    }
+    /** Starts the next process of a node that has ended. */
+    MeshNode restart(MeshNode ended) {
+        return start(ended.identity.name(), Rank.SERVER_WITH_DISK, ended.disk);
+    }
+
+    private FakeDisk newDisk() {
+        return new FakeDisk(() -> JobFixture.BOOT_MS + nowNs / 1_000_000);
+    }
+
+    private MeshNode start(String name, Rank rank, FakeDisk disk) {
+        disk.isOn = rank == Rank.SERVER_WITH_DISK;
+        processes++;
+        NodeIdentity identity = new NodeIdentity(
+                        new NodeId(name + processes),
+                        "c",
+                        name,
+                        new Endpoint(name, 5671),
+                        0,
+                        2,
+                        "",
+                        processes,
+                        NodeIdentity.CAPABILITIES)
+                .withRole(rank == Rank.SIDECAR ? Settings.Role.SIDECAR : Settings.Role.SERVER, disk.isOn);
+        MeshNode added = new MeshNode(this, identity, disk);
+        nodes.add(added);
+        connect(added);
+        return added;
+    }
+
+    private List<MeshNode> besides(MeshNode node) {
+        return nodes.stream().filter(other -> !other.equals(node)).toList();
+    }
+
+    void connect(MeshNode node) {
+        for (MeshNode other : besides(node)) {
+            node.meet(other);
+            other.meet(node);
+        }
+        pass(POLL_MS);
+    }
+    /** A node and the others declare each other dead. */
+    void isolate(MeshNode node) {
+        for (MeshNode other : besides(node)) {
+            node.lose(other);
+            other.lose(node);
+        }
+        settle();
+    }
+    /** Loses the notes between two nodes, which then start again with each other. */
+    void reset(MeshNode one, MeshNode other) {
+        one.discardNotesOf(other);
+        other.discardNotesOf(one);
+        one.node.onReset(other.id);
+        other.node.onReset(one.id);
+        other.isAwake = true;
+        one.thaw();
+    }
+
+    void kill(MeshNode... killed) {
+        nodes.removeAll(List.of(killed));
+        for (MeshNode node : killed) {
+            node.disk.powerOff();
+            nodes.forEach(other -> other.lose(node));
+        }
+        settle();
+    }
+
+    void beginDrain(MeshNode node) {
+        for (MeshNode each : nodes) {
+            each.peers.onDraining(node.id);
+            each.isAwake = true;
+        }
+        settle();
+    }
+
+    void drain(MeshNode node) {
+        beginDrain(node);
+        node.node.handOver();
+        node.wake();
+        for (int i = 0; i < 5 && !node.node.isHandedOver(); i++) {
+            pass(SECOND);
+        }
+        assertThat(node.node.isHandedOver()).as("handed over").isTrue();
+        node.check();
+        kill(node);
+    }
+
+    void pass(long ms) {
+        settle();
+        for (long left = ms; left > 0; left -= POLL_MS) {
+            nowNs += POLL_MS * 1_000_000;
+            for (MeshNode node : nodes) {
+                node.onTimer(nowNs % 1_000_000_000 == 0);
+            }
+            settle();
+        }
+    }
+    /** Skips whole seconds, and runs one more. */
+    void skip(long ms) {
+        nowNs += ms * 1_000_000;
+        pass(SECOND);
+    }
+
+    void settle() {
+        boolean isBusy = true;
+        for (int turns = 0; isBusy; turns++) {
+            if (turns > 5000) {
+                throw new AssertionError("the nodes never come to rest");
+            }
+            isBusy = false;
+            for (MeshNode node : nodes) {
+                isBusy |= node.turn();
+            }
+        }
+    }
+
+    long open() {
+        return nodes.stream().mapToLong(each -> each.node.open()).sum();
+    }
+    /** Checks the ledger, the indexes and the rows of each node. */
+    void check() {
+        nodes.forEach(MeshNode::check);
+    }
+}

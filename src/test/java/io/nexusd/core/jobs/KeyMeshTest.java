@@ -1,0 +1,172 @@
+package io.nexusd.core.jobs;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.MINUTE;
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static io.nexusd.model.JobHeaders.DEDUP_ID;
+import static io.nexusd.model.JobHeaders.ORDER_KEY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.keys.KeyHolders;
+import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobStatus;
+import io.nexusd.model.Packed;
+import io.nexusd.proto.jobs.KeyNote;
+import io.nexusd.proto.jobs.KeyParcel;
+import io.nexusd.proto.notes.Wire.Action;
+import io.nexusd.proto.notes.Wire.Census;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Ids and ordered jobs while their holder changes. */
+class KeyMeshTest {
+    private MeshNode holder;
+    private MeshNode standby;
+    private List<String> ordered;
+    private String withId;
+    private final JobMesh mesh = new JobMesh();
+
+    @BeforeEach
+    void declare() {
+        mesh.rules.declare(GROUP, "");
+        holder = mesh.withDisk("a");
+        standby = mesh.withDisk("b");
+        withId = holder.publish("j/1", DEDUP_ID, "1").messageId();
+        holder.work();
+        ordered = standby.publish(5, ORDER_KEY, "k");
+    }
+
+    @AfterEach
+    void check() {
+        mesh.check();
+    }
+
+    private void assertKept(MeshNode at) {
+        assertThat(at.publish("j/1", DEDUP_ID, "1").messageId()).isEqualTo(withId);
+        mesh.pass(SECOND);
+        assertThat(at.work()).isEqualTo(ordered);
+        assertThat(mesh.open()).isZero();
+    }
+
+    @Test
+    void shouldKeepThemAtTheFirstNode() {
+        assertKept(standby);
+        assertThat(holder.effects.events).containsExactly("holding w");
+        assertThat(standby.effects.events).isEmpty();
+        assertThat(mesh.nodes).noneMatch(each -> each.waits);
+    }
+
+    @Test
+    void shouldKeepThemThroughAKill() {
+        mesh.kill(holder);
+        assertKept(mesh.restart(holder));
+    }
+
+    @Test
+    void shouldKeepThemThroughADrain() {
+        mesh.drain(holder);
+        assertKept(standby);
+    }
+
+    @Test
+    void shouldKeepThemThroughAPartition() {
+        mesh.isolate(holder);
+        mesh.pass(SECOND);
+        mesh.connect(holder);
+        assertKept(holder);
+    }
+
+    @Test
+    void shouldKeepThemThroughAnOutage() {
+        mesh.kill(holder, standby);
+        mesh.restart(holder);
+        assertKept(mesh.restart(standby));
+    }
+
+    @Test
+    void shouldKeepThemWhenTheHoldersVolumeIsLost() {
+        mesh.kill(holder, standby);
+        mesh.restart(standby);
+        assertKept(mesh.withDisk("a"));
+    }
+
+    @Test
+    void shouldKeepThemOnDiskRatherThanMoveDown() {
+        mesh.kill(standby);
+        MeshNode lower = mesh.server("c");
+        mesh.beginDrain(holder);
+        mesh.pass(SECOND);
+        assertThat(lower.node.open()).isZero();
+        mesh.kill(holder);
+        mesh.restart(holder);
+        assertKept(lower);
+    }
+
+    @Test
+    void shouldMoveThemUpAgain() {
+        mesh.kill(standby);
+        MeshNode lower = mesh.server("c");
+        mesh.kill(holder);
+        mesh.pass(SECOND);
+        MeshNode higher = mesh.withDisk("d");
+        mesh.pass(SECOND);
+        assertThat(higher.node.open()).isEqualTo(5);
+        assertKept(lower);
+    }
+
+    @Test
+    void shouldNameTheDirectoryThatASidecarWaitsFor() {
+        MeshNode third = mesh.withDisk("c");
+        mesh.pass(SECOND);
+        mesh.kill(holder, standby, third);
+        mesh.restart(third);
+        assertThat(mesh.sidecar("s")
+                        .publish("j/1", DEDUP_ID, "1")
+                        .refusal()
+                        .orElseThrow()
+                        .reason())
+                .contains("data directory of");
+    }
+
+    @Test
+    void shouldForgetIdsEverywhereAfterTheirWindow() {
+        holder.work();
+        mesh.skip(5 * MINUTE);
+        assertThat(holder.node.bytes() + standby.node.copyBytes()).isZero();
+        assertThat(standby.disk.rows(Table.JOB_REPLICAS)).isEmpty();
+        assertThat(holder.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
+    }
+
+    @Test
+    void shouldFreeTheIdOfAJobThatAnotherNodeDeletes() {
+        standby.node
+                .store()
+                .admit(
+                        new JobCopy(
+                                GROUP,
+                                Packed.of(standby.message("j/1", DEDUP_ID, "1").withId(withId)),
+                                JobStatus.NEW),
+                        JobStore.Entry.AT_ONCE);
+        standby.census(Census.newBuilder().setAction(Action.PURGE));
+        assertThat(holder.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
+    }
+
+    @Test
+    void shouldDeclineKeysUnlessItIsTheHolder() {
+        standby.node.onNote(
+                holder.id,
+                KeyHolders.note(
+                        holder.node.keyed().holders().claim("w"),
+                        KeyNote.newBuilder().setSerial(77).setParcel(KeyParcel.getDefaultInstance())));
+        mesh.settle();
+        assertThat(holder.received)
+                .map(note -> note.getKeys().getNote())
+                .filteredOn(KeyNote::hasParcelTaken)
+                .map(KeyNote::getParcelTaken)
+                .containsExactly(false);
+    }
+}

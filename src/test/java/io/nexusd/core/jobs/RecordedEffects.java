@@ -1,0 +1,127 @@
+package io.nexusd.core.jobs;
+
+import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Packed;
+import io.nexusd.model.Sender;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Records the effects of a node, and keeps its ledger. */
+public final class RecordedEffects implements JobEffects {
+    /** A job that a worker has. */
+    public record Lease(long id, long worker, JobCopy job, boolean isClaimed) {}
+
+    public final List<Lease> leases = new ArrayList<>();
+    public final Map<Removal, Long> removed = new EnumMap<>(Removal.class);
+    /** The effects outside the ledger, as text. */
+    public final List<String> events = new ArrayList<>();
+    /** The origin log. */
+    public final List<Packed> log = new ArrayList<>();
+
+    public long memoryBytes = Long.MAX_VALUE / 2;
+    /** The jobs that have entered the ledger and not left it. */
+    public long balance;
+
+    public long forwarded;
+
+    @Override
+    public void lease(long id, long handle, JobCopy job, boolean isClaimed) {
+        leases.add(new Lease(id, handle, job, isClaimed));
+    }
+
+    @Override
+    public void delivered(JobCopy job) {
+        balance--;
+    }
+
+    @Override
+    public void entered(long jobs) {
+        balance += jobs;
+    }
+
+    @Override
+    public long memoryLeft(long ownedBytes) {
+        return memoryBytes - ownedBytes;
+    }
+
+    @Override
+    public void forwarded(NodeId to, int jobs) {
+        balance -= jobs;
+        forwarded += jobs;
+    }
+
+    @Override
+    public void superseded() {
+        balance--;
+    }
+
+    @Override
+    public void dropped(Removal reason, JobCopy job) {
+        dropped(reason, job.group(), 1);
+    }
+
+    @Override
+    public void dropped(Removal reason, String group, long jobs) {
+        if (jobs != 0) {
+            balance -= jobs;
+            removed.merge(reason, jobs, Long::sum);
+        }
+    }
+
+    @Override
+    public void missed(String group, String topic, int groups) {
+        events.add("missed " + group);
+    }
+
+    @Override
+    public void settled(long receipt, NodeId node, boolean isDelivered) {
+        events.add((isDelivered ? "delivered " : "undelivered ") + receipt + " at " + node.value());
+    }
+
+    @Override
+    public List<Packed> missedBy(String group, long since) {
+        return missedBy(group, since, Long.MAX_VALUE);
+    }
+
+    @Override
+    public List<Packed> missedBy(String group, long since, long until) {
+        return log.stream()
+                .filter(message -> message.number() > since && message.number() <= until)
+                .toList();
+    }
+
+    @Override
+    public void groupsEvicted(int groups) {
+        events.add("evicted " + groups);
+    }
+
+    @Override
+    public void holding(String name) {
+        events.add("holding " + name);
+    }
+
+    @Override
+    public void failed(JobCopy job) {
+        events.add("failed " + job.message().topic());
+    }
+
+    @Override
+    public void warn(String text) {
+        events.add(text);
+    }
+
+    @Override
+    public String refusedForMemory() {
+        return "no memory";
+    }
+
+    @Override
+    public String refusedForLimit(Sender sender) {
+        return "the limit of " + sender.principal();
+    }
+}

@@ -1,0 +1,120 @@
+package io.nexusd.core.jobs.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.proto.notes.Wire.GroupState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class GroupTableTest extends JobFixture {
+    private List<Group> collecting() {
+        return groups.matching("j/1").stream()
+                .flatMap(of -> of.singles().stream())
+                .toList();
+    }
+
+    private GroupTable restarted() {
+        GroupTable next = new GroupTable(clock, disk);
+        disk.rows(Table.GROUPS).forEach(next::restore);
+        disk.rows(Table.DECLARERS).forEach(next::restoreDeclarers);
+        return next;
+    }
+
+    @Test
+    void shouldFindGroupsByTopicThoseWithMembersFirst() {
+        group("$share/w/x");
+        assertThat(collecting()).isEmpty();
+        Group idle = group(GROUP);
+        Group active = group(OTHER);
+        assertThat(collecting()).containsExactly(idle, active);
+        worker(OTHER);
+        assertThat(collecting()).containsExactly(active, idle);
+        groups.expire(idle);
+        assertThat(collecting()).containsExactly(active);
+        groups.remove(active);
+        assertThat(groups.matching("j/1")).isEmpty();
+        assertThat(idle.isExpired()).isTrue();
+        groups.touch(idle);
+        assertThat(collecting()).containsExactly(idle);
+    }
+
+    @Test
+    void shouldReviveAnExpiredGroupOnlyForAWorker() {
+        groups.expire(group(GROUP));
+        members.addPlain(9, List.of(GROUP));
+        assertThat(collecting()).isEmpty();
+        worker(GROUP);
+        assertThat(collecting()).hasSize(1);
+    }
+
+    @Test
+    void shouldGatherAllButTheLatestIdleGroupsInACrowd() {
+        IntStream.range(0, 256).forEach(i -> group("$share/g" + i + "/j/#"));
+        assertThat(collecting()).hasSize(256);
+        Group last = group(GROUP);
+        assertThat(groups.matching("j/1").get(0).crowd()).hasSize(241);
+        assertThat(collecting()).hasSize(16).endsWith(last);
+    }
+
+    @Test
+    void shouldChargeAGroupAndUpToSixteenDeclarers() {
+        Group group = group(GROUP);
+        IntStream.range(0, 20).forEach(i -> groups.setDeclarer(group, "n" + i, true));
+        groups.setDeclarer(group, "n0", false);
+        assertThat(groups.bytes()).isEqualTo(600 + 2L * GROUP.length() + 15 * 96);
+        assertThat(restarted().get(GROUP).declarers).isEqualTo(group.declarers);
+        pass(DAY);
+        assertThat(group.isAbandoned(nowNs)).isFalse();
+        groups.remove(group);
+        assertThat(groups.bytes()).isZero();
+        assertThat(disk.rows(Table.DECLARERS)).isEmpty();
+        assertThat(groups.named("w")).isEmpty();
+    }
+
+    @Test
+    void shouldKeepThePolicyOfTheLastWorkerThroughRestarts() {
+        members.addWorker(1, List.of(GROUP), Optional.of(BacklogPolicy.BLOCK));
+        members.remove(1);
+        restarted();
+        assertThat(restarted().get(GROUP).whenFull()).contains(BacklogPolicy.BLOCK);
+    }
+
+    @Test
+    void shouldPreferTheDeclaredPolicy() {
+        announce(server("a"), GroupState.newBuilder().setWorkers(1).setWhenFull("block"));
+        rules.declare(GROUP, "");
+        members.declare(rules.get().declared());
+        assertThat(group(GROUP).whenFull()).contains(BacklogPolicy.REFUSE);
+        members.declare(Map.of());
+        assertThat(group(GROUP).whenFull()).contains(BacklogPolicy.BLOCK);
+    }
+
+    @Test
+    void shouldNotBeginAGroupBeforeItsLastEnd() {
+        Group sibling = group("$share/w/x");
+        groups.remove(group(GROUP));
+        assertThat(groups.named("w")).containsExactly(sibling);
+        Group again = groups.obtain(GROUP, 1, MINUTE);
+        assertThat(again.since()).isPositive().isEqualTo(groups.endedAt(GROUP));
+        assertAfter(59 * MINUTE, () -> again.isAbandoned(nowNs));
+        assertThat(groups.takeChangedNames()).containsExactly("w");
+        assertThat(groups.takeChangedNames()).isEmpty();
+    }
+
+    @Test
+    void shouldMakeRoomInAFullTableOnlyForANewGroupInUse() {
+        disk.isOn = false;
+        groups.onFull(() -> groups.remove(groups.all().iterator().next()));
+        IntStream.range(0, 16_384).forEach(i -> group("$share/g" + i + "/j"));
+        assertThat(groups.obtain(GROUP, 1, 1)).isNull();
+        assertThat(group(GROUP)).isNotNull().isSameAs(group(GROUP));
+        assertThat(groups.all()).hasSize(16_384);
+    }
+}

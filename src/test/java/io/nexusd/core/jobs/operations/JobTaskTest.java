@@ -1,0 +1,377 @@
+package io.nexusd.core.jobs.operations;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.HOUR;
+import static io.nexusd.core.jobs.JobFixture.MINUTE;
+import static io.nexusd.core.jobs.JobFixture.OTHER;
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static io.nexusd.model.JobHeaders.DEDUP_ID;
+import static io.nexusd.proto.jobs.JobState.STATE_WAITING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.DispatchFixture;
+import io.nexusd.core.jobs.context.Digests;
+import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.store.Job;
+import io.nexusd.core.jobs.store.Job.State;
+import io.nexusd.core.jobs.store.RunId;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobStatus;
+import io.nexusd.model.MessageIds;
+import io.nexusd.model.Packed;
+import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobCommand.Verb;
+import io.nexusd.proto.jobs.JobProgress;
+import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.jobs.JobView;
+import io.nexusd.proto.jobs.ListedJob;
+import io.nexusd.proto.jobs.PageToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JobTaskTest extends DispatchFixture {
+    private final JobChanges changes = new JobChanges(parts, rules);
+
+    private JobCommand.Builder command(Verb verb) {
+        return JobCommand.newBuilder()
+                .setVerb(verb)
+                .addGroups(GROUP)
+                .setLimit(50)
+                .setIssued(clock.next());
+    }
+
+    private JobTask begin(JobCommand.Builder command) {
+        return new JobTask(parts, changes, command.build());
+    }
+
+    private JobProgress finish(JobTask task) {
+        readPages(false, () -> task.advance(run -> true));
+        assertThat(task.isEnded()).isTrue();
+        return task.progress(List.of("away"));
+    }
+
+    private JobProgress run(JobCommand.Builder command) {
+        return finish(begin(command));
+    }
+
+    private List<JobView> list(JobCommand.Builder command) {
+        return run(command).getListedList().stream().map(ListedJob::getView).toList();
+    }
+
+    private static String idOf(JobCopy job) {
+        return job.message().messageId();
+    }
+
+    private void addEachKind() {
+        for (JobStatus status : List.of(JobStatus.NEW, delayed(HOUR), JobStatus.due(1, HOUR, "", nowNs), failed())) {
+            admit(1, GROUP, status);
+            spill(1, GROUP, status);
+        }
+        leasedTo(peer);
+        store.detach(admit(job()), lease(1, 5));
+    }
+
+    private UUID remember(JobCopy job) {
+        UUID id = UUID.fromString(idOf(job));
+        store.ids()
+                .put(new IdTable.Entry(
+                        "w", id, id.getMostSignificantBits(), id.getLeastSignificantBits(), nowNs + ns(HOUR)));
+        return id;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STATE_WAITING, 2", "STATE_DELAYED, 4", "STATE_FAILED, 2", "STATE_RUNNING, 2"})
+    void shouldListOneStateFromMemoryAndItsTable(JobState state, int jobs) {
+        addEachKind();
+        assertThat(list(command(Verb.LIST).setState(state)))
+                .map(JobView::getState)
+                .hasSize(jobs)
+                .containsOnly(state);
+        assertThat(disk.reads.size()).isLessThan(3);
+    }
+
+    @Test
+    void shouldDescribeAJob() {
+        leasedTo(peer);
+        store.detach(admit(job()), lease(3, 5));
+        admit(job(GROUP, JobStatus.due(1, 500, "oops", nowNs)));
+        admit(job(GROUP, failed(), JobHeaders.DEAD_LETTER_ERROR, "earlier"));
+        pass(100);
+        assertThat(list(command(Verb.LIST)))
+                .allMatch(view -> view.getAgeMs() == 100 && !view.hasContent())
+                .map(
+                        JobView::getWorker,
+                        JobView::getAttempts,
+                        JobView::getDueInMs,
+                        JobView::getFailedAgoMs,
+                        JobView::getError)
+                .containsExactly(
+                        tuple("peer", 0, 0L, 0L, ""),
+                        tuple("", 2, 0L, 0L, ""),
+                        tuple("", 1, 400L, 0L, "oops"),
+                        tuple("", 1, 0L, 100L, "earlier"));
+        assertThat(list(command(Verb.SHOW))).allMatch(JobView::hasContent);
+    }
+
+    @Test
+    void shouldSelectByKeyIdAndTopic() {
+        Job first = admit(ordered("k"));
+        admit(ordered("k"));
+        admit(job(DEDUP_ID, "1"));
+        assertThat(list(command(Verb.LIST).setOrderKey("k")))
+                .map(JobView::getBlockedBy)
+                .containsExactly("", idOf(first.copy()));
+        assertThat(list(command(Verb.LIST).setDedupId("1"))).hasSize(1);
+        assertThat(list(command(Verb.LIST).setTopic("j/2"))).isEmpty();
+        assertThat(list(command(Verb.LIST).setTopic("j/+"))).hasSize(3);
+    }
+
+    @Test
+    void shouldListEachJobOnceInPages() {
+        addEachKind();
+        spill(4, GROUP, JobStatus.NEW);
+        admit(4, GROUP);
+        List<String> ids = new ArrayList<>();
+        PageToken.Builder token = PageToken.newBuilder();
+        for (int page = 0; page < 9; page++) {
+            List<ListedJob> jobs =
+                    run(command(Verb.LIST).setLimit(2).setAfter(token)).getListedList();
+            assertThat(jobs).hasSize(2);
+            for (ListedJob job : jobs) {
+                ids.add(job.getView().getId());
+                if (job.getRow() == 0) {
+                    token.setNumber(job.getNumber()).setKey(job.getKey());
+                } else {
+                    token.putRows(job.getKey(), job.getRow());
+                }
+            }
+        }
+        assertThat(ids).doesNotHaveDuplicates().isSorted();
+    }
+
+    @Test
+    void shouldReadNoMoreThanAnAnswerNeeds() {
+        rules.backlogBytes = bytes(1024);
+        List<JobCopy> jobs = spill(12, GROUP, JobStatus.NEW);
+        run(command(Verb.LIST).setLimit(6));
+        assertThat(disk.reads).containsExactly(48 * 1024, 128 * 1024);
+        JobProgress shown = run(command(Verb.SHOW).addIds(idOf(jobs.get(0))));
+        assertThat(disk.reads).hasSize(3);
+        assertThat(shown.getSilentNodesList()).isEmpty();
+        assertThat(run(command(Verb.SHOW).addIds("unknown")).getSilentNodesList())
+                .containsExactly("away");
+        assertThat(disk.reads).hasSize(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "RETRY, STATE_ANY, 4, 0",
+        "RETRY, STATE_DELAYED, 4, 0",
+        "RETRY, STATE_WAITING, 0, 0",
+        "MOVE, STATE_ANY, 8, 2",
+        "DELETE, STATE_ANY, 10, 0"
+    })
+    void shouldChangeWhatADryRunCounts(Verb verb, JobState state, long changed, long skipped) {
+        addEachKind();
+        for (boolean isDry : List.of(true, false)) {
+            assertThat(effects.removed).isEmpty();
+            assertThat(run(command(verb).setState(state).addTargets(OTHER).setDryRun(isDry)))
+                    .extracting(JobProgress::getChanged, JobProgress::getSkipped)
+                    .containsExactly(changed, skipped);
+        }
+        assertThat(effects.balance).isEqualTo(verb == Verb.DELETE ? 1 : 10);
+        assertThat(store.spilled()).isEqualTo(verb == Verb.DELETE ? 0 : 4);
+        assertThat(effects.removed).doesNotContainKey(verb == Verb.DELETE ? Removal.MOVED : Removal.DELETED);
+        assertThat(store.has(OTHER)).isEqualTo(verb == Verb.MOVE);
+    }
+
+    @Test
+    void shouldResetTheAttemptsOfFailedJobsOnly() {
+        List<String> ids = Stream.of(JobStatus.NEW, failed(), JobStatus.due(2, HOUR, "", nowNs))
+                .map(status -> idOf(admit(job(GROUP, status)).copy()))
+                .toList();
+        groups.expire(group(GROUP));
+        JobProgress retried = run(command(Verb.RETRY).addAllIds(ids));
+        assertThat(retried.getSkipped()).isOne();
+        assertThat(retried.getFoundIdsList()).isEqualTo(ids);
+        assertThat(list(command(Verb.LIST).setState(STATE_WAITING)))
+                .map(JobView::getAttempts)
+                .containsExactly(0, 0, 2);
+        assertThat(group(GROUP).isExpired()).isFalse();
+        assertThat(standby.removed).hasSize(2);
+    }
+
+    @Test
+    void shouldReturnADeadLetterToItsGroup() {
+        String id = message().messageId();
+        for (String topic : List.of("j/7", "foreign")) {
+            admit(new JobCopy(
+                    GROUP,
+                    Packed.of(message(
+                                    "own",
+                                    "1",
+                                    JobHeaders.DEAD_LETTER_ID,
+                                    id,
+                                    JobHeaders.DEAD_LETTER_TOPIC,
+                                    topic,
+                                    JobHeaders.DEAD_LETTER_GROUP,
+                                    "o/j/#")
+                            .withId(MessageIds.ofDeadLetters().next(1))),
+                    JobStatus.NEW));
+        }
+        assertThat(run(command(Verb.RETRY).addTargets(GROUP)).getSkipped()).isEqualTo(2);
+        assertThat(run(command(Verb.RETRY)).getChanged()).isOne();
+        assertThat(store.queue(OTHER).oldest().message().unpack())
+                .extracting(Envelope::messageId, Envelope::topic, Envelope::headers)
+                .containsExactly(id, "j/7", Map.of("own", "1"));
+    }
+
+    @Test
+    void shouldMoveAJobOnlyToAGroupThatMatchesAndLacksIt() {
+        admit(new JobCopy(OTHER, admit(job()).message(), JobStatus.NEW));
+        assertThat(run(command(Verb.MOVE).addTargets("$share/o/x")).getSkipped())
+                .isOne();
+        run(command(Verb.MOVE).addTargets(OTHER));
+        assertThat(store.all()).hasSize(1);
+    }
+
+    @Test
+    void shouldMoveAnIdForTheRestOfItsWindow() {
+        List<String> names = new ArrayList<>();
+        store.keyQueues().onFirstJob(names::add);
+        admit(job(DEDUP_ID, "old"));
+        pass(4 * MINUTE);
+        store.admitSpilled(new JobCopy(GROUP, Packed.of(message(DEDUP_ID, "1")), JobStatus.NEW));
+        pass(2 * MINUTE);
+        run(command(Verb.MOVE).addTargets(OTHER));
+        assertThat(store.ids().table().of("o"))
+                .map(IdTable.Entry::digest, IdTable.Entry::untilNs)
+                .containsExactly(tuple(new Digests().ofId(OTHER, "j/1", "", "1"), nowNs + ns(3 * MINUTE)));
+        changes.flush();
+        assertThat(names).containsExactly("o");
+    }
+
+    @Test
+    void shouldMoveTheJobsOfABusyKeyWhenItsRunningJobEnds() {
+        store.keyQueues().setHeld("w", true);
+        Job running = admit(ordered("k"));
+        store.claim(running, SELF, 1, 0);
+        admit(ordered("k"));
+        admit(ordered("idle"));
+        run(command(Verb.MOVE).addTargets(OTHER));
+        Job later = admit(ordered("k"));
+        assertThat(store.queue(OTHER).queued()).isOne();
+        store.complete(running, true);
+        readPages(false, store::advanceKeys);
+        assertThat(store.queue(OTHER).queued()).isEqualTo(2);
+        assertThat(later.state()).isEqualTo(State.WAITING);
+        assertThat(effects.balance).isEqualTo(3);
+    }
+
+    @Test
+    void shouldFreeTheIdsOfDeletedJobsOnAllOwners() {
+        UUID deleted = remember(admit(job(DEDUP_ID, "1")).copy());
+        UUID done = remember(job());
+        admit(job());
+        run(command(Verb.DELETE));
+        changes.flush();
+        assertThat(store.ids().get("w", deleted)).isNull();
+        assertThat(store.ids().get("w", done)).isNotNull();
+        assertThat(sentTo(peer))
+                .map(note -> note.getJobControl().getFreedIds().getMessageIdsCount())
+                .containsExactly(1);
+    }
+
+    @Test
+    void shouldFreeAllIdsOnlyIfAPurgeDeletesUnreadRows() {
+        UUID waiting = remember(admit(job(DEDUP_ID, "1")).copy());
+        UUID failed = remember(admit(job(GROUP, failed(), DEDUP_ID, "2")).copy());
+        IdTable.Entry mark = id(1, HOUR);
+        store.ids().put(mark);
+        changes.purge(GROUP, false);
+        assertThat(store.ids().get("w", waiting)).isNull();
+        assertThat(store.ids().get("w", failed)).isNotNull();
+        spill(1, GROUP, JobStatus.NEW);
+        changes.purge(GROUP, false);
+        assertThat(store.ids().get("w", failed)).isNull();
+        assertThat(store.ids().get("w", mark.digest())).isEqualTo(mark);
+    }
+
+    @Test
+    void shouldLeaveJobsAloneThatFollowTheCommand() {
+        JobCommand.Builder delete = command(Verb.DELETE);
+        pass(900);
+        admit(job());
+        pass(200);
+        admit(job());
+        assertThat(run(delete).getChanged()).isOne();
+    }
+
+    @Test
+    void shouldChangeOnePageAtATime() {
+        List<Job> jobs = Stream.generate(() -> admit(large(256))).limit(4).toList();
+        JobTask task = begin(command(Verb.DELETE));
+        task.advance(run -> true);
+        task.advance(run -> true);
+        assertThat(store.all()).hasSize(2);
+        store.transfer(jobs.get(3));
+        assertThat(finish(task).getChanged()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldPinRowsUntilItHasReadThem() {
+        spill(4, GROUP, delayed(HOUR));
+        spill(1, GROUP, JobStatus.NEW);
+        RunId delayed = RunId.own(Table.DELAYED_JOBS, GROUP);
+        RunId waiting = RunId.own(Table.SPILLED_JOBS, GROUP);
+        JobTask task = begin(command(Verb.LIST));
+        assertThat(task.pins(delayed)).isTrue();
+        task.advance(run -> false);
+        readPages(false, () -> {});
+        assertThat(task.pins(delayed)).isFalse();
+        assertThat(task.pins(waiting)).isTrue();
+        finish(task);
+        assertThat(task.pins(waiting)).isFalse();
+    }
+
+    @Test
+    void shouldGiveUpOnRowsThatStayOutdated() {
+        spill(1, GROUP, JobStatus.NEW);
+        JobTask task = begin(command(Verb.DELETE));
+        assertBeyond(10 * SECOND, () -> {
+            task.advance(run -> false);
+            return task.isEnded();
+        });
+        assertThat(store.spilled()).isOne();
+    }
+
+    @Test
+    void shouldNameItselfIfItsDiskFails() {
+        addEachKind();
+        disk.setFailing(true);
+        assertThat(run(command(Verb.LIST)).getSilentNodesList()).contains("self");
+        assertThat(run(command(Verb.PAUSE).clearGroups()).getSilentNodesList()).containsExactly("self");
+    }
+
+    @Test
+    void shouldNameItselfIfJobsAreLeaving() {
+        store.send(admit(job()));
+        assertThat(run(command(Verb.DELETE)).getSilentNodesList()).contains("self");
+        admit(job());
+        peers.onDraining(SELF);
+        assertThat(run(command(Verb.DELETE)).getChanged()).isZero();
+        assertThat(store.all()).hasSize(2);
+        assertThat(run(command(Verb.PAUSE).clearGroups()).getSilentNodesList()).isEmpty();
+    }
+}

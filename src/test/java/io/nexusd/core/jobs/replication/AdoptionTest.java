@@ -1,0 +1,339 @@
+package io.nexusd.core.jobs.replication;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.HOUR;
+import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
+import static io.nexusd.model.JobHeaders.DEDUP_ID;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.core.jobs.DispatchFixture;
+import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.store.Job.State;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Rank;
+import io.nexusd.model.RemovalReason;
+import io.nexusd.proto.jobs.KeyParcel;
+import io.nexusd.proto.jobs.RememberedIds;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Copy;
+import io.nexusd.proto.notes.Wire.Handed;
+import io.nexusd.proto.notes.Wire.Note;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AdoptionTest extends DispatchFixture {
+    private static final long PLENTY = 1L << 40;
+    private final JobCopy job = job();
+
+    private Wire.Verdict copy(NodeId owner, Copy.Builder note, JobCopy... jobs) {
+        adoption.onCopy(
+                owner, note.setSerial(1).setFirst(true).setComplete(true).build(), List.of(jobs), bytes(4), PLENTY);
+        disk.answer();
+        return lastTo(owner).getCopied();
+    }
+
+    private boolean copy(NodeId owner, JobCopy... jobs) {
+        return copy(owner, Copy.newBuilder().setStoredThrough(7), jobs).getAccepted();
+    }
+
+    private Wire.Verdict hand(Handed.Builder parcel, long roomBytes, JobCopy... jobs) {
+        adoption.onHanded(peer, parcel.build(), List.of(jobs), roomBytes);
+        return tookOver();
+    }
+
+    private Wire.Verdict tookOver() {
+        disk.answer();
+        Note answer = lastTo(peer);
+        assertThat(answer.hasTookOver()).isTrue();
+        return answer.getTookOver();
+    }
+
+    private boolean takes(long roomBytes, JobCopy... jobs) {
+        return hand(Handed.newBuilder(), roomBytes, jobs).getAccepted();
+    }
+
+    private void askAboutPeer(NodeId successor) {
+        adoption.onReturned(
+                successor,
+                Note.newBuilder()
+                        .setReturned(Wire.Returned.newBuilder().addOwners("peer"))
+                        .build());
+        disk.answer();
+    }
+
+    private RememberedIds ids(int count) {
+        return IdTable.encode(
+                "w", IntStream.range(0, count).mapToObj(i -> id(i, HOUR)).toList(), 0, nowNs);
+    }
+
+    private List<Boolean> takesKeys(KeyParcel.Builder parcel, long roomBytes) {
+        List<Boolean> replies = new ArrayList<>();
+        adoption.onKeys(peer, parcel.setIds(ids(3)).build(), List.of(job), roomBytes, replies::add);
+        disk.answer();
+        return replies;
+    }
+
+    @Test
+    void shouldKeepTwoAndAQuarterBacklogsBesidesIds() {
+        copy(peer, Copy.newBuilder().addIds(ids(3)), large(9));
+        assertThat(copy(server("b"), job())).isTrue();
+        assertThat(copy(server("c"), job())).isFalse();
+        assertThat(adoption.copiedIds("w", id(1, 0).digest())).hasSize(1);
+        pass(HOUR);
+        adoption.tick();
+        assertThat(adoption.copyBytes()).isEqualTo(bytes(10));
+    }
+
+    @Test
+    void shouldNeedAnotherStandbyUnlessItsDiskIsTheOnlyOther() {
+        copy(peer);
+        assertThat(adoption.keepsNeededCopies(owner -> true)).isFalse();
+        copy(peer, job);
+        assertThat(adoption.keepsNeededCopies(owner -> false)).isTrue();
+        assertThat(copy(peer, Copy.newBuilder().setVolume("v"), job).getStored())
+                .isTrue();
+        assertThat(adoption.keepsNeededCopies(owner -> false)).isFalse();
+        assertThat(adoption.keepsNeededCopies(owner -> true)).isTrue();
+        TestPeers.setLinked(peers, peer, false);
+        assertThat(adoption.keepsNeededCopies(owner -> false)).isTrue();
+    }
+
+    @Test
+    void shouldSendAReceiptBeforeTheCommit() {
+        disk.hangs = true;
+        assertThat(copy(peer, Copy.newBuilder().setVolume("v").setReceipt(9), job)
+                        .getReceipt())
+                .isEqualTo(9);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DEAD, 1", "REPLACED, 1", "LEFT, 0", "DISMISSED, 0"})
+    void shouldAdoptTheJobsOfAnOwnerThatHasFailed(RemovalReason reason, int adopted) {
+        copy(peer, job);
+        assertThat(adoption.hasCopy(job.id())).isTrue();
+        assertThat(adoption.hasCopy(job().id())).isFalse();
+        adoption.onDown(peer, reason);
+        assertThat(store.all()).hasSize(adopted);
+        assertThat(sentTo(SELF)).hasSize(adopted);
+        assertThat(adoption.hasAdopted(peer)).isEqualTo(adopted == 1);
+        assertThat(adoption.copyBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGiveKeylessJobsBackToAnOwnerThatIsAlive(boolean staysStandby) {
+        JobCopy keyed = job(DEDUP_ID, "1");
+        copy(peer, job, keyed);
+        adoption.onDown(peer, RemovalReason.DEAD);
+        if (staysStandby) {
+            copy(peer, job);
+        } else {
+            adoption.onDiscard(peer);
+        }
+        assertThat(store.all()).map(kept -> kept.id).containsExactly(keyed.id());
+        assertThat(disk.rows(Table.TAKEOVERS)).isEmpty();
+    }
+
+    @Test
+    void shouldAdoptEarlyInADrain() {
+        NodeId silent = server("silent");
+        List.of(peer, silent, server("alive")).forEach(owner -> copy(owner, job()));
+        TestPeers.refuse(peers, peer);
+        TestPeers.setLinked(peers, silent, false);
+        adoption.adoptFromEnded();
+        assertThat(store.all()).isEmpty();
+        peers.onDraining(SELF);
+        adoption.adoptFromEnded();
+        assertThat(store.all()).hasSize(1);
+        adoption.adoptFromSilent();
+        assertThat(store.all()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, true, 0", "7, false, 1", "0, true, 1"})
+    void shouldLeaveStoredJobsToTheirDrainedOwnerWhileDrainingItself(long through, boolean isDraining, int adopted) {
+        copy(peer, Copy.newBuilder().setStoredThrough(through), job);
+        peers.onDraining(peer);
+        peers.onDraining(isDraining ? SELF : peer);
+        adoption.onDown(peer, RemovalReason.LEFT);
+        assertThat(store.all()).hasSize(adopted);
+        assertThat(adoption.copyBytes()).isZero();
+    }
+
+    @Test
+    void shouldReportATakeoverOnlyOnceItIsCommitted() {
+        NodeId successor = server("next");
+        askAboutPeer(successor);
+        copy(peer, job);
+        disk.setFailing(true);
+        askAboutPeer(successor);
+        disk.setFailing(false);
+        askAboutPeer(successor);
+        assertThat(sentTo(successor))
+                .filteredOn(Note::hasSucceeded)
+                .map(note -> note.getSucceeded().getThrough())
+                .containsExactly(0L, 0L, 7L);
+        adoption.onDiscard(peer);
+        assertThat(store.all()).hasSize(1);
+    }
+
+    @Test
+    void shouldReportATakeoverToAHigherRankOnceTheJobsHaveMovedUp() {
+        copy(peer, job);
+        NodeId above = TestPeers.add(peers, "disk", Rank.SERVER_WITH_DISK);
+        askAboutPeer(above);
+        adoption.passOnTakeovers();
+        assertThat(sentTo(above)).noneMatch(Note::hasSucceeded);
+        store.transfer(store.get(job.id()));
+        adoption.passOnTakeovers();
+        adoption.passOnTakeovers();
+        assertThat(sentTo(above))
+                .map(Note::getKindCase)
+                .containsExactly(Note.KindCase.SUCCEEDED, Note.KindCase.TAKEOVERS);
+    }
+
+    @Test
+    void shouldLeaveItsTakeoversToAnHeirWithADisk() {
+        peers.onDraining(SELF);
+        adoption.passOnTakeovers();
+        takeovers.add(peer, 7);
+        disk.isOn = false;
+        adoption.passOnTakeovers();
+        assertThat(sentTo(peer)).isEmpty();
+        disk.isOn = true;
+        adoption.passOnTakeovers();
+        Takeovers ofHeir = new Takeovers(disk);
+        ofHeir.addAll(lastTo(peer).getTakeovers());
+        assertThat(ofHeir.through(List.of(peer))).isEqualTo(7);
+        adoption.passOnTakeovers();
+        assertThat(sentTo(peer)).isEmpty();
+    }
+
+    @Test
+    void shouldRememberTheLatestTakeovers() {
+        takeovers.add(peer, 0);
+        assertThat(disk.writes).isOne();
+        IntStream.rangeClosed(0, 1024).forEach(i -> takeovers.add(new NodeId("n" + i), 1));
+        assertThat(disk.rows(Table.TAKEOVERS)).map(Row::key).hasSize(1024).doesNotContain("n0");
+    }
+
+    @Test
+    void shouldNeedRoomOnlyForUnknownJobs() {
+        assertThat(takes(JOB_BYTES - 1, job())).isFalse();
+        assertThat(takes(JOB_BYTES, job())).isTrue();
+        copy(peer, job);
+        assertThat(takes(-1, job)).isTrue();
+        assertThat(adoption.copyBytes()).isZero();
+        assertThat(takes(-1, new JobCopy(GROUP, job.message(), failed()))).isTrue();
+        assertThat(store.failed(GROUP)).isOne();
+    }
+
+    @Test
+    void shouldEvictTheFewestReplicasFirstButNotThoseOfTheSender() {
+        NodeId many = server("many");
+        NodeId few = server("few");
+        copy(many, job, job(), job());
+        copy(few, job());
+        copy(peer, job());
+        assertThat(takes(0, large(6))).isFalse();
+        assertThat(takes(bytes(1), large(2))).isTrue();
+        assertThat(sentTo(few)).hasSize(1);
+        assertThat(sentTo(many)).isEmpty();
+        assertThat(takes(0, large(2))).isTrue();
+        assertThat(adoption.hasCopy(job.id())).isTrue();
+        assertThat(takes(0, large(2))).isFalse();
+        assertThat(adoption.copyBytes()).isEqualTo(bytes(1));
+    }
+
+    @Test
+    void shouldDeclineAJobThatItIsSendingItself() {
+        store.send(admit(job));
+        assertThat(takes(PLENTY, job)).isFalse();
+    }
+
+    @Test
+    void shouldDeclineJobsThatItCannotKeep() {
+        disk.full.add(GROUP);
+        assertThat(hand(Handed.newBuilder().setToDisk(true), PLENTY, job).getAccepted())
+                .isFalse();
+        disk.setFailing(true);
+        assertThat(takes(PLENTY, job)).isFalse();
+        disk.setFailing(false);
+        peers.onDraining(SELF);
+        assertThat(takes(PLENTY, job)).isFalse();
+        assertThat(store.all()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepNothingForAnEqualAsASidecarOfServers() {
+        becomeSidecar();
+        server("above");
+        assertThat(copy(peer, job)).isFalse();
+        assertThat(takes(PLENTY, job)).isFalse();
+    }
+
+    @Test
+    void shouldSpillHandedJobsBeyondTheBacklogExceptLeasedOnes() {
+        admit(63, GROUP);
+        assertThat(hand(Handed.newBuilder().setToDisk(true), 0, job, job(), job(), job(GROUP, lease(1, 5)))
+                        .getOwnedBytes())
+                .isEqualTo(bytes(67));
+        assertThat(store.spilled()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldSpillHandedDelayedJobsBeyondTheirShare() {
+        admit(49, GROUP, delayed(HOUR));
+        admit(20, GROUP);
+        takes(PLENTY, job, job(GROUP, delayed(HOUR)));
+        assertThat(store.spilled(Table.DELAYED_JOBS, GROUP)).isOne();
+        assertThat(store.get(job.id())).isNotNull();
+    }
+
+    @Test
+    void shouldSpillStoredReplicasWhenMemoryIsShort() {
+        admit(64, GROUP);
+        effects.memoryBytes = bytes(80);
+        adoption.adoptStored(List.of(job));
+        adoption.adoptStored(List.of(job()));
+        assertThat(store.spilled()).isOne();
+        assertThat(store.get(job.id()).state()).isEqualTo(State.UNCERTAIN);
+    }
+
+    @Test
+    void shouldNotWaitForALaggingStandbyWhileTheSenderDrains() {
+        standby.lags = true;
+        assertThat(takesKeys(KeyParcel.newBuilder(), PLENTY)).isEmpty();
+        peers.onDraining(peer);
+        assertThat(takesKeys(KeyParcel.newBuilder(), PLENTY)).containsExactly(true);
+    }
+
+    @Test
+    void shouldTakeKeysIfThoseWithoutReplicasFit() {
+        copy(peer, Copy.newBuilder().addIds(ids(1)));
+        TestPeers.setLinked(peers, peer, false);
+        disk.isOn = false;
+        assertThat(takesKeys(KeyParcel.newBuilder().setToDisk(true), PLENTY)).containsExactly(false);
+        assertThat(takesKeys(KeyParcel.newBuilder(), JOB_BYTES + 255)).containsExactly(false);
+        assertThat(takesKeys(KeyParcel.newBuilder(), JOB_BYTES + 256)).containsExactly(true);
+        assertThat(store.memory()).isEqualTo(JOB_BYTES + 3 * 128);
+    }
+
+    @Test
+    void shouldTakeOverFromRelease02OnlyWithAllItsNotes() {
+        copy(peer, job);
+        adoption.onTakeOver(peer, 2);
+        assertThat(tookOver().getAccepted()).isFalse();
+        adoption.onTakeOver(peer, 1);
+        assertThat(tookOver().getOwnedBytes()).isEqualTo(JOB_BYTES);
+    }
+}

@@ -1,0 +1,154 @@
+package io.nexusd.core.jobs.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.store.Job.State;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobStatus;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeyQueuesTest extends JobFixture {
+    private static final String NARROW = "$share/w/j/1";
+    private final KeyQueues keys = store.keyQueues();
+
+    @BeforeEach
+    void holdTheKeys() {
+        keys.setHeld("w", true);
+    }
+
+    private boolean isOffered(Job job) {
+        store.tick();
+        readPages(false, store::advanceKeys);
+        StoreInvariants.checkMemory(store);
+        return job.state() == State.WAITING;
+    }
+
+    private Job first() {
+        Job job = admit(ordered("k"));
+        assertThat(isOffered(job)).isTrue();
+        return job;
+    }
+
+    private Job in(String key) {
+        group(key);
+        return admit(new JobCopy(key, ordered("k").message(), JobStatus.NEW));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHoldTheKeyOfADeletedJobForItsLease(boolean isPolled) {
+        Job running = first();
+        Job next = admit(ordered("k"));
+        if (isPolled) {
+            store.detach(running, JobStatus.leased(1, new JobStatus.Lease(1, 700), "", nowNs));
+            store.replace(List.of(running), outcome -> {});
+        } else {
+            store.lease(running, SELF, 700);
+            store.drop(running, Removal.DELETED);
+        }
+        assertThat(isOffered(admit(ordered("other")))).isTrue();
+        assertAfter(700, () -> isOffered(next));
+    }
+
+    @Test
+    void shouldBlockAJobWhileThisNodeIsNotTheHolder() {
+        Job job = first();
+        keys.setHeld("w", false);
+        assertThat(keys.hasChanged()).isTrue();
+        assertThat(isOffered(job)).isFalse();
+        assertThat(keys.blocker(job)).isEmpty();
+        assertThat(store.queue(GROUP).oldest()).isEqualTo(job);
+    }
+
+    @Test
+    void shouldLetAnEarlierJobWaitForTheRunningOne() {
+        JobCopy retried = ordered("k");
+        Job running = first();
+        store.lease(running, SELF, 0);
+        Job earlier = admit(retried);
+        assertThat(keys.blocker(earlier)).contains(running);
+        assertThat(keys.sameKey(running)).containsExactly(earlier, running);
+        store.retry(running, JobStatus.NEW, false);
+        assertThat(keys.blocker(running)).contains(earlier);
+        assertThat(isOffered(earlier)).isTrue();
+    }
+
+    @Test
+    void shouldNotWaitForTheRemovalOfALaterJob() {
+        Job job = first();
+        standby.lags = true;
+        store.drop(admit(ordered("k")), Removal.DELETED);
+        assertThat(isOffered(job)).isTrue();
+    }
+
+    @Test
+    void shouldNumberJobsAboveAllKnownOnes() {
+        long known = first().order.number();
+        assertThat(List.of(keys.nextNumber(1), keys.nextNumber(known + 9))).containsExactly(known + 1, known + 9);
+    }
+
+    @Test
+    void shouldChargeKeysAndTheirJobs() {
+        first();
+        admit(ordered("k"));
+        assertThat(store.memory() - store.bytes()).isEqualTo(176 + 2 * (112 + 1));
+        store.purge(GROUP, Removal.DELETED);
+        assertThat(store.memory()).isZero();
+        assertThat(keys.groups()).isEmpty();
+    }
+
+    @Test
+    void shouldCountAKeyAsMovingForFiveSecondsAfterItsLastEnd() {
+        Job job = first();
+        BooleanSupplier isStalled = () -> !keys.isMoving(group(GROUP), "k", nowNs);
+        assertThat(isStalled.getAsBoolean()).isTrue();
+        worker(GROUP);
+        pass(SECOND);
+        admit(ordered("k"));
+        assertAfter(4 * SECOND, isStalled);
+        store.complete(job, true);
+        assertAfter(5 * SECOND, isStalled);
+    }
+
+    @Test
+    void shouldShareKeysAmongDisjointFilters() {
+        first();
+        assertThat(isOffered(in("$share/w/x"))).isFalse();
+    }
+
+    @Test
+    void shouldShareKeysAmongOverlappingFiltersOnlyWithTheSameWorkers() {
+        Job first = first();
+        Job second = in(NARROW);
+        assertThat(isOffered(second)).isTrue();
+        worker(GROUP, NARROW);
+        assertThat(isOffered(second)).isFalse();
+        assertThat(isOffered(first)).isTrue();
+        worker(NARROW);
+        assertThat(isOffered(second)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldOrderAThirdFilterWithTheRivalThatWasServedLast(boolean hasWorker) {
+        first();
+        pass(1);
+        if (hasWorker) {
+            worker(NARROW);
+            pass(1);
+            groups.touch(group(GROUP));
+        }
+        store.advanceKeys();
+        Job served = in(NARROW);
+        Job third = in("$share/w/x");
+        assertThat(isOffered(served)).isTrue();
+        assertThat(keys.blocker(third)).contains(served);
+    }
+}

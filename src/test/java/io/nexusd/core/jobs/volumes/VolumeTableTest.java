@@ -1,0 +1,111 @@
+package io.nexusd.core.jobs.volumes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.Sighting;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VolumeTableTest extends JobFixture {
+    private final NodeId peer = server("a");
+    private VolumeTable table = new VolumeTable(parts);
+    private int generation = 1;
+
+    @BeforeEach
+    void meet() {
+        assertThat(table.begin(generation)).isFalse();
+        table.onMet(peer, "v");
+        join();
+    }
+
+    private Volume restart() {
+        table = new VolumeTable(parts);
+        disk.rows(Table.VOLUMES).forEach(table::restore);
+        assertThat(table.begin(++generation)).isTrue();
+        return table.get("v");
+    }
+
+    private boolean isCleared() {
+        table.review(ns(10 * MINUTE));
+        return table.get("v").isCleared;
+    }
+
+    @Test
+    void shouldContinueWithoutOneMissingVolume() {
+        assertThat(restart().wasRunning).isTrue();
+        assertAfter(5 * SECOND, this::isCleared);
+        assertThat(restart().wasRunning).isFalse();
+    }
+
+    @Test
+    void shouldWaitWhileSeveralAreMissingAndWarnOnce() {
+        table.onMet(server("b"), "w");
+        restart();
+        assertAfter(10 * MINUTE, this::isCleared);
+        assertThat(effects.events).singleElement().asString().contains("directory of a;");
+    }
+
+    @Test
+    void shouldNotCountVolumesThatHadLeftAsMissing() {
+        table.onDown(table.onMet(server("b"), "w"), 0);
+        NodeId draining = server("c");
+        table.onMet(draining, "x");
+        peers.onDraining(draining);
+        isCleared();
+        restart();
+        assertAfter(5 * SECOND, this::isCleared);
+    }
+
+    @Test
+    void shouldWaitForAVolumeThatOutlastedItsDrain() {
+        peers.onDraining(SELF);
+        isCleared();
+        assertThat(restart().isMerged()).isFalse();
+        assertThat(restart().isMerged()).isFalse();
+        assertAfter(10 * MINUTE, this::isCleared);
+        assertThat(table.get("v").isMerged()).isTrue();
+    }
+
+    @Test
+    void shouldLearnFromAThirdNodeThatAVolumeRanLater() {
+        Volume volume = restart();
+        Sighting own =
+                Sighting.newBuilder().setProcess("self").setEndedAt(nowNs).build();
+        assertBeyond(2 * SECOND, () -> {
+            table.compare(List.of(
+                    own,
+                    Sighting.newBuilder()
+                            .setVolume("v")
+                            .setEndedAt(nowNs)
+                            .setAdoptedThrough(7)
+                            .build()));
+            return volume.row.getAhead();
+        });
+        assertThat(volume.adoptedThrough).isEqualTo(7);
+    }
+
+    @Test
+    void shouldTakeANewVolumeUnderAKnownNameForAReplacement() {
+        table.onMet(server("b"), "w");
+        restart();
+        table.onMet(peer, "new");
+        assertThat(restart().row.getReplaced()).isTrue();
+        assertThat(table.get("w").row.getReplaced()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"59999, true", "60000, false"})
+    void shouldMarkAVolumeThatFailsDuringARepair(long afterMs, boolean isStranded) {
+        table.onDown(table.onMet(server("b"), "w"), ns(MINUTE));
+        pass(afterMs);
+        table.onDown(table.get("v"), ns(MINUTE));
+        assertThat(restart().row.getStranded()).isEqualTo(isStranded);
+        assertThat(table.get("w").row.getStranded()).isFalse();
+    }
+}

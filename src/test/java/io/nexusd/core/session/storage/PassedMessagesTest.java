@@ -1,0 +1,42 @@
+package io.nexusd.core.session.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PassedMessagesTest {
+    private final PassedMessages passed = new PassedMessages();
+
+    @Test
+    void shouldKnowTheRangesBetweenGapsAlsoInAnotherCopy() {
+        passed.add("a", 2);
+        passed.onGap("a", 4);
+        List.of(4, 7, 9).forEach(number -> passed.add("a", number));
+        assertThat(List.of(passed.takeChange(), passed.takeChange())).containsExactly(true, false);
+        PassedMessages copy = new PassedMessages();
+        copy.addAll(passed.encode());
+        copy.addAll(passed.encode());
+        assertThat(IntStream.range(0, 11).filter(number -> copy.contains("a", number)))
+                .containsExactly(2, 3, 4, 7, 8, 9);
+        assertThat(copy.bytes()).isEqualTo(160);
+        assertThat(copy.takeChange()).isTrue();
+        assertThat(copy.hasAnyOf("a")).isTrue();
+        assertThat(copy.hasAnyOf("b")).isFalse();
+    }
+
+    @Test
+    void shouldForgetTheOldestClosedRangeFirst() {
+        PassedMessages earlier = new PassedMessages();
+        earlier.add("new", 9);
+        earlier.add("old", 1);
+        IntStream.range(0, 31).forEach(i -> passed.add("n" + i, 1));
+        passed.addAll(earlier.encode());
+        assertThat(Stream.of("old", "new", "n0").filter(passed::hasAnyOf)).containsExactly("new", "n0");
+        passed.add("x", 1);
+        passed.add("y", 1);
+        assertThat(Stream.of("new", "n0", "n1").filter(passed::hasAnyOf)).containsExactly("n1");
+    }
+}
