@@ -43,7 +43,8 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.10.1</asm.version>
+    <asm.version>9.11</asm.version>
+    <pitest.version>1.30.2</pitest.version>
     <grpc-java.version>1.85.1</grpc-java.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <nimbus.version>10.10</nimbus.version>
