@@ -33,6 +33,11 @@ public final class TestSettings {
     public List<String> adminHostNames = List.of();
 
     public Settings build() {
+        return build(Map.of());
+    }
+
+    /** The settings with further keys, whose values are given as in a file. */
+    public Settings build(Map<String, String> texts) {
         Map<String, Object> set = Map.ofEntries(
                 entry("node.name", "n1"),
                 entry("mesh.bind", "127.0.0.1"),
@@ -55,11 +60,16 @@ public final class TestSettings {
                 entry("delivery.default-message-ttl-ms", defaultTtlMs),
                 entry("delivery.ttl-reaper-interval-ms", reaperIntervalMs),
                 entry("retained.max-bytes", retainedMaxBytes));
-        return SettingsFactory.from(key -> set.containsKey(key.path())
-                ? set.get(key.path())
-                : DEFAULTS.computeIfAbsent(
-                        key.path(),
-                        path -> key.type().parse(key.defaultText()).value().orElseThrow()));
+        return SettingsFactory.from(key -> texts.containsKey(key.path())
+                ? key.type().parse(texts.get(key.path())).value().orElseThrow()
+                : set.containsKey(key.path())
+                        ? set.get(key.path())
+                        : DEFAULTS.computeIfAbsent(
+                                key.path(),
+                                path -> key.type()
+                                        .parse(key.defaultText())
+                                        .value()
+                                        .orElseThrow()));
     }
 
     /** The section {@code app} alone. */

@@ -1,10 +1,12 @@
 package io.nexusd.core.cluster;
 
+import io.nexusd.bus.Gossip;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rank;
 import io.nexusd.model.Settings;
+import java.util.Set;
 
 /** Changes a table of peers as membership and links do. */
 public final class TestPeers {
@@ -64,5 +66,10 @@ public final class TestPeers {
         peers.onUp(member);
         peers.setLinked(member.id(), true);
         peers.onGreeted(member.id());
+    }
+
+    /** Makes the mesh sparse. */
+    public static void setNeighbours(NotePeers peers, NodeId... neighbours) {
+        peers.setNeighbours(new Gossip.Neighbours(true, Set.of(neighbours)));
     }
 }

@@ -217,6 +217,16 @@ public abstract class JobFixture {
         return job(ORDER_KEY, key, JobHeaders.ORDER_NUMBER, Long.toString(clock.next()));
     }
 
+    /** An ordered job of exactly {@link #JOB_BYTES}. */
+    protected JobCopy ordered(String key, long number) {
+        String[] headers = {ORDER_KEY, key, JobHeaders.ORDER_NUMBER, Long.toString(number)};
+        group(GROUP);
+        return new JobCopy(
+                GROUP,
+                Packed.of(message(peers, disk.wallMs(), "j/1", 2 * JOB_BYTES - Job.bytes(message(headers)), headers)),
+                JobStatus.NEW);
+    }
+
     protected JobStatus delayed(long ms) {
         return JobStatus.due(0, ms, "", nowNs);
     }

@@ -8,6 +8,7 @@ import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
@@ -168,5 +169,29 @@ class KeyMeshTest {
                 .filteredOn(KeyNote::hasParcelTaken)
                 .map(KeyNote::getParcelTaken)
                 .containsExactly(false);
+    }
+
+    @Test
+    void shouldKeepThemUntilAnOpenPublishIsConfirmed() {
+        holder.work();
+        holder.disk.hangs = true;
+        List<Acceptance> answer = standby.submit("j/1", ORDER_KEY, "k");
+        mesh.beginDrain(holder);
+        assertThat(standby.node.open()).isZero();
+        holder.disk.hangs = false;
+        ordered = List.of(standby.await(answer).messageId());
+        assertKept(standby);
+    }
+
+    @Test
+    void shouldChooseNoHolderBeforeTheStandbyHasTakenOver() {
+        MeshNode third = mesh.withDisk("c");
+        holder.isFrozen = true;
+        third.lose(holder);
+        List<Acceptance> answer = third.submit("j/1", DEDUP_ID, "1");
+        mesh.pass(SECOND);
+        assertThat(answer).isEmpty();
+        mesh.kill(holder);
+        assertThat(third.await(answer).messageId()).isEqualTo(withId);
     }
 }

@@ -44,7 +44,7 @@ import java.util.stream.IntStream;
 /** One process of a {@link JobMesh}, with its publishers, workers and operators. An answer is a list that stays empty until it comes. */
 final class MeshNode {
     private static final List<Table> JOB_TABLES =
-            List.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.FAILED_JOBS);
+            List.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.FAILED_JOBS, Table.ORDERED_JOBS);
 
     private record Letter(NodeId from, Note note) {}
 

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetainedStoreTest {
@@ -204,5 +206,31 @@ class RetainedStoreTest {
         store.offer(retained("a", "", 2).sentBy(camera), 0);
         assertThat(store.exceedsLimit(List.of(retained("b", "x", 2).sentBy(camera))))
                 .isFalse();
+    }
+
+    @Test
+    void shouldWantOnlyVersionsThatItWouldKeep() {
+        store.offer(retained("a", "1", 10), 0);
+        Predicate<Envelope> wants = message -> store.wants(RetainedStore.version(message));
+        assertThat(wants.test(retained("b", "1", 5))).isTrue();
+        store.setLimits(1, store.bytes());
+        assertThat(Stream.of(
+                                retained("b", "1", 5),
+                                retained("b", "1", 20),
+                                retained("a", "1", 10),
+                                retained("a", "1", 20))
+                        .map(wants::test))
+                .containsExactly(false, true, false, true);
+        assertThat(store.offer(retained("a", "2", 11), 0)).isEqualTo(OfferResult.NEWER);
+        assertThat(store.timestampFor("a", 11)).isEqualTo(12);
+    }
+
+    @Test
+    void shouldFillPagesOfADigestWithWholeBuckets() {
+        List<Long> empty = store.bucketHashes();
+        List.of("a", "b", "c").forEach(topic -> store.offer(retained(topic, "1", 1), 0));
+        assertThat(store.digest(empty, 0, 2).nextBucket()).isEqualTo('c');
+        assertThat(store.digest(empty, 0, 0).versions()).hasSize(1);
+        assertThat(store.digest(empty, 'c', 2).nextBucket()).isZero();
     }
 }

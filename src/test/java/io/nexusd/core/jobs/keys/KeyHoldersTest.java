@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.store.Horizon;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
@@ -336,5 +337,14 @@ class KeyHoldersTest extends JobFixture {
         inquire();
         assertThat(claim.isReady()).isTrue();
         assertThat(holders.isRestoring("w")).isFalse();
+    }
+
+    @Test
+    void shouldTakeSpilledGroupsFromAHolderThatWouldNotFetchThem() {
+        TestPeers.add(peers, "old", RELEASE_0_4);
+        holders.learn(heldBy("old", 1).build());
+        holders.setSpilled(GROUP, true);
+        becomeHolder();
+        assertThat(store.horizons().get(GROUP).through()).isEqualTo(Horizon.UNKNOWN);
     }
 }

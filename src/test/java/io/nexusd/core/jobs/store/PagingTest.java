@@ -324,7 +324,7 @@ class PagingTest extends JobFixture {
         SpillPosition to = store.rows().position();
         spill(1, GROUP, status);
         assertThat(disk.rows(table))
-                .map(row -> from.precedes(table, row.number(), to))
+                .map(row -> from.precedes(table, row.number(), job(), to))
                 .containsExactly(false, false, true, true, false);
     }
 }

@@ -1,0 +1,86 @@
+package io.nexusd.core.retained;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Rank;
+import io.nexusd.proto.notes.Wire.RetainedStored;
+import io.vertx.core.Future;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RetainedCommitsTest extends JobFixture {
+    private final RetainedCommits commits = new RetainedCommits(peers);
+
+    private Future<Void> publish() {
+        commits.onPublish(message());
+        Future<Void> stored = commits.committed();
+        commits.advance();
+        return stored;
+    }
+
+    private NodeId withDisk(String name) {
+        return TestPeers.add(peers, name, Rank.SERVER_WITH_DISK);
+    }
+
+    @Test
+    void shouldTryEachKeeperOfTheSameRank() {
+        becomeSidecar();
+        server("lower");
+        List<NodeId> keepers = List.of(withDisk("a"), withDisk("b"));
+        Future<Void> stored = publish();
+        for (NodeId keeper : keepers) {
+            commits.onAnswer(
+                    keeper,
+                    RetainedStored.newBuilder()
+                            .setSerial(lastTo(keeper).getStoreRetained().getSerial())
+                            .setRefusal("full")
+                            .build());
+            commits.advance();
+        }
+        assertThat(stored.cause()).hasMessage("the server b cannot store the retained message: full");
+    }
+
+    @Test
+    void shouldWaitTenSecondsForASilentKeeper() {
+        NodeId keeper = withDisk("a");
+        Future<Void> stored = publish();
+        commits.onReset(server("b"));
+        commits.advance();
+        assertThat(sentTo(keeper)).hasSize(1);
+        TestPeers.setLinked(peers, keeper, false);
+        assertBeyond(10 * SECOND, () -> !commits.advance());
+        assertThat(stored.failed()).isTrue();
+    }
+
+    @Test
+    void shouldFailWithoutAKeeperOnlyOnASidecar() {
+        NodeId keeper = withDisk("a");
+        TestPeers.refuse(peers, keeper);
+        assertThat(publish().succeeded()).isTrue();
+        becomeSidecar();
+        assertThat(publish().cause()).isInstanceOf(RetainedPublishes.NoServerException.class);
+    }
+
+    @Test
+    void shouldRetireWhenTheServersHaveAgreedForFiveSecondsOrAfterThirty() {
+        RetainedDrain drain = new RetainedDrain(peers);
+        NodeId peer = server("a");
+        drain.handOver(0);
+        assertThat(drain.pending(true)).isEmpty();
+        peers.onRetiring();
+        pass(SECOND);
+        drain.onPeerDiffers(TestPeers.add(peers, "s", Rank.SIDECAR));
+        assertAfter(4 * SECOND, () -> drain.pending(true).isEmpty());
+        drain.onPeerDiffers(peer);
+        assertThat(drain.pending(true)).isEmpty();
+        drain.handOver(0);
+        for (int i = 0; i < 7; i++) {
+            pass(4 * SECOND);
+            drain.onPeerDiffers(peer);
+        }
+        assertAfter(2 * SECOND, () -> drain.pending(true).isEmpty());
+    }
+}
