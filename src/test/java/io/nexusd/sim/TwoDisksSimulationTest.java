@@ -8,6 +8,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.admin.GetGroupsRequest;
 import io.nexusd.proto.admin.GetGroupsResponse;
 import io.nexusd.proto.admin.JobGroup;
@@ -109,6 +110,41 @@ class TwoDisksSimulationTest {
         sim.run(ofSeconds(26));
         assertThat(other.take("w", "j/#")).containsExactlyInAnyOrderElementsOf(delayed);
         other.awaitBalance();
+    }
+
+    @ParameterizedTest(name = "with the header {0}")
+    @ValueSource(strings = {"plain", ORDER_KEY})
+    void shouldRestoreTheSecondCopyWhenNoStandbyHasMemoryForTwoBacklogs(String header) {
+        sim = JobDesk.mesh(11, 3, true)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("g0", "j0")
+                .declare("g1", "j1")
+                .declare("g2", "j2")
+                .up();
+        for (int node = 0; node < 3; node++) {
+            for (int key = 0; key < 25; key++) {
+                assertThat(desk(node)
+                                .publish(
+                                        GrpcClient.message("j" + node, "x".repeat(64 * 1024))
+                                                .putHeaders(header, "k" + key),
+                                        10))
+                        .allMatch(response -> response.getDisks() == 2);
+            }
+        }
+
+        lose(2);
+
+        sim.run(ofSeconds(10));
+        for (String group : List.of("g0", "g1", "g2")) {
+            sim.untilAsserted(() -> assertThat(desk(0).group(group))
+                    .extracting(JobGroup::getBacklog, JobGroup::getSingleCopy)
+                    .containsExactly(250L, 0L));
+        }
+        lose(1);
+        sim.awaitMesh().run(ofSeconds(2));
+        for (int node = 0; node < 3; node++) {
+            assertThat(desk(0).take("g" + node, "j" + node)).hasSize(250);
+        }
     }
 
     @Test

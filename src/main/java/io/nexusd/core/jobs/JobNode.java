@@ -52,6 +52,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.LeaseNote;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
@@ -285,7 +286,7 @@ public final class JobNode {
                 handover.onReport(from, outcomes);
             }
             case COPY -> adoption.onCopy(from, note.getCopy(), jobs, rules.backlogBytes(), roomBytes);
-            case COPIED -> replication.onVerdict(from, note.getCopied());
+            case COPIED -> onCopied(from, note.getCopied());
             case VOLUMES -> volumes.onNote(from, note.getVolumes());
             case KEYS -> onKeys(from, note, jobs);
             case GROUPS -> members.onGroups(from, note);
@@ -306,6 +307,14 @@ public final class JobNode {
             case CENSUS -> census.onCensus(from, note);
             case COUNTED -> census.onCounted(from, note.getCounted());
             default -> {}
+        }
+    }
+
+    private void onCopied(NodeId from, Wire.Verdict verdict) {
+        boolean hadStandby = replication.node().isPresent();
+        replication.onVerdict(from, verdict);
+        if (hadStandby && replication.node().isEmpty()) {
+            room.shed();
         }
     }
 

@@ -72,6 +72,8 @@ kubectl delete pod nexusd-2 --force --grace-period=0 --wait=false
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofSeconds(2))
                 .until(() -> unreplicated(kube, 3), jobs -> jobs == 0);
+        IntStream.range(0, 3)
+                .forEach(pod -> kube.awaitOutput(Kube.adminPage("nexusd-" + pod, "/metrics"), "nexusd_jobs_copies 2"));
     }
 
     private static double unreplicated(Kube kube, int pods) {

@@ -41,6 +41,7 @@ public final class OrderedSpill implements RowVisitor {
 
     private boolean isReading;
     private boolean isSupported;
+    private boolean isShedding;
 
     public OrderedSpill(JobParts parts, Room room) {
         this.parts = parts;
@@ -82,18 +83,26 @@ public final class OrderedSpill implements RowVisitor {
 
     private void onJoined(Job job) {
         Horizon horizon = horizons.get(job.id.group());
-        if (isOn()
-                && (horizon == null || !horizon.isFetching(job.order))
-                && lacksRoom(job)
-                && surplus.putIfAbsent(job, Job.bytes(job.message)) == null) {
+        if (isOn() && (horizon == null || !horizon.isFetching(job.order)) && lacksRoom(job)) {
+            add(job);
+        }
+    }
+
+    private void add(Job job) {
+        if (surplus.putIfAbsent(job, Job.bytes(job.message)) == null) {
             surplusBytes += Job.bytes(job.message);
         }
+    }
+
+    /** Spills a job although ordered jobs may be within their limit. */
+    void shed(Job job) {
+        isShedding = true;
+        add(job);
     }
 
     private boolean lacksRoom(Job job) {
         Group group = parts.groups().get(job.id.group());
         return group != null
-                && job.order.number() > Horizon.UNKNOWN
                 && (horizons.hides(job)
                         || !room.reserveKeyed(group, 0, true)
                         || !room.hasMemory(2L * MAX_PAGES * room.pageBytes())
@@ -105,6 +114,7 @@ public final class OrderedSpill implements RowVisitor {
         if (batch.isEmpty() && !isReading && !surplus.isEmpty() && surplusBytes >= room.pageBytes()) {
             collect();
         }
+        isShedding &= !batch.isEmpty();
         if (batch.isEmpty() || isReading) {
             return isReading;
         }
@@ -144,7 +154,9 @@ public final class OrderedSpill implements RowVisitor {
     }
 
     private void write(Job job) {
-        if ((job.state == Job.State.BLOCKED || job.state == Job.State.WAITING) && lacksRoom(job)) {
+        if ((job.state == Job.State.BLOCKED || job.state == Job.State.WAITING)
+                && job.order.number() > Horizon.UNKNOWN
+                && (isShedding || lacksRoom(job))) {
             horizons.obtain(run.group()).onSpilled(job.order);
             horizons.noteRows(run.group());
             room.stow(job);
