@@ -198,17 +198,18 @@ public final class Roaming {
      *
      * @param state in the encoding of its frontend
      * @param messages those that its client has yet to get, in order
-     * @param passed which messages it has ever taken in, in the encoding of the sessions; empty unless it is stored
+     * @param passed which messages it has ever taken in, in the encoding of the sessions; empty unless it is or was stored
+     * @param isStored whether it stays on the disk of its node until another one has taken it
      */
-    public record Parcel(Title epoch, Bytes state, List<Envelope> messages, Bytes passed) {
+    public record Parcel(Title epoch, Bytes state, List<Envelope> messages, Bytes passed, boolean isStored) {
         /** A session that is not stored. */
         public Parcel(Title epoch, Bytes state, List<Envelope> messages) {
             this(epoch, state, messages, Bytes.EMPTY);
         }
 
-        /** Whether it stays on the disk of its node until another one has taken it. */
-        public boolean isStored() {
-            return !passed.isEmpty();
+        /** A session that is stored unless {@code passed} is empty. */
+        public Parcel(Title epoch, Bytes state, List<Envelope> messages, Bytes passed) {
+            this(epoch, state, messages, passed, !passed.isEmpty());
         }
 
         public Parcel {

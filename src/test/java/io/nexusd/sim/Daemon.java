@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -142,10 +143,13 @@ final class Daemon {
         endNs = sim.world.nowNs();
         stopNs = Math.min(stopNs, endNs);
         held = held.with(Contents.of(sim, this));
-        heldAlone = sim.daemons.values().stream()
-                .filter(other -> other.end == null)
-                .map(other -> other.isSidecar ? Contents.of(sim, other).logsOnly() : Contents.of(sim, other))
-                .reduce(held, Contents::without);
+        heldAlone = withoutCopies(held);
+        if (wasKilled() && sim.nodes().stream().anyMatch(SimNode::isDraining)) {
+            // Its last answers are still on their way, and a draining node removes the jobs that they confirm.
+            Contents messages = new Contents(held.messages(), Set.of(), Set.of());
+            sim.world.after(
+                    World.MS + sim.timeline.delayNs(ip), () -> heldAlone = heldAlone.with(withoutCopies(messages)));
+        }
 
         if (draining != null) {
             draining.end(endNs);
@@ -162,6 +166,13 @@ final class Daemon {
         }
     }
 
+    private Contents withoutCopies(Contents contents) {
+        return sim.daemons.values().stream()
+                .filter(other -> other.end == null)
+                .map(other -> other.isSidecar ? Contents.of(sim, other).logsOnly() : Contents.of(sim, other))
+                .reduce(contents, Contents::without);
+    }
+
     long backlogBytes() {
         return Math.min(node().settings().jobs().backlogBytes(), sim.memoryBytes / 3);
     }
@@ -174,6 +185,11 @@ final class Daemon {
     /** Whether its data directory still exists. */
     boolean keepsDisk() {
         return hasDisk && diskLostNs == Timeline.OPEN;
+    }
+
+    /** Whether it may have jobs that {@link Contents} lacks, because they are only on its disk. */
+    boolean maySpill() {
+        return hasDisk && (sim.memoryBytes < Host.POD_BYTES || sim.settings.containsKey("jobs.backlog-bytes"));
     }
 
     boolean wasKilled() {

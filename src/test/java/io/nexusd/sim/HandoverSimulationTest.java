@@ -241,4 +241,22 @@ class HandoverSimulationTest {
         sim.worker("w", "j/#", 1);
         sim.checkNothingLost();
     }
+
+    /** The heir was frozen, so it takes the holder for a member until the drain is over. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldPassOnOrderedJobsThatHaveNoHolder(int draining) {
+        Simulation sim = new Simulation(1, 3).declare("w", "j").up();
+        Publisher publisher =
+                sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 5).awaitConfirmed();
+        sim.node(3 - draining).pause().endAfter(ofMillis(4400));
+        sim.run(ofMillis(100));
+
+        sim.node(0).vanish();
+        sim.node(draining).stop();
+
+        Worker worker = sim.worker("w", "j", 3 - draining);
+        sim.checkNothingLost();
+        assertThat(worker.done()).isEqualTo(publisher.confirmed());
+    }
 }

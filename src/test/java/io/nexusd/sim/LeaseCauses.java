@@ -26,7 +26,8 @@ final class LeaseCauses {
                 .filter(daemon -> daemon.startNs <= next.startNs()
                         && (next.holders().contains(daemon)
                                 || daemon.held.messages().contains(job)
-                                || daemon.equals(job.origin)))
+                                || daemon.equals(job.origin)
+                                || (daemon.maySpill() && daemon.endNs >= job.sentNs)))
                 .toList();
         Predicate<Span> divides = span -> reach.isPartition(span)
                 && (span.touches(last.at().ip) || holders.stream().anyMatch(holder -> span.touches(holder.ip)));

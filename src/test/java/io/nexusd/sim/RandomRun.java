@@ -70,6 +70,9 @@ final class RandomRun {
 
     private static final int LARGE_JOB_BYTES = 64 * 1024;
 
+    /** About 20 jobs, so that those of each kind spill. */
+    private static final int SMALL_BACKLOG_BYTES = 10_000;
+
     final Simulation sim;
     private final SplittableRandom random;
     private final List<Step> steps;
@@ -110,6 +113,10 @@ final class RandomRun {
                     .subList(0, servers)
                     .forEach(node -> node.set("data.dir", "data").disk().setLatency(ofMillis(random.nextInt(1, 30))));
         }
+        boolean spills = sim.hasDisks() && backlogPercent == 0 && random.nextInt(3) == 0;
+        if (spills) {
+            sim.set("jobs.backlog-bytes", SMALL_BACKLOG_BYTES);
+        }
         minCopies = random.nextInt(5) == 0 && servers > 1 ? 2 : 1;
         sim.set("jobs.min-copies", minCopies);
         steps = allowed.stream()
@@ -119,7 +126,7 @@ final class RandomRun {
                 .toList();
         sim.note(servers + " servers, " + (sim.nodes().size() - servers) + " sidecars, "
                 + (isSparse ? "sparse" : "full") + ", backlogs at " + backlogPercent + "%, "
-                + (sim.hasDisks() ? "disks, " : "") + "jobs.min-copies " + minCopies);
+                + (sim.hasDisks() ? "disks, " : "") + (spills ? "spilling, " : "") + "jobs.min-copies " + minCopies);
     }
 
     /** Runs all steps, and returns the broken promises. */

@@ -312,4 +312,20 @@ class SidecarStateSimulationTest {
         sim.await("a gap", ofSeconds(20), state::hasGap);
         assertThat(secured.denials()).isEmpty();
     }
+
+    @ParameterizedTest(name = "at node {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldRepeatNoMessageOfAThawedSidecarAtServersWithoutDisks(int server) {
+        Simulation sim = mesh(false, "sidecar").up();
+        Visits visits = new Visits(sim).come(2).leave();
+        Fault freeze = sim.node(2).pause();
+        sim.node(3).client().publishNumbers("t/a", 0, 5);
+        sim.run(ofSeconds(8));
+        visits.come(server);
+        sim.run(ofSeconds(35));
+
+        freeze.end();
+
+        assertAllOnce(visits.leave(), 5);
+    }
 }

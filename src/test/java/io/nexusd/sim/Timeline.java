@@ -112,6 +112,14 @@ final class Timeline {
         return spans;
     }
 
+    /** The most that slow links add to the packets of a machine at present. */
+    long delayNs(String ip) {
+        return spans.stream()
+                .filter(span -> span.isOpen() && span.touches(ip))
+                .mapToLong(span -> span.roundTripNs / 2)
+                .sum();
+    }
+
     boolean hasSilentEnd() {
         return spans.stream()
                 .anyMatch(

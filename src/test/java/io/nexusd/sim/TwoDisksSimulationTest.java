@@ -344,4 +344,39 @@ class TwoDisksSimulationTest {
         worker.takes(ofMillis(1));
         sim.checkNothingLost();
     }
+
+    @ParameterizedTest(name = "node {0} starts first")
+    @ValueSource(ints = {1, 2})
+    void shouldRememberIdsWhoseStandbyStartsLaterThanAnotherNode(int first) {
+        mesh(10, 3).up();
+        put(0, 1, 2, DEDUP_ID, "d");
+        sim.run(ofSeconds(2));
+        sim.nodes().forEach(SimNode::vanish);
+
+        sim.node(first).start();
+        sim.run(ofSeconds(3));
+        sim.up(3 - first);
+
+        assertThat(desk(first)
+                        .client()
+                        .publish(GrpcClient.message("j/a", "").putHeaders(DEDUP_ID, "d"))
+                        .getDuplicate())
+                .isTrue();
+    }
+
+    @ParameterizedTest(name = "node {0} stays")
+    @ValueSource(ints = {1, 2})
+    void shouldRememberIdsWhoseHolderAndStandbyAreKilled(int survivor) {
+        mesh(11, 3).up();
+        put(0, 1, 2, DEDUP_ID, "d");
+        sim.run(ofSeconds(2));
+
+        sim.select(0, 3 - survivor).forEach(node -> sim.after(ofSeconds(10), node.kill()::start));
+
+        assertThat(desk(survivor)
+                        .client()
+                        .publish(GrpcClient.message("j/a", "").putHeaders(DEDUP_ID, "d"))
+                        .getDuplicate())
+                .isTrue();
+    }
 }

@@ -72,9 +72,12 @@ final class Parcels {
         piece.setOffset(piece.getOffset() + piece.getMessagesCount());
         piece.clearMessages().addAllMessages(PackedCodec.encode(packed, nowNs));
         if (piece.getOffset() + part.size() == parcel.messages().size()) {
-            piece.setLast(true)
-                    .setState(EnvelopeEncoder.toProto(parcel.state()))
-                    .setPassed(EnvelopeEncoder.toProto(parcel.passed()));
+            piece.setLast(true).setState(EnvelopeEncoder.toProto(parcel.state()));
+            if (parcel.isStored()) {
+                piece.setPassed(EnvelopeEncoder.toProto(parcel.passed()));
+            } else {
+                piece.setPassedUnstored(EnvelopeEncoder.toProto(parcel.passed()));
+            }
         }
         int bytes = piece.getState().size()
                 + part.stream().mapToInt(Envelope::memoryBytes).sum();
@@ -113,8 +116,9 @@ final class Parcels {
             return Optional.empty();
         }
         Bytes state = Bytes.wrap(piece.getState().toByteArray());
-        Bytes passed = Bytes.wrap(piece.getPassed().toByteArray());
-        return Optional.of(new Parcel(piece.getTitle(), state, messages, passed));
+        boolean isStored = !piece.getPassed().isEmpty();
+        Bytes passed = Bytes.wrap((isStored ? piece.getPassed() : piece.getPassedUnstored()).toByteArray());
+        return Optional.of(new Parcel(piece.getTitle(), state, messages, passed, isStored));
     }
 
     /** Forgets the pieces of the parcel that a member is sending. */

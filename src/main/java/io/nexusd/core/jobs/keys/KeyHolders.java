@@ -427,9 +427,16 @@ public final class KeyHolders {
         }
     }
 
-    /** If no running node has seen the holder end, its standby has not taken over, and the keys are on their disks. */
+    /** If no running node has seen the holder end, or its standby has ended too, the keys are on their disks. */
     private boolean awaitsDirectories(KeyClaim claim, KeyState others) {
-        boolean waits = !others.getKnewHolder()
+        Set<String> directories = claim.holder.getDirectoriesMap().keySet();
+        boolean lacksBoth = directories.size() > 1
+                && !hasKeys(claim)
+                && !others.getHasKeys()
+                && directories.stream()
+                        .noneMatch(process ->
+                                isRunning(process) || others.getProcessesList().contains(process));
+        boolean waits = (lacksBoth || !others.getKnewHolder())
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
         List<String> before = claim.awaited;
         claim.awaited = claim.holder.getDirectoriesMap().entrySet().stream()

@@ -75,6 +75,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** The names for which the nodes of the workers are being asked. */
     private final Set<String> inquiring = new HashSet<>();
 
+    /** By their former owner, the jobs that wait for a link to it. */
+    private final Map<NodeId, List<Job>> returning = new HashMap<>();
+
     private long retryNs;
     private boolean hasInquired;
     private boolean isFinal;
@@ -109,6 +112,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** Sends what the windows allow; returns whether jobs remain on a draining node. */
     public boolean advance() {
         hasInquired &= !store.isEmpty() && !peers.isDraining(peers.self());
+        returning.entrySet().removeIf(jobs -> trySendingBack(jobs.getKey(), jobs.getValue()));
         transfer.advance();
         if (!peers.isDraining(peers.self())) {
             boolean movesUp = !store.isEmpty() && peers.placement().isOutranked();
@@ -118,10 +122,10 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
             return movesUp;
         }
         if (!store.isEmpty()) {
-            // Ordered jobs go to the holder of their group instead.
+            // Ordered jobs go to the holder of their group instead. As a last resort, an heir passes them on.
             transfer.place(
                     member -> keepsOptions(member) && !(isShortOfTime && full.contains(member) && hasLowerHeir(member)),
-                    () -> nextParcel(job -> !job.isInOrder()));
+                    () -> nextParcel(job -> !job.isInOrder() || isShortOfTime));
             transfer.place(
                     member -> !keepsOptions(member) && suits(member),
                     () -> nextParcel(job -> !job.hasOptions(peers.clock())));
@@ -156,6 +160,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** Null if no job can leave at present. */
     private Parcel nextParcel(Predicate<Job> mayLeave) {
         List<Job> jobs = collect(RESTING, mayLeave);
+        if (jobs.isEmpty() && isShortOfTime) {
+            jobs = collect(List.of(State.BLOCKED), mayLeave);
+        }
         if (jobs.isEmpty() && (isFinal || hasInquired) && !grants.awaitsAnswers()) {
             jobs = collect(List.of(State.LEASED, State.UNCERTAIN), mayLeave);
         }
@@ -191,12 +198,21 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** Merges jobs with those of their former owner after a partition. Ordered ones meet at their holder instead. */
     void sendBack(NodeId owner, List<Job> jobs) {
         if (peers.has(owner, Capability.JOB_LEASES) && !peers.placement().isBelow(owner)) {
-            List<Job> resting = jobs.stream()
-                    .filter(job -> !job.isInOrder() && !job.mayRun() && !job.isLeaving())
-                    .toList();
-            resting.forEach(store::send);
-            divide(resting, parcel -> transfer.send(owner, new Parcel(Optional.empty(), parcel, List.of())));
+            returning.computeIfAbsent(owner, first -> new ArrayList<>()).addAll(jobs);
         }
+    }
+
+    /** The owner's link to this node may be up before the link back. Returns whether nothing is left to do. */
+    private boolean trySendingBack(NodeId owner, List<Job> jobs) {
+        if (!peers.isReachable(owner)) {
+            return !peers.isMember(owner);
+        }
+        List<Job> resting = jobs.stream()
+                .filter(job -> job.isOpen() && !job.isInOrder() && !job.mayRun() && !job.isLeaving())
+                .toList();
+        resting.forEach(store::send);
+        divide(resting, parcel -> transfer.send(owner, new Parcel(Optional.empty(), parcel, List.of())));
+        return true;
     }
 
     private static void divide(List<Job> jobs, Consumer<List<Job>> parcels) {

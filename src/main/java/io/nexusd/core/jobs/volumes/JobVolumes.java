@@ -361,13 +361,19 @@ public final class JobVolumes implements Replication.Volumes {
     /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk. */
     public Stream<NodeId> ownersOfKeys() {
         return found.all().stream()
-                .filter(replicas -> replicas.getHasKeys() && isDue(replicas))
+                .filter(replicas -> replicas.getHasKeys() && (isDue(replicas) || isUndecided(replicas)))
                 .map(replicas -> new NodeId(replicas.getOwner()));
     }
 
     private boolean isDue(StoredReplicas replicas) {
         Volume volume = volumes.get(replicas.getVolume());
         return volume != null && volume.isCleared && !peers.isDraining(peers.self());
+    }
+
+    /** A node that has started earlier may already go on without their owner. */
+    private boolean isUndecided(StoredReplicas replicas) {
+        Volume volume = volumes.get(replicas.getVolume());
+        return volume != null && !volume.wasSeen && !volume.isCleared && !volume.isAwaited;
     }
 
     private boolean isObsolete(StoredReplicas replicas) {

@@ -21,6 +21,9 @@ final class Volume {
     boolean wasRunning;
     /** Whether it is away, and is not waited for. */
     boolean isCleared;
+
+    /** Whether this node has decided to wait for it. */
+    boolean isAwaited;
     /** Whether its replicas on this node count as jobs of this node, and whether they are being counted for that. */
     boolean isServed;
 

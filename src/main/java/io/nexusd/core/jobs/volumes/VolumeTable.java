@@ -190,6 +190,7 @@ final class VolumeTable {
                 volume.isCleared = volume.row.getReplaced()
                         || awayNs >= waitNs
                         || (!volume.row.getAhead() && (missing <= 1 || !volume.wasRunning));
+                volume.isAwaited = !volume.isCleared;
                 if (volume.isCleared) {
                     volume.row.setAhead(false);
                     noteEnd(volume);

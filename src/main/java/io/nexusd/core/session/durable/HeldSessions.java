@@ -6,6 +6,7 @@ import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.storage.Journal;
+import io.nexusd.core.session.storage.PassedMessages;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Testament;
@@ -81,6 +82,9 @@ public final class HeldSessions<S> {
     /** One for each connection that waits for its session. */
     private final Map<Long, Consumer<Roaming.Decided>> claims = new HashMap<>();
 
+    /** The journals of the sessions that were stored before they came to this node, if it stores none. */
+    private final Map<String, Journal> unstored = new HashMap<>();
+
     private final Arrivals arrivals = new Arrivals();
     private long lastClaim;
     private boolean isSealed;
@@ -134,7 +138,7 @@ public final class HeldSessions<S> {
         } else {
             try {
                 kind.absorb(later, earlier);
-                store.journal(key).addPassed(earlier.passed());
+                unstored.getOrDefault(key, store.journal(key)).addPassed(earlier.passed());
                 store.journal(key).onHeadChanged();
             } catch (IllegalArgumentException e) {
                 countLost(earlier, "this node cannot take it over: " + e.getMessage());
@@ -152,6 +156,15 @@ public final class HeldSessions<S> {
     }
 
     private Parcel withPassed(Parcel parcel) {
+        Journal inMemory = unstored.remove(parcel.epoch().getKey());
+        if (inMemory != null) {
+            return new Parcel(
+                    parcel.epoch(),
+                    parcel.state(),
+                    parcel.messages(),
+                    inMemory.passed().encode(),
+                    false);
+        }
         Journal journal = store.journal(parcel.epoch().getKey());
         return journal.isOn() && journal.isFrozenAs(parcel.epoch())
                 ? new Parcel(
@@ -214,9 +227,11 @@ public final class HeldSessions<S> {
         byKey.remove(epoch.getKey());
         if (parcel.isEmpty()) {
             store.delete(epoch.getKey());
+            unstored.remove(epoch.getKey());
         }
         kind.onChanged();
         bus.publish(Roaming.RELEASED, new Roaming.Released(epoch, parcel.map(this::withPassed), will));
+        charge();
     }
 
     private void onRelease(Roaming.Release release) {
@@ -268,6 +283,10 @@ public final class HeldSessions<S> {
     private void open(Parcel parcel, long arrivedNs) {
         try {
             Journal journal = store.open(parcel.epoch().getKey());
+            if (!journal.isOn() && !parcel.passed().isEmpty()) {
+                journal = Journal.unstored();
+                unstored.put(parcel.epoch().getKey(), journal);
+            }
             journal.addPassed(parcel.passed());
             add(parcel.epoch(), kind.open(parcel, arrivedNs, journal));
         } catch (IllegalArgumentException e) {
@@ -283,7 +302,11 @@ public final class HeldSessions<S> {
         if (isOpening) {
             vertx.setTimer(1, timer -> openDue());
         }
-        memory.set(arrivals.bytes());
+        charge();
+    }
+
+    private void charge() {
+        memory.set(arrivals.bytes() + (long) PassedMessages.MAX_BYTES * unstored.size());
     }
 
     private void refuse(Parcel parcel, String reason) {

@@ -127,6 +127,11 @@ public final class Mailbox {
         acknowledged.inFlight.keepIn(journal);
     }
 
+    /** Reports only the messages that the position passes. */
+    public void notePassedIn(Journal unstored) {
+        catchUp.keepIn(unstored);
+    }
+
     public Journal journal() {
         return journal;
     }

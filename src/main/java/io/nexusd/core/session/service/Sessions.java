@@ -192,6 +192,7 @@ public final class Sessions {
         if (journal.isOn()) {
             held.keepIn(journal, sink, moved.messages());
         } else {
+            session.mailbox().notePassedIn(journal);
             held.keepInMemory(moved.messages());
         }
         if (moved.position().isEmpty()) {

@@ -79,6 +79,7 @@ public final class Journal {
     private boolean hasMoved;
     private boolean wasBehind;
     private boolean isOn;
+    private boolean notesPassed;
     /** Whether the messages follow the mailbox. They stay as they are while the session is on its way to another node. */
     private boolean isFollowing;
 
@@ -89,6 +90,14 @@ public final class Journal {
         this.onChanged = onChanged;
         isOn = disk != null;
         isFollowing = isOn;
+        notesPassed = isOn;
+    }
+
+    /** That of a session in memory which may have a stored copy elsewhere. It notes only what has passed, for the merge with that copy. */
+    public static Journal unstored() {
+        Journal journal = new Journal(null, null, null, null);
+        journal.notesPassed = true;
+        return journal;
     }
 
     /** Whether the session is stored. */
@@ -136,21 +145,21 @@ public final class Journal {
 
     /** The position moves past a message. */
     public void onPassed(Envelope message) {
-        if (isOn) {
+        if (notesPassed) {
             passed.add(message.source(), message.number());
         }
     }
 
     /** Messages of an origin after this number are lost. */
     public void onGap(String origin, long after) {
-        if (isOn) {
+        if (notesPassed) {
             passed.onGap(origin, after);
         }
     }
 
     /** Adds what the session, or a copy that is merged into it, has taken in elsewhere. */
     public void addPassed(Bytes encoded) {
-        if (isOn) {
+        if (notesPassed) {
             passed.addAll(encoded);
         }
     }
@@ -163,7 +172,7 @@ public final class Journal {
     public boolean knows(Envelope message) {
         Stored known = isOn ? messages.find(message) : null;
         return (known != null && references.contains(known))
-                || (isOn && passed.contains(message.source(), message.number()));
+                || (notesPassed && passed.contains(message.source(), message.number()));
     }
 
     /** Whether messages were loaded that wait for a subscription. */
@@ -283,6 +292,7 @@ public final class Journal {
     /** Ends the journal. The caller deletes its rows. */
     void close() {
         isOn = false;
+        notesPassed = false;
         isFollowing = false;
         changedMessages = null;
         references.drain(messages::release);

@@ -19,6 +19,8 @@ public final class PassedMessages {
     private static final int MAX_RUNS = 32;
     private static final int RUN_BYTES = 80;
 
+    public static final int MAX_BYTES = MAX_RUNS * RUN_BYTES;
+
     /** The oldest first. */
     private final List<Run> closed = new ArrayList<>(0);
     /** The runs that grow, by origin. */
