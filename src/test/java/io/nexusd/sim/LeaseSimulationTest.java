@@ -360,4 +360,25 @@ class LeaseSimulationTest {
         sim.await("the successor", () -> runs.contains("start k2"));
         assertThat(runs).containsExactly("start k1", "end k1", "start k2");
     }
+
+    @Test
+    void shouldMoveNoJobPastARunningOneBeforeItsNodeHasLoadedThem() {
+        sim = JobDesk.mesh(10, 2, true).up();
+        desk = new JobDesk(sim, 0);
+        worker(ofSeconds(25), 0);
+        put("k1", "k");
+        put("k2", "k");
+        sim.run(ofSeconds(1));
+        desk.take("target", "j/#");
+        sim.nodes().forEach(SimNode::kill);
+        sim.node(0).start();
+        sim.run(ofSeconds(1));
+        sim.after(ofSeconds(1), sim.node(1)::start);
+
+        desk.act("MoveJobs", JobDesk.all("w").setTo("target"));
+
+        assertThat(desk.take("target", "j/#")).isEmpty();
+        sim.await("the end of the first job", () -> runs.contains("end k1"));
+        assertThat(desk.take("target", "j/#")).hasSize(1);
+    }
 }

@@ -308,22 +308,24 @@ final class RandomRun {
     /** Overlapping faults excuse much, so the mesh recovers from each of the first ones. */
     private void takeSingleSteps() {
         List<Step> ends = steps.stream().filter(ENDS::contains).toList();
-        for (int left = steps.contains(Step.AIMED) ? random.nextInt(4) : 0; left > 0; left--) {
+        for (int left = steps.contains(Step.AIMED) ? random.nextInt(1, 5) : 0; left > 0; left--) {
             List<SimNode> running = sim.nodes().stream().filter(SimNode::isUp).toList();
             burst();
             take(random.nextBoolean() ? Step.AIMED : ends.get(random.nextInt(ends.size())));
             lastChange = sim.now();
             sim.await("the end of the drains", () -> running.stream().noneMatch(SimNode::isDraining));
-            sim.run(ofMillis(random.nextInt(7000)));
+            endsAfter(ofMillis(random.nextInt(7000)));
+            sim.run(lastEnd.minus(sim.now()));
             running.stream().filter(node -> !node.isUp()).forEach(SimNode::start);
             sim.run(Checker.SETTLE.plusSeconds(1));
+            model.repeatIds();
         }
     }
 
     /** Waits for a moment that chance would hardly meet, and returns a node that matters then. */
     private Optional<SimNode> aim() {
         List<Daemon> targets =
-                switch (random.nextInt(10)) {
+                switch (random.nextInt(12)) {
                     case 0, 1, 2 -> model.awaitRun();
                     case 3 -> model.awaitAbsence();
                     case 4 ->
@@ -333,6 +335,7 @@ final class RandomRun {
                         model.awaitCommand();
                         yield List.copyOf(sim.daemons.values());
                     }
+                    case 6, 7 -> awaitMissedMessages();
                     default ->
                         any(SimNode::isStarted).map(this::awaitConfirmation).stream()
                                 .toList();
@@ -353,10 +356,28 @@ final class RandomRun {
             case 1 -> publisher.publish("news/0", 3);
             default -> publisher.publish(UNATTENDED, 3);
         }
-        sim.world.runUntil(publisher::isAnswered, ReferenceModel.AIM.toNanos());
-        publisher.application().host.exit();
+        awaitAnswers(publisher);
         delay.ifPresent(Fault::end);
         return node.daemon();
+    }
+
+    /** Cuts off the node of a subscriber, and returns the origin of messages that it has to read from a log. */
+    private List<Daemon> awaitMissedMessages() {
+        Daemon reader = receivers.get(0).daemon();
+        Duration time = ofMillis(random.nextInt(7000, 24_000));
+        any(node -> node.ip().equals(reader.ip))
+                .ifPresent(node -> sim.isolate(sim.nodes().indexOf(node)).endAfter(time));
+        endsAfter(time);
+        sim.run(ofMillis(random.nextInt(7000)));
+        Optional<SimNode> origin = any(node -> node.isStarted() && !node.ip().equals(reader.ip));
+        origin.ifPresent(
+                node -> awaitAnswers(sim.publisher(sim.nodes().indexOf(node)).publish("news/0", 3)));
+        return origin.map(SimNode::daemon).stream().toList();
+    }
+
+    private void awaitAnswers(Publisher publisher) {
+        sim.world.runUntil(publisher::isAnswered, ReferenceModel.AIM.toNanos());
+        publisher.application().host.exit();
     }
 
     private void loseDisk() {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -75,6 +76,11 @@ final class ReferenceModel {
             case 6 -> jobs.repeat();
             default -> jobs.publish();
         }
+    }
+
+    /** Publishes some of the earlier ids again. */
+    void repeatIds() {
+        IntStream.range(0, 8).forEach(i -> jobs.repeat());
     }
 
     private ModelJobs operate() {

@@ -329,7 +329,11 @@ final class JobTask implements RowVisitor {
                             .setKey(keyOfRows())
                             .setRow(itsRow));
         }
-        return !isQuery() && change(job, state, true, false);
+        // An earlier process may have started another job of its key.
+        boolean mayKeyBeBusy = onDisk.element().table() == Table.JOBS
+                && state != JobState.STATE_FAILED
+                && OrderKey.of(job.message()) != null;
+        return !isQuery() && change(job, state, true, mayKeyBeBusy);
     }
 
     /** Most lists need only the first rows. */
