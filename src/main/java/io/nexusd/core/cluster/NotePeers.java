@@ -410,8 +410,9 @@ public final class NotePeers {
                 .orElse(id.value());
     }
 
+    /** The members that this node itself fails to reach. A rumour does not count, or all nodes would dial one that is overloaded. */
     List<NodeId> unreachable() {
-        return ids(peer -> !isReachable(peer));
+        return ids(peer -> !isReachable(peer) && (peer.isBroken || isNeighbour(peer.identity.id())));
     }
 
     public List<NodeId> reachable() {
