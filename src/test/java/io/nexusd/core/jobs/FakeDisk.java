@@ -38,7 +38,7 @@ public final class FakeDisk implements JobDisk {
     private final Deque<Runnable> callbacks = new ArrayDeque<>();
     private final LongSupplier nowMs;
 
-    FakeDisk(LongSupplier nowMs) {
+    public FakeDisk(LongSupplier nowMs) {
         this.nowMs = nowMs;
     }
 

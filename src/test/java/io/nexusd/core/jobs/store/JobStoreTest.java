@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.jobs.LoneNode;
+import io.nexusd.core.jobs.FakeDisk;
+import io.nexusd.core.jobs.RecordedEffects;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.store.Job.State;
@@ -118,12 +119,12 @@ class JobStoreTest {
     private long nowNs;
     private long lastNumber;
     private final MeshClock clock = new MeshClock(() -> nowNs, 1);
-    private final MemoryDisk disk = new MemoryDisk(() -> nowNs);
+    private final FakeDisk disk = new FakeDisk(() -> 1_000_000 + nowNs / 1_000_000);
     private final Mirror standby = new Mirror();
     private final JobStore store = new JobStore(
             new NotePeers(new NodeId("n"), clock, (to, note) -> {}),
             new GroupTable(clock, disk),
-            new LoneNode(),
+            new RecordedEffects(),
             disk,
             standby);
 
@@ -254,13 +255,13 @@ class JobStoreTest {
             assertThat(standby.jobs.keySet()).isEqualTo(model.keySet());
             assertThat(model.values().stream().map(job -> meaning(job.status)).toList())
                     .isEqualTo(standby.jobs.values().stream().map(this::meaning).toList())
-                    .isEqualTo(disk.of(Table.JOBS, GROUP).values().stream()
+                    .isEqualTo(disk.rows(Table.JOBS).stream()
                             .map(row -> meaning(store.rows().job(row).status()))
                             .toList());
         }
         store.remove(GROUP, Removal.DELETED);
         assertThat(store.memory()).isZero();
-        assertThat(disk.of(Table.JOBS, GROUP)).isEmpty();
+        assertThat(disk.rows(Table.JOBS)).isEmpty();
     }
 
     @Test
