@@ -44,7 +44,7 @@ public final class MutationRun implements Callable<Integer> {
     private int size = 200;
 
     @Option(names = "--seconds", description = "The processor time after which a mutant has survived.")
-    private double seconds = 60;
+    private double seconds = 20;
 
     @Option(names = "--only", description = "Takes only mutants whose names contain this regular expression.")
     private Pattern only = Pattern.compile(".*");

@@ -22,9 +22,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class Suite {
     private static final Pattern INCLUDED = Pattern.compile(
             "io\\.nexusd\\.(core\\.(jobs|retained|roaming|session\\.storage)\\..*|sim\\.\\w+Simulation)Test");
-    /** These are slow, about other features, or wait in real time. Leaving them out can only lower the score. */
+    /** These are slow, about other features, or in real time. Leaving them out can only lower the score. */
     private static final Pattern EXCLUDED = Pattern.compile(
-            ".*\\.(Random\\w*|Gossip|Gap|Link|Membership|Recovery|Replay|Resume|ReusedAddress|Sparse)SimulationTest|.*RetainedSyncTest");
+            ".*\\.(Random\\w*|Gossip|Gap|Link|Membership|Recovery|Replay|Resume|ReusedAddress|Sparse|Quiet|Starvation)SimulationTest|.*RetainedSyncTest");
 
     private final Launcher launcher = LauncherFactory.create();
 
