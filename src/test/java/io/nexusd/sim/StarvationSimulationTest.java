@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Meshes in which all nodes are short of CPU time. */
@@ -18,13 +17,6 @@ class StarvationSimulationTest {
     @Test
     void shouldAddNoWorkDuringAMinuteOfStarvation() {
         assertThat(starve(18, 16, 4)).isEmpty();
-    }
-
-    @Test
-    @Tag("load")
-    void shouldRecoverWithTwoHundredNodes() {
-        // A server has a link from most sidecars, so at this speed it is silent for most of the minute.
-        assertThat(starve(200, 32, 16)).isSubsetOf("n0", "n1", "n2");
     }
 
     @Test
@@ -40,7 +32,7 @@ class StarvationSimulationTest {
     }
 
     /** Returns the nodes that were removed in the meantime. */
-    private static Set<String> starve(int nodes, int fullMeshLimit, long dialsPerNode) {
+    static Set<String> starve(int nodes, int fullMeshLimit, long dialsPerNode) {
         Simulation sim = Members.machines(1, nodes, fullMeshLimit);
         sim.nodes().subList(3, nodes).forEach(node -> node.set("node.role", "sidecar"));
         for (SimNode node : sim.nodes()) {
