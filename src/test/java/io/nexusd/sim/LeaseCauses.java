@@ -52,6 +52,9 @@ final class LeaseCauses {
                         holders.stream()
                                 .anyMatch(holder -> holder.wasKilled() && isEdited(group, holder.endNs, holder.endNs)))
                 || excuses.apply(
+                        "repeated job: the only disk that recorded its end was destroyed",
+                        hasLostItsRecord(last, next, holders))
+                || excuses.apply(
                         "repeated job: a broken disk did not record its end",
                         timeline.any(
                                 span -> span.kind == Kind.DISK
@@ -68,6 +71,16 @@ final class LeaseCauses {
                 .filter(ended -> ended.equals(run.at()) || holders.contains(ended))
                 .mapToLong(ended -> ended.endNs + SETTLE_NS)
                 .reduce(reportedNs, Math::max);
+    }
+
+    /** A disk with the job was away from the run until the end of a daemon whose disk was destroyed. */
+    private boolean hasLostItsRecord(Run last, Run next, List<Daemon> holders) {
+        return reach.daemons().stream()
+                .filter(lost -> lost.diskLostNs <= next.startNs() && lost.endNs >= last.startNs())
+                .anyMatch(lost -> holders.stream()
+                        .anyMatch(away -> away.keepsDisk()
+                                && away.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
+                                && reach.restartNs(away) + Reach.REDIAL_NS >= lost.endNs));
     }
 
     /** A client needs seconds for each silent node that it tries, and a job waits only for one. */

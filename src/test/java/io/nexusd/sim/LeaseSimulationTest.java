@@ -381,4 +381,18 @@ class LeaseSimulationTest {
         sim.await("the end of the first job", () -> runs.contains("end k1"));
         assertThat(desk.take("target", "j/#")).hasSize(1);
     }
+
+    @Test
+    void shouldKeepAYoungLeaseOfAKeyThroughAPowerLoss() {
+        start(11, true);
+        worker(ofSeconds(20), 3);
+        put("k1", "k");
+        sim.run(Duration.ofMillis(100));
+
+        sim.nodes().forEach(SimNode::vanish);
+        sim.up(0, 1, 2);
+
+        assertThat(runs).containsExactly("start k1");
+        assertThat(desk.take("w", "j/#")).isEmpty();
+    }
 }

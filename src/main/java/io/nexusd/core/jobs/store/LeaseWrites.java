@@ -40,7 +40,10 @@ final class LeaseWrites {
     }
 
     void addRemote(Job job) {
-        if (job.holdMs > 0) {
+        if (job.order != null) {
+            // After a power loss, a second run would overlap with the first, or with the next job of its key.
+            unwritten.add(new Lease(job, clock.nowNs() + GRACE_NS));
+        } else if (job.holdMs > 0) {
             remote.add(new Lease(job, clock.nowNs() + REMOTE_GRACE_NS));
         }
     }
@@ -50,7 +53,7 @@ final class LeaseWrites {
         write.accept(job, job.running());
     }
 
-    /** Returns whether leases of this node wait for their time. For the others, the next tick is soon enough. */
+    /** Returns whether leases of this node or of ordered jobs wait for their time. For the others, the next tick is soon enough. */
     boolean advance(boolean isDraining) {
         writeDue(remote, clock.nowNs() + (isDraining ? REMOTE_GRACE_NS : 0));
         writeDue(unwritten, clock.nowNs());
