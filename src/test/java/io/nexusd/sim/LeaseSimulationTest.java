@@ -132,6 +132,21 @@ class LeaseSimulationTest {
         assertThatEachRanOnceInOrder();
     }
 
+    @ParameterizedTest(name = "key: ''{0}''")
+    @ValueSource(strings = {"", "k"})
+    void shouldAwaitTheClaimOfAJobThatBeganJustBeforeItsOwnerLostPower(String key) {
+        start(9, true);
+        put("job", key);
+        sim.run(ofSeconds(1));
+        worker(ofSeconds(45), 0, 4);
+        sim.await("the start", () -> !runs.isEmpty());
+        end(0, "vanish");
+        worker(ofSeconds(1), 2);
+
+        sim.run(ofSeconds(60));
+        assertThat(runs).containsExactly("start job", "end job");
+    }
+
     static LongStream seeds() {
         return Seeds.of(3);
     }

@@ -240,6 +240,18 @@ class TwoDisksSimulationTest {
     }
 
     @Test
+    void shouldNotWaitForTheLostVolumeOfTheOnlyServer() {
+        mesh(12, 2).node(1).set("node.role", "sidecar").set("data.dir", "");
+        sim.up();
+        put(1, 1, 1, ORDER_KEY, "k");
+        lose(0);
+        sim.up(0).run(ofSeconds(6));
+
+        List<String> later = put(1, 2, 1, ORDER_KEY, "k");
+        assertThat(desk(1).take("w", "j/#")).isEqualTo(later);
+    }
+
+    @Test
     void shouldKeepJobsWhenTheLastVolumeOfAShutdownIsLost() {
         mesh(5, 3).up();
         List<String> ids = put(0, 100, 2);

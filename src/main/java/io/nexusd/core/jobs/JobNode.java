@@ -385,6 +385,9 @@ public final class JobNode {
 
     /** A member was removed. To be called before the table of peers forgets it. */
     public void onDown(NodeId peer, RemovalReason reason) {
+        if (adoption.standsBy(peer)) {
+            grants.awaitClaims(peer);
+        }
         members.onDown(peer, reason);
         workers.onDown(peer);
         pollers.onReset(peer);

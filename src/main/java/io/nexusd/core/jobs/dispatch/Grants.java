@@ -76,6 +76,9 @@ public final class Grants {
     /** The unanswered inquiry of each node. Such a node gets no job, so that its answer covers all its leases. */
     private final Map<NodeId, Long> inquiries = new HashMap<>();
 
+    /** By group, until when workers may claim uncertain jobs. */
+    private final Map<String, Long> claimsUntilNs = new HashMap<>();
+
     private long lastInquiry;
     /** The last inquiry that went to many nodes at once. Unlike a direct note, it can be lost. */
     private long sharedInquiry;
@@ -115,7 +118,8 @@ public final class Grants {
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
             inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
-            store.resolve();
+            store.resolve(job -> !claimsUntilNs.containsKey(job.id.group())
+                    || job.status().delayMs(peers.clock().nowNs()) > 0);
         }
         for (GroupQueue queue : store.changed()) {
             attempts.expire(queue);
@@ -177,6 +181,9 @@ public final class Grants {
     /** To be called about once a second. */
     public void tick() {
         offers.keySet().removeIf(queue -> !queue.equals(store.queue(queue.group)));
+        isUncertain |= claimsUntilNs
+                .values()
+                .removeIf(untilNs -> untilNs - peers.clock().nowNs() <= 0);
         long soonNs = peers.clock().nowNs() + DUE_SOON_NS;
         for (GroupQueue queue : store.queues()) {
             if (queue.isDueBy(soonNs)) {
@@ -300,6 +307,19 @@ public final class Grants {
         store.queues().forEach(queue -> offerAgain(queue, node));
         if (!store.isEmpty()) {
             inquire(node);
+        }
+    }
+
+    /**
+     * An owner is about to be taken over, and may not have recorded the last leases of its own workers. Those notice a closed connection at
+     * once, but a silent one only after this node does.
+     */
+    public void awaitClaims(NodeId owner) {
+        if (!peers.isRefused(owner) && !peers.isDraining(owner)) {
+            long untilNs = peers.clock().nowNs() + Attempts.CLAIM_MS * 1_000_000L;
+            groups.all().stream()
+                    .filter(group -> group.workersOn(owner) > 0)
+                    .forEach(group -> claimsUntilNs.put(group.key, untilNs));
         }
     }
 

@@ -441,6 +441,9 @@ public final class KeyHolders {
         List<String> before = claim.awaited;
         claim.awaited = claim.holder.getDirectoriesMap().entrySet().stream()
                 .filter(node -> waits
+                        && !(disk.isOn()
+                                && processes.isEmpty()
+                                && node.getValue().equals(peers.name(peers.self())))
                         && !isRunning(node.getKey())
                         && !others.getProcessesList().contains(node.getKey()))
                 .map(Map.Entry::getValue)

@@ -190,6 +190,10 @@ public final class Adoption {
         return copies.owners().stream().anyMatch(owner -> copies.has(owner, job));
     }
 
+    public boolean standsBy(NodeId owner) {
+        return copies.count(owner) > 0;
+    }
+
     public long copyBytes() {
         return copies.bytes();
     }
@@ -263,6 +267,7 @@ public final class Adoption {
     /** The processes that a node names have ended, although they may still be members. It deletes the rows that the answer covers. */
     public void onReturned(NodeId from, Note question) {
         List<NodeId> owners = NodeId.all(question.getReturned().getOwnersList());
+        owners.stream().filter(this::standsBy).forEach(grants::awaitClaims);
         owners.forEach(this::adoptCopies);
         long through = takeovers.through(owners);
         Succeeded.Builder taken =

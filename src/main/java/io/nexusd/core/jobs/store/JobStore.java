@@ -116,9 +116,10 @@ public final class JobStore {
         job.takenFrom = null;
     }
 
-    /** Gives all uncertain jobs to the workers. */
-    public void resolve() {
-        select(job -> job.state == State.UNCERTAIN).forEach(job -> table.rest(job, Transition.RESOLVE));
+    /** Gives the uncertain jobs that meet a condition to the workers. */
+    public void resolve(Predicate<Job> isFree) {
+        select(job -> job.state == State.UNCERTAIN && isFree.test(job))
+                .forEach(job -> table.rest(job, Transition.RESOLVE));
     }
 
     /** Adds a spilled job. With the row 0, it gets a new one. */
