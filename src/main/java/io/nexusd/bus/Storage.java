@@ -6,6 +6,8 @@ import static io.nexusd.bus.Component.STORAGE;
 
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.Sender;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -123,8 +125,27 @@ public final class Storage {
         }
     }
 
-    /** A row. Only its writer knows the form of its state. */
-    public record Row(Table table, String key, long number, Bytes state, Optional<Envelope> message) {}
+    /**
+     * A row. Only its writer knows the form of its state.
+     *
+     * @param job has the message of a row that is being written. Unpacked, the messages of a whole backlog would not fit into the heap
+     */
+    public record Row(
+            Table table, String key, long number, Bytes state, Optional<Envelope> unpacked, Optional<JobCopy> job) {
+        public Row(Table table, String key, long number, Bytes state, Optional<Envelope> message) {
+            this(table, key, number, state, message, Optional.empty());
+        }
+
+        public static Row ofJob(Table table, String key, long number, Bytes state, JobCopy job) {
+            return new Row(table, key, number, state, Optional.empty(), Optional.of(job));
+        }
+
+        public Optional<Envelope> message() {
+            return job.isEmpty()
+                    ? unpacked
+                    : job.map(copy -> copy.message().unpack().sentBy(Sender.named(copy.principal())));
+        }
+    }
 
     /** The rows of a key from one number to another, both included. */
     public record Range(Table table, String key, long from, long to) {}

@@ -90,7 +90,13 @@ public final class Disk {
     /** Inserts or replaces a row. The message may be null. */
     public void put(Table table, String key, long number, Bytes state, Envelope message) {
         if (isOn) {
-            pending.put(new Row(table, key, number, state, Optional.ofNullable(message)));
+            put(new Row(table, key, number, state, Optional.ofNullable(message)));
+        }
+    }
+
+    public void put(Row row) {
+        if (isOn) {
+            pending.put(row);
             schedule();
         }
     }

@@ -314,7 +314,7 @@ public final class JobNode {
         boolean hadStandby = replication.node().isPresent();
         replication.onVerdict(from, verdict);
         if (hadStandby && replication.node().isEmpty()) {
-            room.shed();
+            paging.onDeclined();
         }
     }
 

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -95,6 +96,7 @@ final class JobMesh {
         nodes.removeAll(List.of(killed));
         for (MeshNode node : killed) {
             node.disk.powerOff();
+            nodes.forEach(other -> TestPeers.refuse(other.peers, node.id));
             nodes.forEach(other -> other.lose(node));
         }
         settle();

@@ -171,7 +171,7 @@ public final class Kube implements AutoCloseable {
             // A pod may end while its log is read.
             String state = run("""
                     kubectl get pods,events -o wide
-                    for pod in $(kubectl get pods -o name); do kubectl logs --all-containers --prefix "$pod" || true; done
+                    for pod in $(kubectl get pods -o name); do kubectl logs --all-containers --prefix "$pod" || true; kubectl logs --previous --prefix "$pod" || true; done
                     kubectl delete statefulsets,daemonsets,deployments,jobs,pods --all --now --wait=false
                     kubectl delete namespace $namespace --ignore-not-found --timeout=4m
                     """);

@@ -33,6 +33,10 @@ public interface JobDisk {
     /** Inserts or replaces a row. The message may be null. */
     void put(Table table, String key, long number, Bytes state, Envelope message);
 
+    default void put(Row row) {
+        put(row.table(), row.key(), row.number(), row.state(), row.message().orElse(null));
+    }
+
     void delete(Table table, String key, long from, long to);
 
     /** Runs an action, perhaps at once, when the changes so far are committed or have failed. It gets the failure. */

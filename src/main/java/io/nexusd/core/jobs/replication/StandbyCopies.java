@@ -251,7 +251,7 @@ final class StandbyCopies {
     /** Removes and returns the copies of an owner. */
     Collection<JobCopy> take(NodeId owner) {
         Kept kept = byOwner.remove(owner);
-        Collection<JobCopy> jobs = kept == null ? List.of() : kept.jobs.values();
+        Collection<JobCopy> jobs = kept == null ? List.of() : new ArrayList<>(kept.jobs.values());
         jobs.forEach(this::uncount);
         if (kept != null && kept.stored != null) {
             kept.stored.delete();

@@ -72,6 +72,11 @@ record JobStorage(Disk disk, DirectoryClock clock, Runnable wake) implements Job
     }
 
     @Override
+    public void put(Row row) {
+        disk.put(row);
+    }
+
+    @Override
     public void delete(Table table, String key, long from, long to) {
         disk.delete(table, key, from, to);
     }

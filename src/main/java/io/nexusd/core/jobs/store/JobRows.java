@@ -9,7 +9,6 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
-import io.nexusd.model.Sender;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -87,12 +86,7 @@ final class JobRows {
 
     void update(Job job, JobStatus status) {
         if (job.row != 0) {
-            disk.put(
-                    Table.JOBS,
-                    job.id.group(),
-                    job.row,
-                    state(status),
-                    job.message.unpack().sentBy(Sender.named(job.principal)));
+            disk.put(Row.ofJob(Table.JOBS, job.id.group(), job.row, state(status), job.copy()));
         }
     }
 
@@ -148,12 +142,7 @@ final class JobRows {
                     case ORDERED_JOBS -> OrderKey.of(job.message()).number();
                     default -> ++last;
                 };
-        disk.put(
-                table,
-                job.group(),
-                row,
-                state(job.status()),
-                job.message().unpack().sentBy(Sender.named(job.principal())));
+        disk.put(Row.ofJob(table, job.group(), row, state(job.status()), job));
         return row;
     }
 

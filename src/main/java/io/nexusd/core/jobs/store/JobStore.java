@@ -367,11 +367,11 @@ public final class JobStore {
     }
 
     /** Moves a job to the disk alone. The caller tells the standby once that is committed. */
-    void stow(Job job) {
+    void stow(Job job, boolean isCopied) {
         if (job.isInOrder()) {
             spill.addOrdered(job.copy());
         } else {
-            spill.add(job.copy());
+            spill.add(rows.tableOf(job.status), job.copy(), isCopied);
         }
         close(job, Transition.SPILL);
     }

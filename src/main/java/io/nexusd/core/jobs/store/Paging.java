@@ -14,6 +14,7 @@ public final class Paging {
     private final Predicate<RunId> stays;
     private final Room room;
     private final DueJobs dueJobs;
+    private final Shedding shedding;
 
     /** Creates the paging of a store. A run that {@code stays} is not loaded during a drain, because other volumes have it. */
     public Paging(JobParts parts, Room room, Predicate<RunId> stays) {
@@ -21,6 +22,12 @@ public final class Paging {
         this.stays = stays;
         this.room = room;
         dueJobs = new DueJobs(parts, room, stays);
+        shedding = new Shedding(parts, room);
+    }
+
+    /** A standby has had no room for the jobs in memory. */
+    public void onDeclined() {
+        shedding.begin();
     }
 
     /** Sets how many processes the directory has had, this one included. */
@@ -58,6 +65,7 @@ public final class Paging {
      * @param isNeeded the rows of a table and a group that are loaded beyond the usual room
      */
     public boolean advance(Predicate<RunId> mayLoad, BiPredicate<Table, String> isNeeded) {
+        shedding.advance();
         room.advance();
         boolean waits = dueJobs.advance(mayLoad);
         store.spill()

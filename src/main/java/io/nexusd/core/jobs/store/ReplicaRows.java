@@ -7,8 +7,8 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.JobCopy;
-import io.nexusd.model.Sender;
 import io.nexusd.proto.jobs.StoredReplica;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The part of a store that concerns second volumes: the rows of replicas, and which of them count as jobs. Does no I/O. Not thread-safe. */
@@ -27,6 +27,11 @@ public final class ReplicaRows {
         spill.setListener(listener);
     }
 
+    /** Sets what gets the position of each row that is spilled without a replica. */
+    public void onUncopied(Consumer<SpillPosition> action) {
+        spill.onUncopied(action);
+    }
+
     public SpillPosition position() {
         return rows.position();
     }
@@ -42,13 +47,7 @@ public final class ReplicaRows {
             parts.store().horizons().noteRows(run.group());
         }
 
-        parts.disk()
-                .put(
-                        run.storedTable(),
-                        run.storedKey(),
-                        row,
-                        rows.state(job.status()),
-                        job.message().unpack().sentBy(Sender.named(job.principal())));
+        parts.disk().put(Row.ofJob(run.storedTable(), run.storedKey(), row, rows.state(job.status()), job));
     }
 
     /** Stores the replica of a job that its owner has in memory. */
@@ -58,13 +57,7 @@ public final class ReplicaRows {
                 .setGroup(job.group())
                 .setStatus(ByteString.copyFrom(status.array(), status.offset(), status.size()))
                 .build();
-        parts.disk()
-                .put(
-                        Table.JOB_REPLICAS,
-                        key,
-                        row,
-                        Bytes.wrap(state.toByteArray()),
-                        job.message().unpack().sentBy(Sender.named(job.principal())));
+        parts.disk().put(Row.ofJob(Table.JOB_REPLICAS, key, row, Bytes.wrap(state.toByteArray()), job));
     }
 
     /** Reads what {@link #put} has stored. */

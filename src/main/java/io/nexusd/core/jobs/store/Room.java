@@ -309,36 +309,13 @@ public final class Room {
 
     /** Moves a job to the disk alone. */
     public void stow(Job job) {
-        store.stow(job);
-        stowed.add(job);
+        stow(job, true);
     }
 
-    /** Spills the latest jobs beyond the limit. After a takeover this node has two backlogs in memory, for which no standby may have room. */
-    public void shed() {
-        if (store.bytes() <= limit() + margin()
-                || !spills()
-                || disk.isRefusing()
-                || !store.replicator().canStore()
-                || peers.isDraining(peers.self())) {
-            return;
-        }
-        long before = store.bytes();
-        long excess = before - limit();
-        Deque<Job> resting = new ArrayDeque<>(store.select(job ->
-                job.state == Job.State.WAITING || job.state == Job.State.DELAYED || job.state == Job.State.BLOCKED));
-        while (excess > 0 && !resting.isEmpty()) {
-            Job job = resting.removeLast();
-            excess -= Job.bytes(job.message);
-            if (job.isInOrder()) {
-                ordered.shed(job);
-            } else {
-                stow(job);
-            }
-        }
-        // Their messages stay until disk and standby have them.
-        long heldBytes = before - store.bytes();
-        store.charge(heldBytes);
-        store.durability().await(Durability.Scope.ADDITIONS, outcome -> store.charge(-heldBytes));
+    /** Unless it {@code isCopied} at once, it gets its replica from the disk later. */
+    void stow(Job job, boolean isCopied) {
+        store.stow(job, isCopied);
+        stowed.add(job);
     }
 
     /** Moves failed jobs beyond their share to the disk. The oldest stay, because they expire first. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -86,6 +87,7 @@ final class Spill {
 
     private final Replicator replicator;
     private SpillListener listener = SpillListener.NONE;
+    private Consumer<SpillPosition> onUncopied = position -> {};
     private long foundJobs;
 
     /** The rows of earlier processes up to this one belong to other nodes now. */
@@ -105,6 +107,10 @@ final class Spill {
 
     void setListener(SpillListener added) {
         listener = added;
+    }
+
+    void onUncopied(Consumer<SpillPosition> action) {
+        onUncopied = action;
     }
 
     SpillListener listener() {
@@ -179,20 +185,24 @@ final class Spill {
     }
 
     void add(JobCopy job) {
-        add(rows.tableOf(job.status()), job);
+        add(rows.tableOf(job.status()), job, true);
     }
 
     /** Adds an ordered job whose number has no row. */
     void addOrdered(JobCopy job) {
-        add(Table.ORDERED_JOBS, SpillStamp.add(job, rows.nextCount()));
+        add(Table.ORDERED_JOBS, SpillStamp.add(job, rows.nextCount()), true);
     }
 
-    private void add(Table table, JobCopy job) {
+    void add(Table table, JobCopy job, boolean isCopied) {
         Run run = runs.computeIfAbsent(
                 RunId.own(table, job.group()), key -> new Run(key, table.isSorted() ? 0 : rows.last()));
         count(run, 1);
         long row = rows.spill(table, job);
-        replicator.onAdded(new Replica.Spilled(run.key, row, job, rows.position()));
+        if (isCopied) {
+            replicator.onAdded(new Replica.Spilled(run.key, row, job, rows.position()));
+        } else {
+            onUncopied.accept(rows.position());
+        }
         run.byPrincipal.add(job.principal(), Job.bytes(job.message()));
         if (run.isDelayed()) {
             noteDue(run.key, JobRows.dueSecondMs(row));

@@ -101,6 +101,7 @@ public final class JobVolumes implements Replication.Volumes {
             }
         }
         rows.listen(hints);
+        rows.onUncopied(backfill::onNotStored);
         hints.begin();
         backfill.begin();
         peers.members(Capability.VOLUMES).forEach(this::onReset);
