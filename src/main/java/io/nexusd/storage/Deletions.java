@@ -24,6 +24,12 @@ final class Deletions {
     private static final int STEP_ROWS = 1024;
     private static final String RANGE = " FROM entries WHERE tbl = ? AND key = ? AND number BETWEEN ? AND ?";
 
+    /** Workers end jobs out of order, which leaves many short spans. They share a statement, for the reason that {@link Inserts} gives. */
+    private static final int LISTED_ROWS = 32;
+
+    private static final String DELETE_LISTED =
+            "DELETE FROM entries WHERE tbl = ? AND key = ? AND number IN (?" + ", ?".repeat(LISTED_ROWS - 1) + ")";
+
     /** The rows of a key in a table. */
     record Key(int table, String key) {}
 
@@ -123,7 +129,11 @@ final class Deletions {
         PreparedStatement whole = statements.get("DELETE" + RANGE);
         for (int i = 0; i < spans.size(); i++) {
             Span span = spans.get(i);
-            if (Long.compareUnsigned(span.last() - span.first(), room) < 0) {
+            int listed = room > LISTED_ROWS ? countListed(spans, i) : 0;
+            if (listed > 1) {
+                room -= deleteListed(spans.subList(i, i + listed));
+                i += listed - 1;
+            } else if (Long.compareUnsigned(span.last() - span.first(), room) < 0) {
                 room -= span.update(whole);
             } else {
                 room -= deleteFirst(span, room);
@@ -133,6 +143,36 @@ final class Deletions {
             }
         }
         return spans.size();
+    }
+
+    /** The number of spans from one on that fit into a list. */
+    private static int countListed(List<Span> spans, int first) {
+        int end = first;
+        for (long room = LISTED_ROWS; end < spans.size(); end++) {
+            Span span = spans.get(end);
+            if (!span.of().equals(spans.get(first).of())
+                    || Long.compareUnsigned(span.last() - span.first(), room) >= 0) {
+                break;
+            }
+            room -= span.last() - span.first() + 1;
+        }
+        return end - first;
+    }
+
+    private int deleteListed(List<Span> spans) throws SQLException {
+        PreparedStatement listed = statements.get(DELETE_LISTED);
+        int column = 0;
+        listed.setInt(++column, spans.get(0).of().table());
+        listed.setString(++column, spans.get(0).of().key());
+        for (Span span : spans) {
+            for (long offset = 0; offset <= span.last() - span.first(); offset++) {
+                listed.setLong(++column, span.first() + offset);
+            }
+        }
+        while (column < 2 + LISTED_ROWS) {
+            listed.setLong(++column, spans.get(0).first());
+        }
+        return listed.executeUpdate();
     }
 
     private int deleteFirst(Span span, int rows) throws SQLException {

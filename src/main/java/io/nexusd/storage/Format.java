@@ -61,6 +61,8 @@ final class Format {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(isReadOnly);
         config.resetOpenMode(SQLiteOpenMode.CREATE);
+        // The driver locks the connection itself.
+        config.setOpenMode(SQLiteOpenMode.NOMUTEX);
         config.setBusyTimeout(BUSY_MS);
         config.setTempStore(SQLiteConfig.TempStore.MEMORY);
         if (!isReadOnly) {

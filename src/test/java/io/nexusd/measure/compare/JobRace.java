@@ -169,6 +169,8 @@ public final class JobRace implements Callable<Integer> {
                     Launch.directory("race").resolve("synced.conf"), "jetstream { sync_interval: always }\n");
             peers.put(SYNCED, plain(nats("-c", config.toString()), "jobs", nodes));
         }
+        // Up to five JVMs compile on the same cores.
+        seconds(nexusd, new int[WARM_UP_ROUNDS * JOBS]);
         List<Queue> queues = new ArrayList<>(peers.values());
         queues.addAll(isPlainOnly ? List.of(nexusd) : List.of(nexusd, withIds, jetStreamWithIds, withKeys));
         Turns<Queue, Double> rates = Turns.take(

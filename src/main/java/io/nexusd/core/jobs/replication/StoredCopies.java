@@ -42,7 +42,11 @@ public final class StoredCopies {
     StoredCopies(JobParts parts, NodeId owner, String volume) {
         disk = parts.disk();
         rows = new ReplicaRows(parts);
-        key = owner.value() + "/" + parts.peers().clock().next();
+        // Each row and each entry of the index has it, so it is short.
+        key = Long.toUnsignedString(
+                parts.peers().clock().next()
+                        ^ ((long) parts.peers().self().value().hashCode() << Integer.SIZE),
+                Character.MAX_RADIX);
         head = StoredReplicas.newBuilder().setOwner(owner.value()).setVolume(volume);
         storeHead();
     }
