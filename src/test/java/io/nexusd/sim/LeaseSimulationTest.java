@@ -361,16 +361,16 @@ class LeaseSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"drain", "kill"})
-    void shouldHoldTheKeyOfADeletedJobAtTheNextHolder(String how) {
+    @CsvSource({"drain, 0", "kill, 0", "drain, 3", "kill, 3"})
+    void shouldHoldTheKeyOfADeletedJobWhenANodeEnds(String how, int node) {
         start(9, false);
-        worker(ofSeconds(20), 3);
+        worker(ofSeconds(20), 3, 4);
         put("k1", "k");
         put("k2", "k");
         sim.run(ofSeconds(1));
         desk.act("DeleteJobs", JobDesk.all("w").setState(JobState.STATE_RUNNING));
 
-        end(0, how);
+        end(node, how);
 
         sim.await("the successor", () -> runs.contains("start k2"));
         assertThat(runs).containsExactly("start k1", "end k1", "start k2");

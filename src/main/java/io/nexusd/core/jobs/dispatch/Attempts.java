@@ -77,7 +77,7 @@ public final class Attempts {
     public boolean onOutcome(NodeId from, JobOutcome outcome) {
         Job job = store.get(outcome.job());
         if (job == null) {
-            if (outcome.result() != Result.RUNNING) {
+            if (outcome.result() != Result.RUNNING && !outcome.status().hasLease()) {
                 store.keyQueues().endHold(outcome.job());
             }
             return false;
