@@ -37,6 +37,9 @@ final class LeaseCauses {
                         timeline.any(
                                 span -> span.touches(last.worker()), last.startNs() - Reach.IN_TRANSIT_NS, reportedNs))
                 || excuses.apply(
+                        "repeated job: an earlier delivery waited in a frozen worker or its node",
+                        wasFrozenWithIt(job, last, next))
+                || excuses.apply(
                         "repeated job: a partition during the lease",
                         timeline.any(divides, earlier.get(0).startNs() - SETTLE_NS, reportedNs))
                 || excuses.apply(
@@ -62,6 +65,18 @@ final class LeaseCauses {
                                                 .anyMatch(ended -> span.touches(ended.ip) || holders.contains(ended)),
                                 job.sentNs,
                                 reportedNs));
+    }
+
+    /** The lease of the later run is the older one, and has ended during the freeze. */
+    private boolean wasFrozenWithIt(Publication job, Run last, Run next) {
+        return timeline.any(
+                span -> span.kind == Kind.PAUSE
+                        && (span.touches(next.worker()) || span.touches(next.at().ip))
+                        && span.fromNs <= last.startNs()
+                        && span.toNs >= last.startNs()
+                        && next.startNs() - span.toNs < Reach.SECOND,
+                job.sentNs,
+                next.startNs());
     }
 
     /** When owner and standby know the outcome of a run, after the failovers in between. */

@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -409,5 +410,26 @@ class LeaseSimulationTest {
 
         assertThat(runs).containsExactly("start k1");
         assertThat(desk.take("w", "j/#")).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0} of one of {1} servers")
+    @CsvSource({"vanish, 1", "vanish, 2", "kill, 1"})
+    void shouldAwaitThatClaimAlsoIfTheOwnerIsBackAtOnce(String how, int servers) {
+        sim = JobDesk.mesh(8, 4, false).set("jobs.groups", "w/j/#");
+        sim.nodes().subList(0, servers).forEach(node -> node.set("data.dir", "data"));
+        sim.nodes().subList(servers, 4).forEach(node -> node.set("node.role", "sidecar"));
+        desk = new JobDesk(sim.up(), 0);
+        worker(ofSeconds(45), 0, 3);
+        sim.run(ofSeconds(1));
+        put("job", "k");
+        sim.awaitClosely("the start", () -> !runs.isEmpty());
+
+        end(0, how);
+        worker(ofSeconds(1), 2);
+        sim.run(ofMillis(1500));
+        sim.node(0).start();
+        sim.run(ofSeconds(60));
+
+        assertThat(runs).containsExactly("start job", "end job");
     }
 }

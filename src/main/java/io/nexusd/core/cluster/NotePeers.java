@@ -41,7 +41,7 @@ public final class NotePeers {
         private boolean isGreeted;
         private boolean wasLinked;
         private boolean isSuspected;
-        private boolean isRefused;
+        private Optional<Long> refusedNs = Optional.empty();
         private boolean isDraining;
 
         Peer(NodeIdentity identity, long joinedNs) {
@@ -259,12 +259,18 @@ public final class NotePeers {
 
     /** The host of a member has refused a connection to it, or has accepted one. */
     void setRefused(NodeId id, boolean isRefused) {
-        find(id).ifPresent(peer -> peer.isRefused = isRefused);
+        find(id).ifPresent(peer -> peer.refusedNs =
+                peer.refusedNs.or(() -> Optional.of(clock.nowNs())).filter(any -> isRefused));
     }
 
     /** Whether the process of a member has probably ended. */
     public boolean isRefused(NodeId id) {
-        return find(id).filter(peer -> peer.isRefused).isPresent();
+        return refusedNs(id).isPresent();
+    }
+
+    /** Since when the host of a member has refused connections to it. */
+    public Optional<Long> refusedNs(NodeId id) {
+        return find(id).flatMap(peer -> peer.refusedNs);
     }
 
     boolean hasLinks() {

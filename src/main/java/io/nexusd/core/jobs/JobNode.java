@@ -353,6 +353,14 @@ public final class JobNode {
         }
     }
 
+    /** To be called when the groups and volumes of the data directory are read. */
+    public void onRestored() {
+        if (volumes.hasClaimants()) {
+            grants.awaitOwnClaims();
+        }
+        volumes.begin(restoration.generation());
+    }
+
     /** The wall clock was set forward by this time, which may be negative. */
     public void onClockStep(long forwardMs) {
         clockSteps.onStep(forwardMs);
@@ -457,6 +465,7 @@ public final class JobNode {
     private boolean step() {
         adoption.adoptFromEnded();
         members.relay();
+        volumes.noteClaimants(workers::hasClaimants);
         leases.flush();
         // Jobs that have got their second copy are offered in the same turn.
         replication.release();

@@ -46,6 +46,9 @@ public final class Grants {
     /** The last reports of a node that leaves may follow the news of its departure. */
     private static final long LAST_REPORTS_MS = 1000;
 
+    /** A machine that has rebooted resets a connection only at the next ping, which clients send every five seconds. */
+    private static final long RESET_NS = 5_250_000_000L;
+
     /** Workers that were busy for long do not get all jobs to make up for it. */
     private static final double MAX_LEAD = 64;
 
@@ -112,9 +115,13 @@ public final class Grants {
 
     /** Offers to the workers of this node, which are preferred unless their group spreads. */
     public void offerHere() {
-        if (store.takeLoadedLeases()) {
+        if (store.takeLoadedDoubts()) {
             inquireOfAll();
         }
+        isUncertain |= !claimsUntilNs.isEmpty()
+                && claimsUntilNs
+                        .values()
+                        .removeIf(untilNs -> untilNs - peers.clock().nowNs() <= 0);
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
             inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
@@ -175,15 +182,13 @@ public final class Grants {
             }
             return !isDueHere && offers(queue).asked.isEmpty() && !queue.isDueBy(nowNs + DUE_SOON_NS);
         });
-        return isUncertain || !store.changed().isEmpty();
+        return isUncertain || !claimsUntilNs.isEmpty() || !store.changed().isEmpty();
     }
 
     /** To be called about once a second. */
     public void tick() {
         offers.keySet().removeIf(queue -> !queue.equals(store.queue(queue.group)));
-        isUncertain |= claimsUntilNs
-                .values()
-                .removeIf(untilNs -> untilNs - peers.clock().nowNs() <= 0);
+
         long soonNs = peers.clock().nowNs() + DUE_SOON_NS;
         for (GroupQueue queue : store.queues()) {
             if (queue.isDueBy(soonNs)) {
@@ -310,17 +315,21 @@ public final class Grants {
         }
     }
 
-    /**
-     * An owner is about to be taken over, and may not have recorded the last leases of its own workers. Those notice a closed connection at
-     * once, but a silent one only after this node does.
-     */
+    /** An owner is about to be taken over, and may not have recorded the last leases of its own workers. */
     public void awaitClaims(NodeId owner) {
-        if (!peers.isRefused(owner) && !peers.isDraining(owner)) {
-            long untilNs = peers.clock().nowNs() + Attempts.CLAIM_MS * 1_000_000L;
+        if (!peers.isDraining(owner)) {
+            long untilNs = peers.refusedNs(owner)
+                    .map(sinceNs -> sinceNs + RESET_NS)
+                    .orElse(peers.clock().nowNs() + Attempts.CLAIM_MS * 1_000_000L);
             groups.all().stream()
                     .filter(group -> group.workersOn(owner) > 0)
-                    .forEach(group -> claimsUntilNs.put(group.key, untilNs));
+                    .forEach(group -> claimsUntilNs.merge(group.key, untilNs, Math::max));
         }
+    }
+
+    /** The same for the last process of this data directory. */
+    public void awaitOwnClaims() {
+        groups.all().forEach(group -> claimsUntilNs.put(group.key, peers.clock().nowNs() + RESET_NS));
     }
 
     /** Takes back the leases of a removed member. Its handlers may have started any of them. */

@@ -143,7 +143,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                         .compose(v -> storage.restore(node.restoration()))
                         .compose(v -> disk.load(Storage.Table.VOLUMES, node.volumes()::restore))
                         .compose(v -> disk.load(Storage.Table.REPLICA_OWNERS, node.volumes()::restore))
-                        .onSuccess(v -> node.volumes().begin(node.restoration().generation()))
+                        .onSuccess(v -> node.onRestored())
                         .compose(v -> disk.load(Storage.Table.KEY_HOLDERS, node.keyed()::restore))
                         .onSuccess(v -> node.keyed().onRestored())
                         .compose(v -> disk.load(Storage.Table.JOB_IDS, node.keyed()::restore))

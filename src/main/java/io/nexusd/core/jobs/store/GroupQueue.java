@@ -41,6 +41,10 @@ public final class GroupQueue {
 
     long bytes;
     long failedBytes;
+
+    /** Whether the workers were asked about the first jobs of an earlier process. Later ones had not started. */
+    boolean isRecovered;
+
     long scheduledBytes;
     long done;
     long redelivered;

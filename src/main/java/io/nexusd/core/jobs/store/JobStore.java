@@ -41,7 +41,7 @@ public final class JobStore {
     private final Durability durability;
     private final LeaseWrites leaseWrites;
     private long chargedBytes;
-    private boolean hasLoadedLeases;
+    private boolean hasLoadedDoubts;
 
     public JobStore(NotePeers peers, GroupTable groups, JobEffects effects, JobDisk disk, Replicator replicator) {
         self = peers.self();
@@ -118,14 +118,21 @@ public final class JobStore {
 
     /** Gives the uncertain jobs that meet a condition to the workers. */
     public void resolve(Predicate<Job> isFree) {
-        select(job -> job.state == State.UNCERTAIN && isFree.test(job))
-                .forEach(job -> table.rest(job, Transition.RESOLVE));
+        for (Job job : select(any -> any.state == State.UNCERTAIN && isFree.test(any))) {
+            table.rest(job, Transition.RESOLVE);
+            table.queueOf(job).isRecovered |=
+                    job.row <= rows.lastOfPredecessors() && job.status.delayMs(clock.nowNs()) == 0;
+        }
     }
 
-    /** Adds a spilled job. With the row 0, it gets a new one. */
+    /** Adds a spilled job with the row 0, or one that an earlier process had in memory. That process may not have recorded its last leases. */
     void load(JobCopy copy, long row) {
-        hasLoadedLeases |= copy.status().hasLease() && copy.status().lease().holder() == 0;
-        insert(copy, Transition.LOAD, null, row);
+        GroupQueue queue = queue(copy.group());
+        boolean mayRun = row != 0 && !copy.status().isFailed() && (queue == null || !queue.isRecovered);
+        hasLoadedDoubts |=
+                (mayRun && (queue == null || queue.jobs(State.UNCERTAIN).isEmpty()))
+                        || (copy.status().hasLease() && copy.status().lease().holder() == 0);
+        insert(copy, Transition.LOAD, mayRun ? State.UNCERTAIN : null, row);
     }
 
     /** Adds a job that is in the ledger already. It is {@code held} in a state unless that is null or it has failed. */
@@ -432,10 +439,10 @@ public final class JobStore {
         return leaseWrites.advance(isDraining);
     }
 
-    /** Whether jobs were loaded since the last call that workers with streams had got from an earlier process. */
-    public boolean takeLoadedLeases() {
-        boolean before = hasLoadedLeases;
-        hasLoadedLeases = false;
+    /** Whether jobs were loaded since the last call that workers with streams may have got from an earlier process. */
+    public boolean takeLoadedDoubts() {
+        boolean before = hasLoadedDoubts;
+        hasLoadedDoubts = false;
         return before;
     }
 

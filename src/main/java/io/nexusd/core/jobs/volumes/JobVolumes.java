@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -456,6 +457,18 @@ public final class JobVolumes implements Replication.Volumes {
         return volume.hello.getRetiring()
                 || (volume.isCleared
                         && (volume.row.getReplaced() || peers.clock().nowNs() - volume.awaySinceNs >= LOST_NS));
+    }
+
+    /** Whether workers that claim their jobs are connected, or at the start, were connected to the last process. */
+    public boolean hasClaimants() {
+        return volumes.own.getHasClaimants();
+    }
+
+    public void noteClaimants(BooleanSupplier areConnected) {
+        if (isOn && areConnected.getAsBoolean() != hasClaimants()) {
+            volumes.own.setHasClaimants(!hasClaimants());
+            volumes.storeOwn();
+        }
     }
 
     /** To be called about once a second. */

@@ -213,9 +213,9 @@ class JobAccountingTest extends JobFixture {
     void shouldAskOnceForTheWorkersOfLoadedLeases() {
         store.load(job(), 0);
         store.load(job(GROUP, JobStatus.leased(1, new JobStatus.Lease(5, 10), "", nowNs)), 0);
-        assertThat(store.takeLoadedLeases()).isFalse();
+        assertThat(store.takeLoadedDoubts()).isFalse();
         store.load(job(GROUP, JobStatus.leased(1, new JobStatus.Lease(0, 10), "", nowNs)), 0);
-        assertThat(List.of(store.takeLoadedLeases(), store.takeLoadedLeases())).containsExactly(true, false);
+        assertThat(List.of(store.takeLoadedDoubts(), store.takeLoadedDoubts())).containsExactly(true, false);
     }
 
     @Test

@@ -199,7 +199,7 @@ class PagingTest extends JobFixture {
     @Test
     void shouldKeepARunningJobThatWasTakenOver() {
         findRows(1);
-        store.lease(store.get(load().get(0)), SELF, 0);
+        store.claim(store.get(load().get(0)), SELF, 1, 0);
         assertThat(paging.dropTaken(1)).isTrue();
     }
 
@@ -208,6 +208,7 @@ class PagingTest extends JobFixture {
         findRows(5);
         advance();
         disk.answer();
+        store.resolve(job -> true);
         store.select(job -> true).forEach(job -> store.lease(job, SELF, 0));
         store.lease(admit(job()), SELF, 0);
         spill(2, GROUP, delayed(HOUR));
@@ -326,5 +327,20 @@ class PagingTest extends JobFixture {
         assertThat(disk.rows(table))
                 .map(row -> from.precedes(table, row.number(), job(), to))
                 .containsExactly(false, false, true, true, false);
+    }
+
+    @Test
+    void shouldDoubtFoundJobsUntilTheWorkersWereAskedOnce() {
+        findRows(5);
+        advance();
+        disk.answer();
+        assertThat(store.all()).isNotEmpty().allMatch(Job::mayRun);
+        assertThat(store.takeLoadedDoubts()).isTrue();
+
+        store.resolve(job -> true);
+        load();
+
+        assertThat(store.all()).hasSize(5).noneMatch(Job::mayRun);
+        assertThat(store.takeLoadedDoubts()).isFalse();
     }
 }
