@@ -69,7 +69,7 @@ mesh:
   outbound-total-bytes: 268435456
   # In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.
   # Value: an integer from 100 to 86400000.
-  link-idle-ms: 15000
+  link-idle-ms: 90000
 
 # The listener for applications.
 app:

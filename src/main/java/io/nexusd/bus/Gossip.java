@@ -27,7 +27,7 @@ public final class Gossip {
      */
     @Flow(
             from = MESH_GOSSIP,
-            to = {CORE_ROUTING, MESH_DIALER})
+            to = {CORE_ROUTING, MESH_DIALER, MESH_LINK})
     public static final Address<Neighbours> NEIGHBOURS = new Address<>("gossip.neighbours");
 
     /**
@@ -90,10 +90,15 @@ public final class Gossip {
      */
     public record Frame(NodeId peer, Bytes bytes) {}
 
-    /** Outbound links, each with the time since its last read. */
-    public record LinksRead(List<PeerActive> links) {
+    /** Outbound links, each with the time since its last read, and those on which nothing is due. */
+    public record LinksRead(List<PeerActive> links, List<NodeId> resting) {
         public LinksRead {
             links = List.copyOf(links);
+            resting = List.copyOf(resting);
+        }
+
+        public LinksRead(List<PeerActive> links) {
+            this(links, List.of());
         }
     }
 

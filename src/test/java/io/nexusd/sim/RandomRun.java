@@ -103,6 +103,10 @@ final class RandomRun {
         backlogPercent = !isSparse && random.nextInt(4) == 0 ? random.nextInt(1, 110) : 0;
         if (isSparse) {
             sim.set("mesh.full-mesh-limit", 2);
+            if (seed % 4 < 2) {
+                // With the default, few links would close within a run.
+                sim.set("mesh.link-idle-ms", 15_000);
+            }
         }
         if (backlogPercent > 0) {
             // The smallest machine, whose backlogs fill quickly.

@@ -165,4 +165,26 @@ class SparseSimulationTest {
     private double sum(String metric) {
         return sim.nodes().stream().mapToDouble(node -> node.metric(metric)).sum();
     }
+
+    @Test
+    void shouldKeepTheLinksOfARarePublisherAlmostSilent() {
+        for (int node = 1; node < NODES; node++) {
+            sim.subscriber("rare", node);
+        }
+        awaitIdle();
+        double unlinked = sentInHalfAMinute();
+        sim.publisher(0).publish("rare", 1).awaitConfirmed();
+        sim.run(ofSeconds(3));
+
+        assertThat(sentInHalfAMinute()).isLessThan(1.15 * unlinked);
+        assertThat(sim.node(0).metric("nexusd_mesh_links")).isEqualTo(NODES - 1);
+        assertThat(sum("nexusd_mesh_reconnects_total")).isZero();
+        sim.checkNothingLost();
+    }
+
+    private double sentInHalfAMinute() {
+        double before = sum("nexusd_mesh_bytes_sent_total");
+        sim.run(ofSeconds(30));
+        return sum("nexusd_mesh_bytes_sent_total") - before;
+    }
 }

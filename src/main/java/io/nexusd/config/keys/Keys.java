@@ -125,7 +125,7 @@ public final class Keys {
                     integer(100, 86_400_000),
                     "mesh.dialer",
                     "In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.")
-            .defaultsTo(15_000)
+            .defaultsTo(90_000)
             .in("ms");
 
     static final Key<String> APP_BIND = Key.of(

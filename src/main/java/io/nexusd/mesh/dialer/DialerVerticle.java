@@ -360,7 +360,16 @@ public final class DialerVerticle extends VerticleBase {
         } else if (before != null && !before.self().equals(local.self())) {
             channels.links().forEach(link -> link.sendIdentity(local));
         }
-        channels.links().forEach(link -> link.sendHeartbeat(local));
+        for (Link link : channels.links()) {
+            NodeId id = link.peer().id();
+            if (memberLinks.mayRest(id)
+                    && !supervisor.isSuspected(id)
+                    && !local.heartbeat().leaving()) {
+                link.rest(local);
+            } else {
+                link.sendHeartbeat(local);
+            }
+        }
         supervisor.onLocalHeartbeat(local);
         policyFeed.ifPresent(PolicyFeed::tick);
         memberLinks.tick();

@@ -89,6 +89,16 @@ public interface Link {
     /** Sends a heartbeat. To a peer of protocol version 1, which has none, it polls the peer's state if beacons are missing. */
     void sendHeartbeat(LocalHeartbeat heartbeat);
 
+    /** Takes the place of {@link #sendHeartbeat} while nothing depends on the link, and leaves most heartbeats out. */
+    default void rest(LocalHeartbeat heartbeat) {
+        sendHeartbeat(heartbeat);
+    }
+
+    /** Whether the link rests, and the peer owes no heartbeat. */
+    default boolean expectsSilence() {
+        return false;
+    }
+
     /** Sends a changed name or address of this node. A peer of protocol version 1 learns it from beacons only. */
     void sendIdentity(LocalHeartbeat heartbeat);
 

@@ -167,6 +167,10 @@ final class LinkSupervisor {
         }
     }
 
+    boolean isSuspected(NodeId id) {
+        return suspected.contains(id);
+    }
+
     void forget(NodeId id) {
         suspected.remove(id);
     }
@@ -236,12 +240,15 @@ final class LinkSupervisor {
     private void reportActivity() {
         long nowMonoMs = MonotonicClock.nowMs();
         List<Links.PeerActive> read = new ArrayList<>();
+        List<NodeId> resting = new ArrayList<>();
         for (Link link : channels.links()) {
             if (link.lastReadMonoMs() >= lastReportMonoMs) {
                 read.add(new Links.PeerActive(link.peer().id(), nowMonoMs - link.lastReadMonoMs()));
+            } else if (link.expectsSilence()) {
+                resting.add(link.peer().id());
             }
         }
-        bus.publish(Gossip.LINKS_READ, new Gossip.LinksRead(read));
+        bus.publish(Gossip.LINKS_READ, new Gossip.LinksRead(read, resting));
         lastReportMonoMs = nowMonoMs;
     }
 }

@@ -181,6 +181,15 @@ final class MemberLinks implements PeerChannel.Demand {
         return linked.future();
     }
 
+    /** Whether the link to a member was opened on demand, and nothing waits for it. */
+    boolean mayRest(NodeId id) {
+        return !plan.isLasting(id) && plan.isMember(id) && !isBusy(id);
+    }
+
+    private boolean isBusy(NodeId id) {
+        return !channels.isQuiet(id) || openQueries.containsKey(id);
+    }
+
     /** Closes the idle links, and gives up what has waited for too long. To be called about once a second. */
     void tick() {
         long nowMs = MonotonicClock.nowMs();
@@ -193,9 +202,13 @@ final class MemberLinks implements PeerChannel.Demand {
         }
         for (Link link : channels.links()) {
             NodeId id = link.peer().id();
-            boolean isBusy = !channels.isQuiet(id) || openQueries.containsKey(id);
+
             if (plan.closesIdle(
-                    id, channels.nextSequence(id), isBusy, settings.get().mesh().linkIdleMs(), nowMs)) {
+                    id,
+                    channels.nextSequence(id),
+                    isBusy(id),
+                    settings.get().mesh().linkIdleMs(),
+                    nowMs)) {
                 LOG.debug("idle link closed peer={} name={}", id, link.peer().name());
                 link.announceIdle();
                 channels.unlink(id);

@@ -18,6 +18,7 @@ import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.LinkFrame;
+import io.nexusd.proto.mesh.LinkHeartbeat;
 import io.nexusd.proto.mesh.LinkHello;
 import io.nexusd.proto.mesh.Members;
 import io.nexusd.proto.survey.SurveyWire.Config;
@@ -58,6 +59,7 @@ final class V2Link implements Link {
     private final HeartbeatExchange heartbeats = new HeartbeatExchange();
     private final Promise<LinkHello> helloReceived = Promise.promise();
     private final Deque<Promise<KnownMembers>> membersRequests = new ArrayDeque<>();
+    private final HeartbeatPace pace = new HeartbeatPace();
     private NodeIdentity peer;
     private LinkHello hello;
     private Listener listener;
@@ -208,10 +210,26 @@ final class V2Link implements Link {
 
     @Override
     public void sendHeartbeat(LocalHeartbeat heartbeat) {
+        beat(heartbeat, false);
+    }
+
+    @Override
+    public void rest(LocalHeartbeat heartbeat) {
+        beat(heartbeat, true);
+    }
+
+    @Override
+    public boolean expectsSilence() {
+        return pace.expectsSilence(messageMonoMs);
+    }
+
+    private void beat(LocalHeartbeat heartbeat, boolean rests) {
         // Behind a full window it would arrive late and distort the measured times. The peer's own link to this node
         // carries heartbeats too.
-        if (call.writable()) {
-            write(LinkFrames.heartbeat(heartbeats.outgoing(heartbeat, System.currentTimeMillis(), System.nanoTime())));
+        if (call.writable() && pace.takeDue(rests, heartbeat.beaconIntervalMs(), MonotonicClock.nowMs())) {
+            LinkHeartbeat frame = heartbeats.outgoing(heartbeat, System.currentTimeMillis(), System.nanoTime());
+            write(LinkFrames.heartbeat(
+                    rests ? frame.toBuilder().setResting(true).build() : frame));
         }
     }
 

@@ -43,6 +43,7 @@ final class SilentLinks {
         reportMonoMs = nowMonoMs;
         silentMsByLink.replaceAll((id, silentMs) -> silentMs + stepMs);
         report.links().forEach(read -> silentMsByLink.put(read.id(), Math.min(read.agoMs(), stepMs)));
+        report.resting().forEach(id -> silentMsByLink.replace(id, 0L));
         silentMsByLink.entrySet().removeIf(link -> {
             boolean isSilent = link.getValue() > table.peerTimeoutMs() && link.getValue() > limitMs(link.getKey());
             if (isSilent) {

@@ -98,6 +98,7 @@ final class InboundLink {
 
     private long heardMonoMs = MonotonicClock.nowMs();
     private int unroutedBatches;
+    private boolean isResting;
     /** The last note, until it is acknowledged; otherwise 0. */
     private long unacknowledgedNote;
 
@@ -149,6 +150,11 @@ final class InboundLink {
     void end(GrpcStatus status, String text) {
         acks.stopDelaying();
         call.end(status, text);
+    }
+
+    /** Whether the peer wants heartbeats only as answers. */
+    boolean isResting() {
+        return isResting;
     }
 
     /** This node is draining. */
@@ -404,6 +410,8 @@ final class InboundLink {
             transit.ofFrame(sentNs, nowNs);
             reportedMonoMs = heardMonoMs;
             shared.bus().publish(Links.HEARTBEAT_RECEIVED, received);
+            isResting = frame.getResting();
+            answerIfResting();
         } catch (IllegalArgumentException e) {
             throw new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, "heartbeat: " + e.getMessage());
         }
@@ -411,6 +419,14 @@ final class InboundLink {
 
     private void onGossip(Bytes frame) {
         shared.bus().publish(Gossip.RECEIVED, new Gossip.Frame(peer.id(), frame));
+        // The frame may be a probe.
+        answerIfResting();
+    }
+
+    private void answerIfResting() {
+        if (isResting) {
+            sendHeartbeat(shared.localHeartbeat().get());
+        }
     }
 
     private void onInterestApplied(InterestApplied applied) {

@@ -3,6 +3,7 @@ package io.nexusd.mesh.link;
 import static io.nexusd.security.Requirement.PEER;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Gossip;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Links;
@@ -90,6 +91,7 @@ public final class MeshApiVerticle extends VerticleBase {
     private final Set<NodeId> linkedBack = new HashSet<>();
 
     private RebindableListener listener;
+    private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
     private long heartbeats;
     private boolean isDraining;
     private LocalHeartbeat heartbeat;
@@ -133,6 +135,7 @@ public final class MeshApiVerticle extends VerticleBase {
         bus.on(Membership.PEER_UP, up -> shared.owners().onMember(up.peer()));
         bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
         bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
+        bus.on(Gossip.NEIGHBOURS, changed -> neighbours = changed);
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
         bus.on(Lifecycle.DRAINING, draining -> {
             isDraining = true;
@@ -188,10 +191,11 @@ public final class MeshApiVerticle extends VerticleBase {
                     GrpcStatus.UNAVAILABLE,
                     "this node has moved to cluster '" + local.self().clusterId() + "'");
         }
-        // A peer to which this node has a link gets every heartbeat there; here it only has to see that the link is
+        // A neighbour gets every heartbeat over the link to it; here it only has to see that the link is
         // alive. Iterates over a copy, because a failing write removes the link.
         List.copyOf(links).forEach(link -> {
-            if (isChanged || isDue || !linkedBack.contains(link.peerId())) {
+            boolean hasOtherLink = linkedBack.contains(link.peerId()) && neighbours.contains(link.peerId());
+            if (link.isResting() ? local.heartbeat().leaving() : isChanged || isDue || !hasOtherLink) {
                 link.sendHeartbeat(local);
             }
         });
