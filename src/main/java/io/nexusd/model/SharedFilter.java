@@ -43,6 +43,11 @@ public record SharedFilter(String group, String filter) {
         return of(interest).map(SharedFilter::filter).orElse(interest);
     }
 
+    /** The name of the group in an element of an interest that is known to be shared. */
+    public static String nameOf(String interest) {
+        return of(interest).orElseThrow().group();
+    }
+
     /** The rule that a group name breaks, with the remedy; empty when it is valid. */
     public static Optional<String> problemWithGroup(String group) {
         if (group.isEmpty() || group.length() > MAX_GROUP_LENGTH) {

@@ -159,7 +159,11 @@ final class ModelName {
                 && dueNs - message.sentNs < LOGGED_NS
                 && servers.isUndivided(0, dueNs)
                 && servers.ended(0, dueNs).stream().allMatch(servers::hasSuccessor);
-        return isLogged || (hasArrived && (isStored || (isUndivided && ended.isEmpty())));
+        long lastVisitNs = Objects.requireNonNullElse(visitsNs.floor(message.sentNs), 0L);
+        boolean hasName = servers.daemons().stream()
+                .filter(daemon -> daemon.endNs >= lastVisitNs && daemon.stopNs <= message.sentNs)
+                .allMatch(daemon -> servers.hasSaved(daemon) || servers.hasSuccessor(daemon));
+        return isLogged || (hasName && hasArrived && (isStored || (isUndivided && ended.isEmpty())));
     }
 
     /** While a server is down, the name may be only on its disk. */

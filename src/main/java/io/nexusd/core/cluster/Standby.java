@@ -104,10 +104,17 @@ public final class Standby {
     }
 
     private boolean isWilling(NodeId member) {
+        return peers.has(member, source.capability()) && source.suits(member) && !hasDeclined(member);
+    }
+
+    public boolean hasDeclined(NodeId member) {
         long nowNs = peers.clock().nowNs();
-        return peers.has(member, source.capability())
-                && source.suits(member)
-                && declinedUntilNs.getOrDefault(member, nowNs) - nowNs <= 0;
+        return declinedUntilNs.getOrDefault(member, nowNs) - nowNs > 0;
+    }
+
+    /** The state has shrunk, so members that have declined it may have room now. */
+    public void retry() {
+        declinedUntilNs.clear();
     }
 
     private int rank(NodeId member) {

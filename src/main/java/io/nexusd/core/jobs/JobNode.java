@@ -489,6 +489,7 @@ public final class JobNode {
         leases.flush();
         waits |= grants.offerElsewhere();
         waits |= handover.advance();
+        handover.spread(rules.backlogBytes());
         waits |= keyed.advanceSpill();
         waits |= store.advanceLeases(peers.isDraining(peers.self()));
         waits |= volumes.advance(run -> !operations.pins(run));

@@ -153,29 +153,31 @@ public final class Intake {
             }
             boolean spills =
                     room.spills() && !room.fitsInMemory(group, job) && !(isKeyed && OrderKey.of(job.message()) != null);
-            admit(job, spills);
+            boolean leavesMemory = admit(job, spills);
+            hasSpilled |= leavesMemory;
             hasOptions |= isKeyed || job.status().phase() == JobStatus.Phase.DELAYED;
-            if (!hasSpilled && (isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
+            if (!leavesMemory && (isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
                 slowing.add(group);
             }
             return displacing == Admission.QUEUED && group.workers() == 0 ? Admission.UNATTENDED : displacing;
         }
 
-        private void admit(JobCopy job, boolean spills) {
+        /** Returns whether the job is on the disk alone, or is about to be. */
+        private boolean admit(JobCopy job, boolean spills) {
             hasJobs = true;
-            hasSpilled |= spills;
             if (spills && entry != JobStore.Entry.UNWRITTEN) {
                 store.admitSpilled(job);
-                return;
+                return true;
             }
             Job added = store.admit(job, entry);
-            hasSpilled |= added.isInOrder() && room.ordered().isSurplus(added);
+
             if (entry != JobStore.Entry.AT_ONCE) {
                 unconfirmed.add(added);
             }
             if (spills) {
                 beyondMemory.add(added);
             }
+            return spills || (added.isInOrder() && room.ordered().isSurplus(added));
         }
 
         /** Runs an action when the jobs are safe or withdrawn, and their publishers need not be slowed any longer. */

@@ -8,6 +8,8 @@ import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.model.Copies;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
@@ -56,11 +58,16 @@ public final class Submitter {
         private final PendingPublish publish;
         private final String group;
         private final int bytes;
+
+        /** A step of the wall clock must not change a delay while the job waits here. */
+        private final JobStatus status;
+
         private long untilNs;
         /** 0 unless an owner may have taken it. */
         private long sequence;
 
-        Item(PendingPublish publish, String group, long untilNs) {
+        Item(PendingPublish publish, String group, JobStatus status, long untilNs) {
+            this.status = status;
             this.publish = publish;
             this.group = group;
             this.untilNs = untilNs;
@@ -138,13 +145,20 @@ public final class Submitter {
     public void submit(PendingPublish publish) {
         for (String group : publish.groups) {
             String name = parts.groups().get(group).shared.group();
-            Item item = new Item(publish, group, peers.clock().nowNs() + TIMEOUT_NS);
+            Item item =
+                    new Item(publish, group, statusNow(publish), peers.clock().nowNs() + TIMEOUT_NS);
             publish.addGroup(name);
             outboxes.computeIfAbsent(new Lane(name, publish.options.isKeyed()), Outbox::new)
                     .items
                     .add(item);
             parts.store().charge(item.bytes);
         }
+    }
+
+    private JobStatus statusNow(PendingPublish publish) {
+        return publish.options.dueMs() == 0
+                ? JobStatus.NEW
+                : publish.options.status(parts.disk().wallMs(), peers.clock().nowNs());
     }
 
     /** Takes verdicts, the result of a search, or the outcome of a delivery. */
@@ -334,12 +348,16 @@ public final class Submitter {
                 .setKeyless(!lane.isKeyed())
                 .setMinCopies(rules.get().minCopies());
         List<JobCopy> jobs = new ArrayList<>(items.size());
-        long wallMs = parts.disk().wallMs();
-        long nowNs = peers.clock().nowNs();
+
         for (Item item : items) {
             submissions.addJobs(submission(item));
             jobs.add(new JobCopy(
-                    item.group, Packed.of(item.publish.message), item.publish.options.status(wallMs, nowNs)));
+                    item.group,
+                    Packed.of(item.publish.message),
+                    item.publish.options.dueMs() > 0
+                                    && item.publish.message.headers().containsKey(JobHeaders.DELIVER_AT)
+                            ? statusNow(item.publish)
+                            : item.status));
         }
         outbox.sent = items;
         outbox.receiver = receiver;

@@ -8,11 +8,11 @@ import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.replication.Replication;
-import io.nexusd.core.jobs.store.Horizons;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
@@ -179,7 +179,7 @@ public final class KeyHolders {
 
     /** Notes whether ordered jobs under a shared filter may have spilled, so that the next holder asks for them. */
     void setSpilled(String group, boolean mayBe) {
-        KeyClaim claim = claim(Horizons.nameOf(group));
+        KeyClaim claim = claim(SharedFilter.nameOf(group));
         if (mayBe ? claim.spilled.add(group) : claim.spilled.remove(group)) {
             store(claim);
         }

@@ -5,7 +5,6 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.store.Durability;
 import io.nexusd.core.jobs.store.Horizon;
-import io.nexusd.core.jobs.store.Horizons;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OrderKey;
@@ -15,6 +14,7 @@ import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.volumes.JobVolumes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.SpillFetch;
 import io.nexusd.proto.jobs.SpillFetched;
@@ -97,7 +97,7 @@ final class SpillSource {
             if (!askedNs.containsKey(group)) {
                 unattended.add(group);
                 holders.setSpilled(group, true);
-                KeyClaim claim = holders.claim(Horizons.nameOf(group));
+                KeyClaim claim = holders.claim(SharedFilter.nameOf(group));
                 holders.find(claim)
                         .ifPresent(holder -> post.send(
                                 holder,
@@ -126,7 +126,7 @@ final class SpillSource {
             this.request = request;
             fetch = request.fetch();
             keys = new HashSet<>(fetch.getKeysList());
-            claim = holders.claim(Horizons.nameOf(fetch.getGroup()));
+            claim = holders.claim(SharedFilter.nameOf(fetch.getGroup()));
             noteSources();
             for (RunId run : store.runs(Table.ORDERED_JOBS, fetch.getGroup())) {
                 if (store.spilled(run) > 0) {

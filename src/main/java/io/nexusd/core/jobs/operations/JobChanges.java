@@ -60,21 +60,14 @@ public final class JobChanges {
         store.keyQueues().beforeUnblocking(this::moveDeferred);
     }
 
-    private static String nameOf(String group) {
-        return SharedFilter.of(group).orElseThrow().group();
-    }
-
     /** Adds the job that takes the place of another one. */
     void add(JobCopy successor, boolean isOnDisk) {
         Optional.ofNullable(
                         parts.groups().obtain(successor.group(), peers.clock().next(), 0))
                 .ifPresent(parts.groups()::touch);
         JobCopy job = JobEdits.renumbered(successor, peers.self(), peers.clock().next());
-        // Only the holder spills a job in the order of its key. If it cannot, a later turn is better than a full
-        // memory.
-        boolean joinsKey = !job.status().isFailed()
-                && OrderKey.of(job.message()) != null
-                && store.keyQueues().jobBytes() < 2 * backlogBytes();
+        // Only the holder spills a job in the order of its key.
+        boolean joinsKey = !job.status().isFailed() && OrderKey.of(job.message()) != null;
         if (isOnDisk && !joinsKey) {
             store.admitSpilled(job);
         } else {
@@ -96,7 +89,7 @@ public final class JobChanges {
         if (!id.isEmpty() && leftNs > 0) {
             UUID messageId = UUID.fromString(message.messageId());
             UUID digest = digests.ofId(target, message.topic(), job.principal(), id);
-            String name = nameOf(target).intern();
+            String name = SharedFilter.nameOf(target).intern();
             movedIds.computeIfAbsent(name, first -> new ArrayList<>())
                     .add(new IdTable.Entry(
                             name,
@@ -144,7 +137,7 @@ public final class JobChanges {
 
     private FreedIds.Builder freed(String group) {
         return freed.computeIfAbsent(
-                nameOf(group), name -> FreedIds.newBuilder().setGroup(name));
+                SharedFilter.nameOf(group), name -> FreedIds.newBuilder().setGroup(name));
     }
 
     void onDeleted(JobCopy job) {

@@ -62,14 +62,18 @@ final class JobTask implements RowVisitor {
     private final long lastNumber;
 
     private final long lastSpilledRow;
-    private final long beganNs;
+
     private final OrderedMove orderedMove;
+
+    /** With more ordered jobs in memory, the next page waits until their holder has stored some. */
+    private final long maxOrderedBytes;
 
     /** Within the present rows: the last one that was seen, and the count and highest number of the listed jobs. */
     private long row;
 
     private int listed;
     private long listedNumber;
+    private long progressNs;
     private boolean isWaiting;
     private boolean hasBegun;
     private boolean isIncomplete;
@@ -84,7 +88,8 @@ final class JobTask implements RowVisitor {
         long now = peers.clock().next();
         lastNumber = Math.min(now, command.getIssued() + CLOCK_SLACK_NS);
         lastSpilledRow = store.lastRow();
-        beganNs = peers.clock().nowNs();
+        progressNs = peers.clock().nowNs();
+        maxOrderedBytes = Math.max(changes.backlogBytes(), store.keyQueues().jobBytes()) + changes.backlogBytes();
         orderedMove = new OrderedMove(
                 parts, movesInOrder() ? command.getGroupsList() : List.of(), lastNumber, changes.backlogBytes());
         isIncomplete = movesInOrder()
@@ -237,8 +242,9 @@ final class JobTask implements RowVisitor {
             endPage(0);
         }
         if (!isWaiting && inMemory.isEmpty() && !onDisk.isEmpty()) {
-            if (!isQuery() && !isCurrent.test(onDisk.element())) {
-                if (peers.clock().nowNs() - beganNs > 2 * NotePeers.PATIENCE_NS) {
+            if (!isQuery()
+                    && (!isCurrent.test(onDisk.element()) || store.keyQueues().jobBytes() > maxOrderedBytes)) {
+                if (peers.clock().nowNs() - progressNs > 2 * NotePeers.PATIENCE_NS) {
                     abort();
                 }
                 return;
@@ -351,6 +357,7 @@ final class JobTask implements RowVisitor {
 
     @Override
     public void onPage(long lastRow) {
+        progressNs = peers.clock().nowNs();
         changes.flush();
         if (isQuery() || lastRow < 0) {
             endPage(lastRow);

@@ -319,6 +319,7 @@ public final class Adoption {
                 || disk.isRefusing()
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
+                || (parcel.getSurplus() && (bytes > Math.max(0, roomBytes) || !room.isBelowLimit(jobs)))
                 || (parcel.getToDisk() && !hasDiskFor(jobs))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
             answer(owner, parcel.getSerial(), false, 0);

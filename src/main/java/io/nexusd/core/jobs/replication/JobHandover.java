@@ -38,7 +38,8 @@ import java.util.function.Predicate;
 
 /**
  * Moves jobs and ids to other owners. Ids and ordered jobs go to the holder of their group. The other jobs leave in a drain: those that wait as
- * soon as a member takes them, running ones when their workers have had their time. They also move up to a higher rank.
+ * soon as a member takes them, running ones when their workers have had their time. They also move up to a higher rank, and away
+ * from a node that has more than a standby can copy.
  * Does no I/O. Not thread-safe.
  */
 public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
@@ -81,6 +82,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     private long retryNs;
     private boolean hasInquired;
     private boolean isFinal;
+    private boolean isSpreading;
     private boolean isShortOfTime;
 
     public JobHandover(JobParts parts, Replication replication, Grants grants) {
@@ -131,6 +133,32 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                     () -> nextParcel(job -> !job.hasOptions(peers.clock())));
         }
         return !store.isEmpty();
+    }
+
+    /**
+     * Offers the members a parcel while this node has neither a disk nor a standby, and a takeover has left it with more than its limit. Jobs of an
+     * owner that may be alive stay, so that it can get them back.
+     */
+    public void spread(long limitBytes) {
+        if (disk.isOn() || transfer.isBusy()) {
+            return;
+        }
+        boolean wasSpreading = isSpreading;
+        isSpreading = store.bytes() > limitBytes
+                && store.hasInherited()
+                && !replication.standby().exists()
+                && !peers.isDraining(peers.self())
+                && !peers.placement().isOutranked();
+        if (isSpreading) {
+            transfer.place(
+                    member -> replication.standby().hasDeclined(member) && peers.has(member, Capability.JOB_LEASES),
+                    () -> transfer.isBusy()
+                            ? null
+                            : nextParcel(
+                                    job -> !job.isInOrder() && job.takenFrom().isEmpty()));
+        } else if (wasSpreading && store.bytes() <= limitBytes) {
+            replication.standby().retry();
+        }
     }
 
     private void moveUp() {
@@ -331,7 +359,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                     .setSerial(id)
                     .setJobs(jobs)
                     .setMayRun(mayRun)
-                    .setToDisk(needsDisk(heir));
+                    .setToDisk(needsDisk(heir))
+                    .setSurplus(isSpreading && !peers.isDraining(peers.self()));
             return List.of(note.build());
         }
         replication.leave(heir);

@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.jobs.SpillFetch;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,7 +28,7 @@ public final class Horizon {
 
     Horizon(String group) {
         this.group = group;
-        name = Horizons.nameOf(group);
+        name = SharedFilter.nameOf(group);
     }
 
     /** That of the keys that are not parked. */

@@ -1,6 +1,5 @@
 package io.nexusd.core.jobs.store;
 
-import io.nexusd.model.SharedFilter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -28,10 +27,6 @@ public final class Horizons {
     /** Creates the horizons of a store. They {@code wake} the keys that they may have kept waiting. */
     Horizons(Runnable wake) {
         this.wake = wake;
-    }
-
-    public static String nameOf(String group) {
-        return SharedFilter.of(group).orElseThrow().group();
     }
 
     /** Sets what gets each group for which this node writes an ordered row or its replica. */

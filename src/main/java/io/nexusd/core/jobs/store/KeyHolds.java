@@ -50,7 +50,7 @@ final class KeyHolds {
     /** Ends the hold of a job, and returns whether it had one. */
     boolean end(JobId job) {
         IdTable.Entry hold = known.get(job.number());
-        if (hold == null || !SharedFilter.of(job.group()).orElseThrow().group().equals(hold.group())) {
+        if (hold == null || !SharedFilter.nameOf(job.group()).equals(hold.group())) {
             return false;
         }
         known.remove(job.number());

@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.notes.Wire.Capability;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -119,7 +120,7 @@ public final class OrderedSpill implements RowVisitor {
             return isReading;
         }
         Long unprobed = store.spilled(run) == 0 ? null : batch.higherKey(probedThrough);
-        if (!isOn() || !holds.test(Horizons.nameOf(run.group()))) {
+        if (!isOn() || !holds.test(SharedFilter.nameOf(run.group()))) {
             batch.clear();
         } else if (unprobed != null) {
             isReading = true;

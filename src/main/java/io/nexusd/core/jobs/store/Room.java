@@ -120,6 +120,15 @@ public final class Room {
         return store.bytes() + bytes <= limit() && hasMemory(bytes);
     }
 
+    /** Whether the backlog stays within its limit with these jobs. */
+    public boolean isBelowLimit(List<JobCopy> jobs) {
+        return store.bytes()
+                        + jobs.stream()
+                                .mapToLong(job -> Job.bytes(job.message()))
+                                .sum()
+                <= limit();
+    }
+
     /** Whether a job can stay in memory, on a node that {@link #spills}. */
     public boolean fitsInMemory(Group group, JobCopy job) {
         int bytes = Job.bytes(job.message());

@@ -270,18 +270,12 @@ public final class JobVolumes implements Replication.Volumes {
     /** Whether this node has just started, and has not met a volume that was in use. Meeting sidecars is enough to join the mesh. */
     public boolean expectsServers() {
         return volumes.awaitsSeveral()
-                || volumes.all().stream()
-                        .anyMatch(volume -> volume.wasRunning
-                                && !volume.wasSeen
-                                && !volume.row.getReplaced()
-                                && peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS);
+                || volumes.missing()
+                        .anyMatch(volume -> peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS);
     }
 
     /** Whether stored jobs may be loaded. Another volume may have run them while this one was away. */
     public boolean mayLoad(RunId run) {
-        if (run.isOwn() && run.table().isSpill() && volumes.awaitsSeveral()) {
-            return false;
-        }
 
         if (!run.isOwn() || !run.table().isSpill()) {
             return true;
@@ -295,7 +289,7 @@ public final class JobVolumes implements Replication.Volumes {
                 return false;
             }
         }
-        return true;
+        return !volumes.awaitsSeveral();
     }
 
     /** Whether a run stays on the disk of this draining node, because running nodes have its replicas, or none can take it. */
@@ -318,10 +312,15 @@ public final class JobVolumes implements Replication.Volumes {
     public boolean isComplete() {
         return volumes.all().stream()
                 .allMatch(volume -> volume.isPresent()
-                        || (volume.isServed && !volume.row.getStranded())
+                        || (volume.isServed && (!volume.row.getStranded() || volume.row.getGivenUp()))
                         || (!volume.isCleared && !volume.wasRunning && volume.row.getReplaced())
-                        || peers.clock().nowNs() - volume.awaySinceNs
-                                >= Math.max(LOST_NS, rules.get().keys().holderWaitNs()));
+                        || isOverdue(volume));
+    }
+
+    private boolean isOverdue(Volume volume) {
+        return !volume.isPresent()
+                && peers.clock().nowNs() - volume.awaySinceNs
+                        >= Math.max(LOST_NS, rules.get().keys().holderWaitNs());
     }
 
     /** At most this many jobs of a run are on no other running node. */
@@ -435,6 +434,10 @@ public final class JobVolumes implements Replication.Volumes {
         for (Volume volume : List.copyOf(volumes.all())) {
             if (volume.isCleared) {
                 served.serve(volume);
+            }
+            if (isOverdue(volume) && !volume.row.getGivenUp()) {
+                volume.row.setGivenUp(true);
+                volumes.store(volume);
             }
             if (volume.row.getHasReplicas() && !hasSpilled) {
                 volume.row.setHasReplicas(false);

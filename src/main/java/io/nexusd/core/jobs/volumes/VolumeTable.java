@@ -133,6 +133,7 @@ final class VolumeTable {
         volume.row
                 .setName(peers.name(node))
                 .setReplaced(false)
+                .setGivenUp(false)
                 .setAhead(false)
                 .getLastBuilder()
                 .setProcess(node.value())
@@ -205,7 +206,7 @@ final class VolumeTable {
     }
 
     /** The volumes that were in use at the end of the last process, and have not appeared since. */
-    private Stream<Volume> missing() {
+    Stream<Volume> missing() {
         return all().stream().filter(volume -> volume.wasRunning && !volume.wasSeen && !volume.row.getReplaced());
     }
 
