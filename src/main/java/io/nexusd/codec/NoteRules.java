@@ -142,6 +142,13 @@ public final class NoteRules {
                 copy.getSpilledRowsCount() == spilled && copy.getSpilledTablesCount() == spilled,
                 "spilled jobs and their rows differ in number");
         copy.getSpilledTablesList().forEach(NoteRules::spillTable);
+        for (Wire.LoadedRow row : copy.getLoadedList()) {
+            spillTable(row.getTable());
+            require(
+                    row.getJobIndex() >= 0 && row.getJobIndex() < copy.getJobs().getMessagesCount(),
+                    "a loaded row names no job");
+        }
+        nodes(copy.getTakeovers().getThroughByOwnerMap().keySet());
     }
 
     private static void volumes(VolumeNote note) {

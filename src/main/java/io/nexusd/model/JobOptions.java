@@ -60,6 +60,15 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
         return dueMs == 0 ? JobStatus.NEW : JobStatus.due(0, dueMs + 1 - wallMs, "", nowNs);
     }
 
+    /** The same for a message that was published just now, whose delay a step of the wall clock must not change. */
+    public JobStatus status(Envelope message, long wallMs, long nowNs) {
+        return status(isTimeOfDay(message) ? wallMs : message.timestampMs(), nowNs);
+    }
+
+    public boolean isTimeOfDay(Envelope message) {
+        return dueMs > 0 && message.headers().containsKey(JobHeaders.DELIVER_AT);
+    }
+
     /** The rule that the headers of a publish with this lifetime break; empty if they are valid. */
     public static Optional<Problem> problemWith(Map<String, String> headers, long ttlMs, long wallMs) {
         String required = headers.getOrDefault(JobHeaders.REQUIRE_JOB, "false");

@@ -14,9 +14,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -53,6 +55,9 @@ final class ModelJobs {
     final Map<Publication, Long> deletedNs = new LinkedHashMap<>();
     /** From the complete answer to a pause until the next request to resume. */
     final List<Timeline.Period> pauses = new ArrayList<>();
+
+    /** When the moves were sent that have no complete answer. */
+    final NavigableSet<Long> openMovesNs = new TreeSet<>();
 
     private boolean mayBePaused;
     private boolean isRecovering;
@@ -189,6 +194,7 @@ final class ModelJobs {
 
     private void move() {
         Collections.shuffle(names, random);
+        openMovesNs.add(sim.world.nowNs());
         edit("MoveJobs", JobDesk.all(names.get(0)).setTo(names.get(1)));
     }
 
@@ -196,11 +202,10 @@ final class ModelJobs {
         long sentNs = sim.world.nowNs();
         int index = group.edits.size();
         group.edits.add(new Timeline.Period(sentNs, sentNs + Checker.SETTLE.toNanos()));
-        operator.call(
-                method,
-                request.getGroup(),
-                request,
-                result -> group.edits.set(index, new Timeline.Period(sentNs, sim.world.nowNs() - 1)));
+        operator.call(method, request.getGroup(), request, result -> {
+            group.edits.set(index, new Timeline.Period(sentNs, sim.world.nowNs() - 1));
+            openMovesNs.remove(sentNs);
+        });
     }
 
     private void resume() {

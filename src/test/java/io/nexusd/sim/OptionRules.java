@@ -141,6 +141,15 @@ final class OptionRules {
                 && !excuses.apply(
                         "option or command: a server ended without a disk or a successor",
                         servers.ended(fromNs, toNs).stream()
-                                .anyMatch(ended -> !servers.hasSaved(ended) && !servers.hasSuccessor(ended)));
+                                .anyMatch(ended -> !servers.hasSaved(ended) && !servers.hasSuccessor(ended)))
+                && !excuses.apply(
+                        "option or command: a server with an empty disk ran alone",
+                        servers.daemons().stream()
+                                .anyMatch(one -> one.startNs >= fromNs
+                                        && one.startNs <= toNs
+                                        && servers.hasStartedFromNothing(one)))
+                && !excuses.apply(
+                        "option or command: a move of spilled jobs was not completed",
+                        servers.daemons().stream().anyMatch(Daemon::maySpill) && model.openMovesNs.floor(toNs) != null);
     }
 }

@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,5 +54,80 @@ class OverlapSimulationTest {
 
         sim.worker("w", "j", 0);
         sim.checkNothingLost();
+    }
+
+    private static Simulation spilling(int size) {
+        return JobDesk.mesh(1, size, true)
+                .set("jobs.backlog-bytes", 10_000)
+                .declare("w", "j")
+                .up();
+    }
+
+    @ParameterizedTest(name = "{0} ms after the confirmation")
+    @ValueSource(ints = {1, 30})
+    void shouldRunAJobOnceWhoseOwnerIsKilledWhileItSpills(int afterMs) {
+        Simulation sim = spilling(2);
+        sim.publisher(0).publish("j", 40).awaitConfirmed();
+        sim.node(0).disk().setLatency(ofMillis(20));
+        sim.node(1).disk().setLatency(ofMillis(60));
+        Publisher publisher = sim.publisher(0).with(job -> job.dedupId("a")).publish("j", 1);
+        sim.awaitClosely("the confirmation", publisher::isAnswered);
+        sim.run(ofMillis(afterMs));
+
+        sim.node(0).kill().start();
+        sim.awaitMesh().run(ofSeconds(8));
+
+        assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(41);
+        sim.worker("w", "j", 1);
+        sim.checkNothingLost();
+    }
+
+    @ParameterizedTest(name = "it returns: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldRunAJobOnceWhoseOwnerIsKilledWhileItLoads(boolean returns) {
+        Simulation sim = spilling(2);
+        sim.publisher(0).publish("j", 60).awaitConfirmed();
+        sim.node(0).disk().setLatency(ofMillis(200));
+        Worker worker = sim.worker("w", "j", 1);
+        sim.await("the first spilled job", () -> worker.done().size() > 36);
+        worker.application().close();
+
+        sim.node(0).kill();
+        if (returns) {
+            sim.node(0).start();
+        }
+        sim.run(ofSeconds(8));
+
+        assertThat(new JobDesk(sim, 1).group("w").getBacklog())
+                .isEqualTo(60 - worker.done().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldRememberATakeoverWhoseDiskIsLost(int lost) {
+        Simulation sim = spilling(3);
+        sim.publisher(0).publish("j", 10).awaitConfirmed();
+        sim.node(0).kill();
+        sim.run(ofSeconds(8));
+        sim.node(lost).loseDisk();
+        sim.run(ofSeconds(8));
+
+        sim.up(0, lost).run(ofSeconds(8));
+
+        assertThat(new JobDesk(sim, 0).group("w").getBacklog()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldAdoptOnlyTheLatestReplicasAfterAPowerLoss(int former) {
+        Simulation sim = spilling(3);
+        sim.publisher(0).publish("j", 10).awaitConfirmed();
+        sim.node(former).kill();
+        sim.run(ofSeconds(1));
+        sim.nodes().forEach(SimNode::vanish);
+
+        sim.up(1, 2).run(ofSeconds(12));
+
+        assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(10);
     }
 }

@@ -222,4 +222,13 @@ final class Reach {
                 .min()
                 .orElse(Timeline.OPEN);
     }
+
+    /** Whether a daemon had neither the data of an earlier one nor a running peer to learn from. */
+    boolean hasStartedFromNothing(Daemon started) {
+        return daemons.stream()
+                .filter(other -> other.startNs < started.startNs)
+                .noneMatch(other -> other.ip.equals(started.ip)
+                        ? other.hasDisk && other.diskLostNs > started.startNs
+                        : other.stopNs > arrivalNs(started.startNs));
+    }
 }

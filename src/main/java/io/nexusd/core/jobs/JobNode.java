@@ -110,8 +110,9 @@ public final class JobNode {
         post = new JobPost(peers);
         groups = new GroupTable(peers.clock(), disk);
 
-        replication = new Replication(peers, this::store, this::volumes);
         takeovers = new Takeovers(disk);
+        replication = new Replication(peers, this::store, this::volumes, takeovers);
+
         store = new JobStore(peers, groups, effects, disk, replication);
         room = new Room(peers, groups, store, effects, disk, () -> this.rules);
         diskRoom = new DiskRoom(peers.clock(), groups, store, effects, disk);
@@ -297,7 +298,10 @@ public final class JobNode {
             case TAKE_OVER -> adoption.onTakeOver(from, note.getTakeOver());
             case HANDED -> adoption.onHanded(from, note.getHanded(), jobs, roomBytes);
             case TOOK_OVER -> handover.onTookOver(from, note.getTookOver());
-            case RETURNED -> adoption.onReturned(from, note);
+            case RETURNED -> {
+                adoption.onReturned(from, note);
+                volumes.reviewSoon();
+            }
             case SUCCEEDED -> restoration.onSucceeded(from, note.getSucceeded());
             case TAKEOVERS -> {
                 takeovers.addAll(note.getTakeovers());
@@ -577,6 +581,7 @@ public final class JobNode {
     /** The memory of the table of groups. */
     public long groupBytes() {
         return groups.bytes()
+                + adoption.twinBytes()
                 + pauses.bytes()
                 + pollers.bytes()
                 + leaseCalls.bytes()

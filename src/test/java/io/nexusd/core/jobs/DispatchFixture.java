@@ -29,7 +29,8 @@ public abstract class DispatchFixture extends JobFixture {
     protected final Grants grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
     protected final Leases leases = new Leases(peers, workers, attempts, effects);
     protected final Takeovers takeovers = new Takeovers(disk);
-    protected final Replication replication = new Replication(peers, () -> store, FakeVolumes::new);
+    protected final Replication replication =
+            new Replication(peers, () -> store, FakeVolumes::new, new Takeovers(disk));
     protected final JobHandover handover = new JobHandover(parts, replication, grants);
     protected final Adoption adoption = new Adoption(parts, room, grants, attempts, takeovers, handover);
 

@@ -84,7 +84,8 @@ class RemovalTest {
                         "JobNode.takeStranded",
                         "JobTask.stepInMemory",
                         "JobChanges.moveDeferred",
-                        "Room.stow");
+                        "Room.stow",
+                        "Shedding.shed");
         assertThat(callers(Class.forName("io.nexusd.core.jobs.store.Spill"), "remove", "visit"))
                 .containsOnly(
                         "JobStore.purge", "JobStore.remove", "JobStore.visit", "Eviction.read", "DueJobs.advance");

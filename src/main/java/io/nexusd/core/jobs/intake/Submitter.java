@@ -8,7 +8,6 @@ import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.model.Copies;
 import io.nexusd.model.JobCopy;
-import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
@@ -158,7 +157,8 @@ public final class Submitter {
     private JobStatus statusNow(PendingPublish publish) {
         return publish.options.dueMs() == 0
                 ? JobStatus.NEW
-                : publish.options.status(parts.disk().wallMs(), peers.clock().nowNs());
+                : publish.options.status(
+                        publish.message, parts.disk().wallMs(), peers.clock().nowNs());
     }
 
     /** Takes verdicts, the result of a search, or the outcome of a delivery. */
@@ -354,10 +354,7 @@ public final class Submitter {
             jobs.add(new JobCopy(
                     item.group,
                     Packed.of(item.publish.message),
-                    item.publish.options.dueMs() > 0
-                                    && item.publish.message.headers().containsKey(JobHeaders.DELIVER_AT)
-                            ? statusNow(item.publish)
-                            : item.status));
+                    item.publish.options.isTimeOfDay(item.publish.message) ? statusNow(item.publish) : item.status));
         }
         outbox.sent = items;
         outbox.receiver = receiver;

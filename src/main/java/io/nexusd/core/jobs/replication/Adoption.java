@@ -17,6 +17,8 @@ import io.nexusd.core.jobs.store.OrderKey;
 import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.core.jobs.store.Room;
 import io.nexusd.core.jobs.store.RunId;
+import io.nexusd.core.jobs.store.SpillRow;
+import io.nexusd.core.jobs.store.SpillStamp;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -24,6 +26,7 @@ import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.jobs.KeyParcel;
+import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Copy;
@@ -118,11 +121,15 @@ public final class Adoption {
         List<JobCopy> spilled =
                 isWritten ? JobCodec.decode(note.getSpilled(), peers.clock().nowNs()) : List.of();
         for (int i = 0; i < spilled.size(); i++) {
-            JobCopy job = copies.take(owner, spilled.get(i));
-            rows.putSpilled(
-                    new RunId(Table.withId(note.getSpilledTables(i)).orElseThrow(), job.group(), note.getVolume()),
-                    note.getSpilledRows(i),
-                    job);
+            JobCopy job = spilled.get(i);
+            RunId run = new RunId(Table.withId(note.getSpilledTables(i)).orElseThrow(), job.group(), note.getVolume());
+            rows.putSpilled(run, note.getSpilledRows(i), job);
+            copies.twins(owner)
+                    .onSpilled(
+                            job.id(),
+                            copies.has(owner, job.id()),
+                            new SpillRow(run, note.getSpilledRows(i)),
+                            SpillStamp.of(run.table(), job));
         }
         if (isKept && note.getReceipt() != 0) {
             peers.send(owner, Note.newBuilder().setCopied(Verdict.newBuilder().setReceipt(note.getReceipt())));
@@ -148,10 +155,17 @@ public final class Adoption {
         }
     }
 
-    /** All stored replicas of an owner were adopted. It may have returned meanwhile, and asks again on this note. */
-    public void onAdoptedStored(NodeId owner, long through, IdTable ids) {
+    /** All stored replicas of an owner were adopted. */
+    public void onAdoptedStored(StoredReplicas head, IdTable ids) {
+        NodeId owner = new NodeId(head.getOwner());
         ids.groups().forEach(group -> store.ids().adopt(group, ids.of(group)));
-        takeovers.add(owner, through);
+        takeovers.add(owner, head.getThrough());
+        takeovers.inherit(owner, head.getTakeoversMap());
+        announceTakeovers();
+    }
+
+    /** An owner may have returned meanwhile, and asks again on this note. */
+    private void announceTakeovers() {
         peers.members(Capability.VOLUMES).stream()
                 .filter(peers.placement()::hasDisk)
                 .forEach(member ->
@@ -192,6 +206,10 @@ public final class Adoption {
 
     public boolean standsBy(NodeId owner) {
         return copies.count(owner) > 0;
+    }
+
+    public long twinBytes() {
+        return copies.twinBytes();
     }
 
     public long copyBytes() {
@@ -255,11 +273,20 @@ public final class Adoption {
             copies.leaveOnDisk(owner);
             return;
         }
+        TwinRows twins = copies.twins(owner);
+        Map<String, Long> earlier = new HashMap<>(copies.takeovers(owner));
+        // A running process gets its jobs back.
+        earlier.keySet().removeIf(id -> id.equals(peers.self().value()) || peers.isReachable(new NodeId(id)));
         Collection<JobCopy> jobs = copies.take(owner);
         if (!jobs.isEmpty()) {
             presumedDead.add(owner);
         }
         adopt(jobs, true, owner);
+        jobs.stream().map(JobCopy::id).filter(twins::isSpilled).map(store::get).forEach(store::keep);
+        twins.byRun().forEach(rows::removeTaken);
+        if (takeovers.inherit(owner, earlier)) {
+            announceTakeovers();
+        }
         ids.forEach(table -> table.groups().forEach(group -> store.ids().adopt(group, table.of(group))));
         takeovers.add(owner, through);
     }
@@ -278,6 +305,7 @@ public final class Adoption {
             answer.accept(0L);
         } else {
             owners.forEach(presumedDead::remove);
+            owners.stream().flatMap(owner -> takeovers.takerOf(owner).stream()).forEach(presumedDead::remove);
             if (peers.placement().isAbove(from)) {
                 afterMovingUp.put(from, () -> {
                     answer.accept(through);

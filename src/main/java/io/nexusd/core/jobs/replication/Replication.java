@@ -8,7 +8,9 @@ import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Replica;
 import io.nexusd.core.jobs.store.Replicator;
+import io.nexusd.core.jobs.store.SpillRow;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
@@ -21,6 +23,7 @@ import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,6 +34,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The owner's side of the second copy. Gives the {@link Standby} every open job and then the changes, and tells publishers when their
@@ -107,13 +111,22 @@ public final class Replication implements Replicator, Standby.Source {
     /** Whether this node has had an id, or a job that a standby before 0.4 would run too early. Such a standby gets neither. */
     private boolean hasOptions;
 
+    /** The rows from which unsent jobs were loaded. */
+    private final Map<JobId, Wire.LoadedRow.Builder> loaded = new HashMap<>();
+
+    private final Takeovers takeovers;
+
+    /** The revision of the takeovers that the standby has. */
+    private long sentTakeovers;
+
     /** Jobs are sent in the order of their serials. This is the last one that the present standby has got. */
     private long sentSerial;
     /** The same for any standby. */
     private long everSentSerial;
 
     /** Creates the replication of the store that is created with it. */
-    public Replication(NotePeers peers, Supplier<JobStore> store, Supplier<Volumes> volumes) {
+    public Replication(NotePeers peers, Supplier<JobStore> store, Supplier<Volumes> volumes, Takeovers takeovers) {
+        this.takeovers = takeovers;
         this.volumes = volumes;
         spilled = new SpilledCopies(volumes);
         this.peers = peers;
@@ -146,11 +159,27 @@ public final class Replication implements Replicator, Standby.Source {
         }
     }
 
+    @Override
+    public void onLoaded(JobId job, SpillRow row, long stamp) {
+        spilled.onRemoved(row);
+        if (!unsent.isEmpty() && store.get().get(job) != null) {
+            loaded.put(
+                    job,
+                    Wire.LoadedRow.newBuilder()
+                            .setTable(row.run().table().id())
+                            .setRow(row.row())
+                            .setStamp(stamp));
+        }
+    }
+
     private boolean hasOptions(Replica replica) {
         return replica instanceof Job job ? job.hasOptions(peers.clock()) : replica instanceof IdTable.Entry;
     }
 
     private void enqueue(Replica replica) {
+        if (replica instanceof Replica.Spilled job) {
+            spilled.onQueued(job);
+        }
         if (standby.exists()) {
             unsent.add(replica);
             queued++;
@@ -349,9 +378,13 @@ public final class Replication implements Replicator, Standby.Source {
         spilled.rewind(unsent);
         unsent.clear();
         sentSerial = 0;
+        sentTakeovers = 0;
+        loaded.clear();
         changes.clear();
         if (standby.exists()) {
-            unsent.addAll(store.get().all());
+            Stream.concat(store.get().all().stream(), store.get().stowing().keySet().stream())
+                    .sorted(Comparator.comparingLong(job -> job.serial))
+                    .forEach(unsent::add);
             store.get().ids().table().all().forEach(unsent::add);
             unsent.addAll(spilled.takeWaiting());
             queued += unsent.size();
@@ -361,7 +394,7 @@ public final class Replication implements Replicator, Standby.Source {
 
     @Override
     public boolean hasUnsent() {
-        return !unsent.isEmpty() || !changes.isEmpty();
+        return !unsent.isEmpty() || !changes.isEmpty() || sentTakeovers != takeovers.revision();
     }
 
     @Override
@@ -386,18 +419,20 @@ public final class Replication implements Replicator, Standby.Source {
                 followsJob = false;
                 entries.computeIfAbsent(entry.group(), group -> new LinkedHashMap<>())
                         .put(entry.digest(), entry);
-            } else if (unsent.peek() instanceof Job job && job.isOpen()) {
-                if (room < job.noteBytes() && room < Standby.NOTE_BYTES) {
+            } else if (unsent.peek() instanceof Job job
+                    && (job.isOpen() || store.get().stowing().containsKey(job))) {
+                JobCopy replica =
+                        job.isOpen() ? job.replica() : store.get().stowing().get(job);
+                if (room < noteBytes(replica) && room < Standby.NOTE_BYTES) {
                     break;
                 }
-                room -= job.noteBytes();
+                room -= noteBytes(replica);
                 followsJob = true;
                 sentSerial = job.serial;
                 everSentSerial = Math.max(everSentSerial, sentSerial);
-                copies.add(job.replica());
+                copies.add(replica);
             } else if (unsent.peek() instanceof Replica.Spilled row) {
-                int bytes = Job.bytes(row.job().message())
-                        + 3 * row.job().status().error().length();
+                int bytes = noteBytes(row.job());
                 if (room < bytes && room < Standby.NOTE_BYTES) {
                     break;
                 }
@@ -419,6 +454,8 @@ public final class Replication implements Replicator, Standby.Source {
                         JobCodec.encodeOutcomes(outcomes, peers.clock().nowNs()).getOutcomesList())
                 .setStoredThrough(isPartial ? 0 : storedThrough(through))
                 .addAllIds(encoded);
+        addLoaded(copies, copy);
+        addTakeovers(copy, isPartial);
         if (volumes.get().stores(to)) {
             copy.setVolume(volumes.get().ownId()).setReceipt(earlyWaiters.isEmpty() ? 0 : through);
         }
@@ -428,6 +465,30 @@ public final class Replication implements Replicator, Standby.Source {
         }
         peers.send(to, Note.newBuilder().setCopy(copy));
         return new Standby.Sent(through, through >= initial, true);
+    }
+
+    private static int noteBytes(JobCopy job) {
+        return Job.bytes(job.message()) + 3 * job.status().error().length();
+    }
+
+    private void addLoaded(List<JobCopy> copies, Copy.Builder note) {
+        for (int i = 0; i < copies.size() && !loaded.isEmpty(); i++) {
+            Wire.LoadedRow.Builder row = loaded.remove(copies.get(i).id());
+            if (row != null) {
+                note.addLoaded(row.setJobIndex(i));
+            }
+        }
+        if (unsent.isEmpty() && !loaded.isEmpty()) {
+            loaded.clear();
+        }
+    }
+
+    /** A takeover follows its jobs, and its end precedes their removal. So the standby has none in between. */
+    private void addTakeovers(Copy.Builder note, boolean isPartial) {
+        if (sentTakeovers != takeovers.revision()) {
+            note.setTakeovers(unsent.isEmpty() && !isPartial ? takeovers.all() : Wire.Takeovers.getDefaultInstance());
+            sentTakeovers = unsent.isEmpty() ? takeovers.revision() : sentTakeovers;
+        }
     }
 
     /** The row to state in a note that ends with this many of the queued jobs; 0 for none. */

@@ -2,13 +2,16 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.jobs.store.Replica;
+import io.nexusd.core.jobs.store.SpillRow;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Copy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -21,8 +24,28 @@ final class SpilledCopies {
     /** Those that wait for the next standby. */
     private final List<Replica.Spilled> waiting = new ArrayList<>();
 
+    /** Those that are not answered, and whose rows still exist. No hint would remove the others from the next standby. */
+    private final Map<SpillRow, Replica.Spilled> open = new HashMap<>();
+
     SpilledCopies(Supplier<Replication.Volumes> volumes) {
         this.volumes = volumes;
+    }
+
+    private static SpillRow rowOf(Replica.Spilled job) {
+        return new SpillRow(job.run(), job.row());
+    }
+
+    void onQueued(Replica.Spilled job) {
+        open.put(rowOf(job), job);
+    }
+
+    void onRemoved(SpillRow row) {
+        open.remove(row);
+    }
+
+    private void answer(List<Replica.Spilled> jobs, Optional<NodeId> storedAt, boolean wereResent) {
+        jobs.forEach(job -> open.remove(rowOf(job), job));
+        volumes.get().onAnswered(jobs, storedAt, wereResent);
     }
 
     void keep(Replica.Spilled job) {
@@ -41,7 +64,8 @@ final class SpilledCopies {
     }
 
     List<Replica.Spilled> takeWaiting() {
-        List<Replica.Spilled> jobs = List.copyOf(waiting);
+        List<Replica.Spilled> jobs =
+                waiting.stream().filter(job -> job.equals(open.get(rowOf(job)))).toList();
         waiting.clear();
         return jobs;
     }
@@ -49,14 +73,14 @@ final class SpilledCopies {
     /** There is no standby, so they are copied from the disk later. */
     void giveUp() {
         if (!waiting.isEmpty()) {
-            volumes.get().onAnswered(takeWaiting(), Optional.empty(), false);
+            answer(takeWaiting(), Optional.empty(), false);
         }
     }
 
     /** Adds jobs to a note, and returns false if its receiver cannot take them. */
     boolean send(List<Replica.Spilled> jobs, NodeId to, long through, Copy.Builder note, long nowNs) {
         if (!volumes.get().onSending(to)) {
-            volumes.get().onAnswered(jobs, Optional.empty(), false);
+            answer(jobs, Optional.empty(), false);
             return false;
         }
         sent.add(new Sent(through, jobs));
@@ -68,7 +92,7 @@ final class SpilledCopies {
 
     void onAcknowledged(long through, Optional<NodeId> storedAt, boolean isSnapshot) {
         while (!sent.isEmpty() && sent.element().through() <= through) {
-            volumes.get().onAnswered(sent.remove().jobs(), storedAt, isSnapshot);
+            answer(sent.remove().jobs(), storedAt, isSnapshot);
         }
     }
 }

@@ -1,17 +1,21 @@
 package io.nexusd.core.jobs.replication;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.jobs.store.ErrorTexts;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.OrderKey;
+import io.nexusd.core.jobs.store.RunId;
+import io.nexusd.core.jobs.store.SpillRow;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Copy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,6 +51,18 @@ final class StandbyCopies {
         private long storedThrough;
         /** Null unless they are on disk too. */
         private StoredCopies stored;
+
+        private final TwinRows twins = new TwinRows();
+
+        /** Those of the owner whose jobs are among the copies. */
+        private Map<String, Long> takeovers = Map.of();
+
+        void setTakeovers(Map<String, Long> throughByOwner) {
+            takeovers = throughByOwner;
+            if (stored != null) {
+                stored.setTakeovers(throughByOwner);
+            }
+        }
     }
 
     private final Map<NodeId, Kept> byOwner = new HashMap<>();
@@ -68,6 +84,9 @@ final class StandbyCopies {
                 && !note.getVolume().isEmpty()
                 && parts.disk().isOn()) {
             kept.stored = new StoredCopies(parts, owner, note.getVolume());
+        }
+        if (note.hasTakeovers() || note.getSerial() != kept.serial + 1) {
+            kept.setTakeovers(Map.of());
         }
         for (JobOutcome outcome : JobCodec.decodeOutcomes(note.getOutcomesList(), nowNs)) {
             if (outcome.result() == Result.RETURNED) {
@@ -129,12 +148,26 @@ final class StandbyCopies {
                     .forEach(group -> kept.stored.putIds(group.getGroup(), IdTable.decode(group, 0, nowNs), nowNs));
             kept.stored.catchUp(kept.jobs.values(), kept.ids, nowNs);
             kept.stored.setThrough(kept.storedThrough, kept.hasKeys);
+            if (note.getFirst()) {
+                kept.stored.setSnapshot(note.getSerial());
+            }
+            for (Wire.LoadedRow row : note.getLoadedList()) {
+                RunId run = new RunId(
+                        Table.withId(row.getTable()).orElseThrow(),
+                        jobs.get(row.getJobIndex()).group(),
+                        note.getVolume());
+                kept.twins.onLoaded(new SpillRow(run, row.getRow()), row.getStamp(), nowNs);
+            }
+        }
+        if (note.hasTakeovers()) {
+            kept.setTakeovers(note.getTakeovers().getThroughByOwnerMap());
         }
         return true;
     }
 
     private void remove(Kept kept, JobId job) {
         uncount(kept.jobs.remove(job));
+        kept.twins.onCopyRemoved(job);
         if (kept.stored != null) {
             kept.stored.remove(job);
         }
@@ -144,6 +177,8 @@ final class StandbyCopies {
     void evict(NodeId owner, long maxBytes) {
         Kept kept = byOwner.get(owner);
         kept.serial = -1;
+        kept.twins.onEvicted();
+        kept.setTakeovers(Map.of());
         kept.storedThrough = 0;
         if (kept.stored != null) {
             kept.stored.setThrough(0, kept.hasKeys);
@@ -192,6 +227,7 @@ final class StandbyCopies {
 
     /** To be called about once a second. */
     void expireIds(long nowNs) {
+        byOwner.values().forEach(kept -> kept.twins.expire(nowNs));
         byOwner.values().stream().filter(kept -> kept.stored != null).forEach(kept -> kept.stored.expireIds(nowNs));
         byOwner.keySet().forEach(owner -> ids(owner).forEach(table -> table.expire(nowNs)));
         countIds();
@@ -201,6 +237,22 @@ final class StandbyCopies {
         return byOwner.keySet().stream()
                 .filter(owner -> byOwner.get(owner).hasKeys)
                 .toList();
+    }
+
+    TwinRows twins(NodeId owner) {
+        return byOwner.containsKey(owner) ? byOwner.get(owner).twins : new TwinRows();
+    }
+
+    Map<String, Long> takeovers(NodeId owner) {
+        return byOwner.containsKey(owner) ? byOwner.get(owner).takeovers : Map.of();
+    }
+
+    long twinBytes() {
+        long sum = 0;
+        for (Kept kept : byOwner.values()) {
+            sum += kept.twins.bytes();
+        }
+        return sum;
     }
 
     long idBytes() {

@@ -100,6 +100,20 @@ public final class StoredCopies {
         }
     }
 
+    /** Notes the beginning of a snapshot. */
+    void setSnapshot(long serial) {
+        head.setSnapshot(serial);
+        storeHead();
+    }
+
+    void setTakeovers(Map<String, Long> throughByOwner) {
+        Map<String, Long> covered = isBehind ? Map.of() : throughByOwner;
+        if (!covered.equals(head.getTakeoversMap())) {
+            head.clearTakeovers().putAllTakeovers(covered);
+            storeHead();
+        }
+    }
+
     private void storeHead() {
         disk.put(Table.REPLICA_OWNERS, key, 0, Bytes.wrap(head.build().toByteArray()), null);
     }

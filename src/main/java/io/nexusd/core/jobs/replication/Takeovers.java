@@ -9,6 +9,7 @@ import io.nexusd.proto.notes.Wire;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The dead owners whose jobs were taken over, each with the last row of its data directory that is covered. The next process of such a
@@ -21,17 +22,24 @@ public final class Takeovers {
     private final JobDisk disk;
     private final Map<NodeId, Long> throughByOwner = new LinkedHashMap<>();
 
+    /** For an inherited entry, the owner that had taken its jobs over first. */
+    private final Map<NodeId, NodeId> takers = new LinkedHashMap<>();
+
+    private long revision;
+
     public Takeovers(JobDisk disk) {
         this.disk = disk;
     }
 
     void restore(Row row) {
+        revision++;
         throughByOwner.put(new NodeId(row.key()), RowStates.decode(row.state()));
     }
 
     void add(NodeId owner, long through) {
         if (through > throughByOwner.getOrDefault(owner, 0L)) {
             throughByOwner.put(owner, through);
+            revision++;
             disk.put(Table.TAKEOVERS, owner.value(), 0, RowStates.encode(through), null);
         }
         if (throughByOwner.size() > MAX_OWNERS) {
@@ -39,8 +47,33 @@ public final class Takeovers {
         }
     }
 
+    /** Adds the entries of an owner whose jobs were taken over, and returns whether any is new. They end together with its own entry. */
+    boolean inherit(NodeId taker, Map<String, Long> entries) {
+        long before = revision;
+        entries.forEach((id, through) -> {
+            NodeId owner = new NodeId(id);
+            if (through > throughByOwner.getOrDefault(owner, 0L)) {
+                takers.put(owner, taker);
+                add(owner, through);
+            }
+        });
+        return revision != before;
+    }
+
+    Optional<NodeId> takerOf(NodeId owner) {
+        return Optional.ofNullable(takers.get(owner));
+    }
+
     void remove(NodeId owner) {
+        takers.remove(owner);
+        if (takers.containsValue(owner)) {
+            takers.keySet().stream()
+                    .filter(inherited -> takers.get(inherited).equals(owner))
+                    .toList()
+                    .forEach(this::remove);
+        }
         if (throughByOwner.remove(owner) != null) {
+            revision++;
             disk.delete(Table.TAKEOVERS, owner.value(), 0, 0);
         }
     }
@@ -61,6 +94,11 @@ public final class Takeovers {
 
     public void addAll(Wire.Takeovers known) {
         known.getThroughByOwnerMap().forEach((owner, through) -> add(new NodeId(owner), through));
+    }
+
+    /** Changes with each entry. */
+    long revision() {
+        return revision;
     }
 
     boolean isEmpty() {

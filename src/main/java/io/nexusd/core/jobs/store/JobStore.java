@@ -15,7 +15,9 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -40,6 +42,10 @@ public final class JobStore {
     private final Replicator replicator;
     private final Durability durability;
     private final LeaseWrites leaseWrites;
+
+    /** The jobs that have left the memory for the disk, until that is committed. A standby still needs them. */
+    private final Map<Job, JobCopy> stowing = new LinkedHashMap<>();
+
     private long chargedBytes;
     private boolean hasLoadedDoubts;
 
@@ -373,14 +379,27 @@ public final class JobStore {
         }
     }
 
-    /** Moves a job to the disk alone. The caller tells the standby once that is committed. */
+    /** Moves a job to the disk alone. Once that is committed, call {@link #onStowed}. */
     void stow(Job job, boolean isCopied) {
+        stowing.put(job, job.copy());
         if (job.isInOrder()) {
             spill.addOrdered(job.copy());
         } else {
             spill.add(rows.tableOf(job.status), job.copy(), isCopied);
         }
         close(job, Transition.SPILL);
+    }
+
+    void onStowed(Job job) {
+        stowing.remove(job);
+        if (get(job.id) == null) {
+            replicator.onRemoved(job);
+        }
+    }
+
+    /** The jobs that are on their way from the memory to the disk, as they were. */
+    public Map<Job, JobCopy> stowing() {
+        return Collections.unmodifiableMap(stowing);
     }
 
     private void close(Job job, Transition transition) {

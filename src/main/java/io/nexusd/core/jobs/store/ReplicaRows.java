@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.proto.jobs.StoredReplica;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -48,6 +49,14 @@ public final class ReplicaRows {
         }
 
         parts.disk().put(Row.ofJob(run.storedTable(), run.storedKey(), row, rows.state(job.status()), job));
+    }
+
+    /** Removes spilled rows of another volume there and here, because this node has taken their jobs over. */
+    public void removeTaken(RunId run, SortedMap<Long, Long> stampByRow) {
+        if (spill.jobs(run) == 0) {
+            stampByRow.keySet().forEach(row -> parts.disk().delete(run.storedTable(), run.storedKey(), row, row));
+        }
+        spill.listener().onRemoved(run, stampByRow);
     }
 
     /** Stores the replica of a job that its owner has in memory. */

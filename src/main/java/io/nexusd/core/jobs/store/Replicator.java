@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import java.util.Optional;
@@ -15,6 +16,9 @@ public interface Replicator {
     }
 
     void onAdded(Replica added);
+
+    /** A spilled row was removed. If its job is in memory, it was just added. */
+    default void onLoaded(JobId job, SpillRow row, long stamp) {}
 
     void onChanged(Job job, JobStatus status);
 

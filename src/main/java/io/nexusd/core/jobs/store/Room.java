@@ -11,7 +11,6 @@ import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -49,9 +48,6 @@ public final class Room {
     private GroupQueue mostFailed;
 
     private long mostFailedBytes;
-
-    /** The jobs that were moved to the disk alone, and whose standby keeps them until that is committed. */
-    private final List<Job> stowed = new ArrayList<>();
 
     private boolean awaitsCommit;
 
@@ -288,7 +284,7 @@ public final class Room {
         }
         boolean isHalfEmpty = store.bytes() < (limit() + store.table().scheduledBytes) / 2;
         if (table == Table.FAILED_JOBS) {
-            return isHalfEmpty && stowed.isEmpty() && store.table().failedBytes < failedShare() / 4;
+            return isHalfEmpty && store.stowing().isEmpty() && store.table().failedBytes < failedShare() / 4;
         }
         Group group = groups.get(key);
         return (table == Table.JOBS && (store.bytes() < limit() + margin() || (!spills() && hasMemory(2 * margin()))))
@@ -318,13 +314,7 @@ public final class Room {
 
     /** Moves a job to the disk alone. */
     public void stow(Job job) {
-        stow(job, true);
-    }
-
-    /** Unless it {@code isCopied} at once, it gets its replica from the disk later. */
-    void stow(Job job, boolean isCopied) {
-        store.stow(job, isCopied);
-        stowed.add(job);
+        store.stow(job, true);
     }
 
     /** Moves failed jobs beyond their share to the disk. The oldest stay, because they expire first. */
@@ -340,17 +330,13 @@ public final class Room {
                 && store.table().failedBytes - Job.bytes(mostFailed().failed().last().message) >= failedShare() / 4) {
             stow(mostFailed().failed().last());
         }
-        if (!stowed.isEmpty()) {
+        if (!store.stowing().isEmpty()) {
             awaitsCommit = true;
-            int count = stowed.size();
+            List<Job> stowed = List.copyOf(store.stowing().keySet());
             store.durability().await(Durability.Scope.ADDITIONS, outcome -> {
                 awaitsCommit = false;
                 if (outcome.isCommitted()) {
-                    stowed.stream()
-                            .limit(count)
-                            .filter(job -> store.get(job.id) == null)
-                            .forEach(store.replicator()::onRemoved);
-                    stowed.subList(0, count).clear();
+                    stowed.forEach(store::onStowed);
                 }
             });
         }

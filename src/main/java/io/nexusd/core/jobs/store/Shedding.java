@@ -62,7 +62,7 @@ final class Shedding {
         if (job.isInOrder()) {
             room.ordered().shed(job);
         } else {
-            room.stow(job, false);
+            store.stow(job, false);
         }
         return bytes;
     }

@@ -351,10 +351,18 @@ final class Spill {
         } else if (row.message().isEmpty()) {
             effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
         } else {
-            store.accept(rows.job(run.key.group(), row.state(), row), run.isFound() ? row.number() : 0);
+            JobCopy job = rows.job(run.key.group(), row.state(), row);
+            store.accept(job, run.isFound() ? row.number() : 0);
+            noteLoad(run, row.number(), job);
             return;
         }
         disk.delete(row.table(), row.key(), row.number(), row.number());
+    }
+
+    private void noteLoad(Run run, long row, JobCopy job) {
+        if (run.key.isOwn() && !run.isFound()) {
+            replicator.onLoaded(job.id(), new SpillRow(run.key, row), SpillStamp.of(run.key.table(), job));
+        }
     }
 
     private void uncount(Run run, Row row) {
@@ -369,7 +377,10 @@ final class Spill {
         if (run.jobs > 0 && run.jobs == run.uncommitted.size()) {
             run.cursor = run.uncommitted.lastKey();
             count(run, -run.jobs);
-            run.uncommitted.values().forEach(job -> store.accept(job, 0));
+            run.uncommitted.forEach((row, job) -> {
+                store.accept(job, 0);
+                noteLoad(run, row, job);
+            });
         }
         disk.delete(run.key.storedTable(), run.key.storedKey(), 0, run.cursor);
         if (run.key.isOwn()) {
@@ -409,13 +420,13 @@ final class Spill {
             if (row.message().isEmpty()) {
                 effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
             }
-            if (row.message().isEmpty() || visitor.take(rows.job(run.key.group(), row.state(), row), lastRow)) {
+            Optional<JobCopy> job = row.message().map(readable -> rows.job(run.key.group(), row.state(), row));
+            if (job.isEmpty() || visitor.take(job.get(), lastRow)) {
                 run.uncommitted.remove(lastRow);
+                job.ifPresent(one -> noteLoad(run, row.number(), one));
                 taken.put(
                         lastRow,
-                        run.key.table() == Table.ORDERED_JOBS
-                                ? row.message().map(SpillStamp::of).orElse(0L)
-                                : numberOf(row));
+                        job.map(one -> SpillStamp.of(run.key.table(), one)).orElse(0L));
                 disk.delete(row.table(), row.key(), lastRow, lastRow);
                 uncount(run, row);
             }

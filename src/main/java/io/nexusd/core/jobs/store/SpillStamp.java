@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
@@ -24,8 +25,9 @@ public final class SpillStamp {
         return Long.parseLong(job.message().header(NAME));
     }
 
-    static long of(Envelope message) {
-        return Long.parseLong(message.headers().get(HEADER));
+    /** What tells a row from another one with its number: this count, or in other tables the number of the message. */
+    public static long of(Table table, JobCopy job) {
+        return table == Table.ORDERED_JOBS ? of(job) : job.message().number();
     }
 
     private static JobCopy with(JobCopy job, Envelope message) {

@@ -10,7 +10,6 @@ import io.nexusd.core.jobs.store.Durability;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.ReplicaRows;
-import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.StoredReplicas;
 import java.util.Collection;
@@ -63,6 +62,16 @@ final class FoundReplicas {
         }
     }
 
+    /** Deletes the replicas for which another volume has later ones that are complete. Both would adopt theirs otherwise. */
+    void yieldTo(StoredReplicas other) {
+        delete(own -> own.getVolume().equals(other.getVolume())
+                && other.getThrough() > 0
+                && other.getThrough() >= own.getThrough()
+                && (own.getOwner().equals(other.getOwner())
+                        ? other.getSnapshot() > own.getSnapshot()
+                        : own.getThrough() > 0));
+    }
+
     void advance(Predicate<StoredReplicas> isDue) {
         if (byKey.isEmpty() || isWaiting || disk.isFailing()) {
             return;
@@ -98,7 +107,7 @@ final class FoundReplicas {
                     .forEach(id -> ids.put(id, nowNs)));
         } else {
             StoredReplicas head = byKey.remove(adopting);
-            adoption.onAdoptedStored(new NodeId(head.getOwner()), head.getThrough(), ids);
+            adoption.onAdoptedStored(head, ids);
             StoredCopies.delete(disk, adopting);
             adopting = null;
             hasAllJobs = false;

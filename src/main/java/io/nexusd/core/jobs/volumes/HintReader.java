@@ -101,11 +101,10 @@ final class HintReader implements RowVisitor {
     @Override
     public boolean take(JobCopy job, long itsRow) {
         int index = Collections.binarySearch(reading.getRowsList(), itsRow);
-        long number = job.message().number();
+
         boolean isTaken = index >= 0
-                ? reading.getNumbers(index)
-                        == (reading.getTable() == Table.ORDERED_JOBS.id() ? SpillStamp.of(job) : number)
-                : number <= reading.getPublishedThrough();
+                ? reading.getNumbers(index) == SpillStamp.of(runOf(reading, "").table(), job)
+                : job.message().number() <= reading.getPublishedThrough();
         if (isTaken) {
             parts.effects().superseded();
         }

@@ -159,6 +159,11 @@ public final class JobVolumes implements Replication.Volumes {
         if (stores(member)) {
             List<Sighting> sightings = volumes.sightings().stream()
                     .map(seen -> seen.toBuilder()
+                            .addAllFound(found.all().stream()
+                                    .filter(head -> head.getVolume().equals(seen.getVolume()))
+                                    .map(head ->
+                                            head.toBuilder().clearTakeovers().build())
+                                    .toList())
                             .setAdoptedThrough(takeovers.through(List.of(new NodeId(seen.getProcess()))))
                             .build())
                     .toList();
@@ -252,6 +257,7 @@ public final class JobVolumes implements Replication.Volumes {
         boolean isFirst = volumes.of(from).isEmpty();
         if (isFirst) {
             volumes.compare(hello.getSightingsList());
+            hello.getSightingsList().forEach(seen -> seen.getFoundList().forEach(found::yieldTo));
             served.release(volumes.onMet(from, hello.getVolume()));
         }
         Volume volume = volumes.of(from).orElseThrow();
@@ -472,6 +478,11 @@ public final class JobVolumes implements Replication.Volumes {
             volumes.own.setHasClaimants(!hasClaimants());
             volumes.storeOwn();
         }
+    }
+
+    /** Greets the members whose hints have changed, at the end of this turn. */
+    public void reviewSoon() {
+        isReviewDue = true;
     }
 
     /** To be called about once a second. */

@@ -114,7 +114,11 @@ final class VolumeTable {
     /** A member has named its volume for the first time. */
     Volume onMet(NodeId node, String id) {
         if (!byId.containsKey(id)) {
-            for (Volume former : named(peers.name(node))) {
+            // The end of its last process may not be known yet.
+            for (Volume former : all().stream()
+                    .filter(one -> one.row.getName().equals(peers.name(node))
+                            && !(one.isPresent() && peers.isReachable(one.node)))
+                    .toList()) {
                 former.row.setReplaced(true).setStranded(false).setAhead(false);
                 store(former);
             }
@@ -152,6 +156,7 @@ final class VolumeTable {
     /** A volume that fails before the replicas of another one are restored may take both copies of a job with it. */
     void onDown(Volume volume, long repairNs) {
         if (!peers.isDraining(volume.node)
+                && !volume.row.getReplaced()
                 && all().stream()
                         .anyMatch(other -> other.wasSeen
                                 && !other.isPresent()

@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.replication.Takeovers;
 import io.nexusd.core.jobs.store.Horizon;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.Job;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class KeyHoldersTest extends JobFixture {
     private final NodeId peer = server("peer");
     private final FakeKeys keys = new FakeKeys();
-    private final Replication replication = new Replication(peers, () -> store, FakeVolumes::new);
+    private final Replication replication = new Replication(peers, () -> store, FakeVolumes::new, new Takeovers(disk));
     private final KeyHolders holders = new KeyHolders(parts, replication, rules, keys);
     private KeyClaim claim;
 

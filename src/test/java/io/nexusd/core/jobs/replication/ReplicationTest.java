@@ -13,6 +13,7 @@ import io.nexusd.core.jobs.store.Replica;
 import io.nexusd.core.jobs.store.Replicator.Kept;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillPosition;
+import io.nexusd.core.jobs.store.SpillRow;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReplicationTest extends JobFixture {
     private final NodeId peer = server("a");
     private final FakeVolumes volumes = new FakeVolumes();
-    private final Replication replication = new Replication(peers, () -> store, () -> volumes);
+    private final Replication replication = new Replication(peers, () -> store, () -> volumes, new Takeovers(disk));
     private final List<Kept> confirmed = new ArrayList<>();
 
     @BeforeEach
@@ -323,5 +324,16 @@ class ReplicationTest extends JobFixture {
         replication.advance();
         List.of(job, add(job())).forEach(replication::onRemoved);
         assertThat(notes(peer)).map(Copy::getOutcomesCount).containsExactly(1);
+    }
+
+    @Test
+    void shouldNotResendASpilledJobWhoseRowIsGone() {
+        synchronize();
+        addSpilled(1, job());
+        addSpilled(2, job());
+        notes(peer);
+        replication.onLoaded(job().id(), new SpillRow(RunId.own(Table.SPILLED_JOBS, GROUP), 1), 0);
+        replication.standby().onReset(peer);
+        assertThat(notes(peer)).flatMap(Copy::getSpilledRowsList).containsExactly(2L);
     }
 }

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.volumes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Sighting;
@@ -107,5 +108,12 @@ class VolumeTableTest extends JobFixture {
         table.onDown(table.get("v"), ns(MINUTE));
         assertThat(restart().row.getStranded()).isEqualTo(isStranded);
         assertThat(table.get("w").row.getStranded()).isFalse();
+    }
+
+    @Test
+    void shouldSeeAReplacementBeforeTheEndOfTheLastProcess() {
+        TestPeers.setLinked(peers, peer, false);
+        table.onMet(peer, "new");
+        assertThat(table.get("v").row.getReplaced()).isTrue();
     }
 }
