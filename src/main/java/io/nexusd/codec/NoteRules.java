@@ -137,6 +137,7 @@ public final class NoteRules {
 
     private static void copy(Wire.Copy copy) {
         outcomes(copy.getOutcomesList());
+        outcomes(copy.getReplacedList());
         int spilled = copy.getSpilled().getMessagesCount();
         require(
                 copy.getSpilledRowsCount() == spilled && copy.getSpilledTablesCount() == spilled,

@@ -51,9 +51,11 @@ final class LeaseCauses {
                                 job.sentNs - SETTLE_NS,
                                 next.startNs()))
                 || excuses.apply(
-                        "repeated job: its owner was killed during a retry or move",
+                        "repeated job: its owner was killed during a retry or move of spilled jobs",
                         holders.stream()
-                                .anyMatch(holder -> holder.wasKilled() && isEdited(group, holder.endNs, holder.endNs)))
+                                .anyMatch(holder -> holder.wasKilled()
+                                        && holder.maySpill()
+                                        && isEdited(group, holder.endNs, holder.endNs)))
                 || excuses.apply(
                         "repeated job: the only disk that recorded its end was destroyed",
                         hasLostItsRecord(last, next, holders))

@@ -130,4 +130,22 @@ class OverlapSimulationTest {
 
         assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(10);
     }
+
+    @Test
+    void shouldHoldAKeyWhoseJobBeganJustBeforeAllNodesLostPower() {
+        Simulation sim = JobDesk.mesh(1, 2, false).declare("w", "j");
+        sim.node(0).set("data.dir", "data");
+        sim.node(1).set("node.role", "sidecar");
+        Worker first = sim.up().worker("w", "j", 1).takes(ofSeconds(25));
+        sim.worker("other", "other", 1);
+        sim.run(ofSeconds(2));
+        sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 1);
+        sim.awaitClosely("the start", () -> !first.started().isEmpty());
+
+        sim.nodes().forEach(SimNode::vanish);
+        Worker second = sim.up(0).worker("w", "j", 0);
+
+        sim.await("the end of the handler", () -> !first.done().isEmpty());
+        assertThat(second.started()).isEmpty();
+    }
 }

@@ -84,6 +84,8 @@ public final class NoteExchange {
     private final Runnable onAdvanced;
     private boolean isAdvanceScheduled;
     private boolean isPolling;
+    private boolean isWoken;
+    private boolean isOnlyTick;
 
     public NoteExchange(Vertx vertx, Bus bus, NodeId self, SidecarGate gate, Runnable onAdvanced) {
         this.gate = gate;
@@ -163,7 +165,7 @@ public final class NoteExchange {
     }
 
     private void tick() {
-        wake();
+        scheduleAdvance();
         for (Protocol protocol : protocols) {
             try {
                 protocol.tick();
@@ -234,6 +236,16 @@ public final class NoteExchange {
 
     /** Lets the protocols advance at the end of this turn of the event loop. */
     public void wake() {
+        isWoken = true;
+        scheduleAdvance();
+    }
+
+    /** Whether nothing but the tick has caused the present advance. */
+    public boolean isOnlyTick() {
+        return isOnlyTick;
+    }
+
+    private void scheduleAdvance() {
         if (!isAdvanceScheduled) {
             isAdvanceScheduled = true;
             vertx.runOnContext(v -> advance());
@@ -242,6 +254,8 @@ public final class NoteExchange {
 
     private void advance() {
         isAdvanceScheduled = false;
+        isOnlyTick = !isWoken;
+        isWoken = false;
         boolean waits = false;
         for (Protocol protocol : protocols) {
             waits |= protocol.advance();

@@ -103,6 +103,7 @@ public final class JobNode {
     private final LateJobs late;
     private final JobPost post;
     private JobRules rules;
+    private boolean mayWorkersDiffer;
     private long roomBytes = Long.MAX_VALUE;
 
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
@@ -137,6 +138,7 @@ public final class JobNode {
         members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {
             @Override
             public void onChanged(Group group, NodeId node, boolean isLearned) {
+                mayWorkersDiffer = true;
                 grants.offerAgain(store.queue(group.key), node);
                 if (isLearned && !group.hasPlainMembers()) {
                     late.add(group, effects.missedBy(group.key, group.since()));
@@ -359,9 +361,7 @@ public final class JobNode {
 
     /** To be called when the groups and volumes of the data directory are read. */
     public void onRestored() {
-        if (volumes.hasClaimants()) {
-            grants.awaitOwnClaims();
-        }
+        grants.claims().onRestart(volumes.workers());
         volumes.begin(restoration.generation());
     }
 
@@ -397,9 +397,7 @@ public final class JobNode {
 
     /** A member was removed. To be called before the table of peers forgets it. */
     public void onDown(NodeId peer, RemovalReason reason) {
-        if (adoption.standsBy(peer)) {
-            grants.awaitClaims(peer);
-        }
+        grants.claims().onLost(peer);
         members.onDown(peer, reason);
         workers.onDown(peer);
         pollers.onReset(peer);
@@ -414,6 +412,7 @@ public final class JobNode {
     /** Hands over the running jobs too. The others leave a draining node as soon as a member takes them. */
     public void handOver() {
         handover.includeRunning();
+        mayWorkersDiffer = true;
     }
 
     /** Takes the jobs of owners that are out of reach, because this draining node will not be there when they count as dead. */
@@ -440,6 +439,12 @@ public final class JobNode {
     /** Whether the replicas that this node keeps for others have to move before it leaves. */
     public boolean needsAnotherStandby() {
         return adoption.keepsNeededCopies(volumes::hasOtherDisk);
+    }
+
+    /** Whether this node has nothing with a deadline, because a higher rank keeps its jobs. */
+    public boolean isIdle() {
+        return peers.placement().isOutranked()
+                && store.memory() + store.spilled() + adoption.copyBytes() + pollers.bytes() + pauses.bytes() == 0;
     }
 
     /** The number of jobs that this node owns. */
@@ -469,7 +474,10 @@ public final class JobNode {
     private boolean step() {
         adoption.adoptFromEnded();
         members.relay();
-        volumes.noteClaimants(workers::hasClaimants);
+        if (mayWorkersDiffer) {
+            mayWorkersDiffer = false;
+            volumes.noteWorkers(grants::unrecordedWorkers);
+        }
         leases.flush();
         // Jobs that have got their second copy are offered in the same turn.
         replication.release();
@@ -507,6 +515,7 @@ public final class JobNode {
 
     /** To be called about once a second. */
     public void tick() {
+        mayWorkersDiffer = true;
         members.tick();
         store.tick();
         replication.tick();

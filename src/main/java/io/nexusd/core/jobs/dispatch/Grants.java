@@ -46,9 +46,6 @@ public final class Grants {
     /** The last reports of a node that leaves may follow the news of its departure. */
     private static final long LAST_REPORTS_MS = 1000;
 
-    /** A machine that has rebooted resets a connection only at the next ping, which clients send every five seconds. */
-    private static final long RESET_NS = 5_250_000_000L;
-
     /** Workers that were busy for long do not get all jobs to make up for it. */
     private static final double MAX_LEAD = 64;
 
@@ -79,8 +76,7 @@ public final class Grants {
     /** The unanswered inquiry of each node. Such a node gets no job, so that its answer covers all its leases. */
     private final Map<NodeId, Long> inquiries = new HashMap<>();
 
-    /** By group, until when workers may claim uncertain jobs. */
-    private final Map<String, Long> claimsUntilNs = new HashMap<>();
+    private final ClaimWaits claims;
 
     private long lastInquiry;
     /** The last inquiry that went to many nodes at once. Unlike a direct note, it can be lost. */
@@ -107,6 +103,7 @@ public final class Grants {
         this.pauses = pauses;
         this.effects = effects;
         this.post = post;
+        claims = new ClaimWaits(peers, groups);
     }
 
     private Offers offers(GroupQueue queue) {
@@ -118,15 +115,11 @@ public final class Grants {
         if (store.takeLoadedDoubts()) {
             inquireOfAll();
         }
-        isUncertain |= !claimsUntilNs.isEmpty()
-                && claimsUntilNs
-                        .values()
-                        .removeIf(untilNs -> untilNs - peers.clock().nowNs() <= 0);
+        isUncertain |= claims.expire();
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
             inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
-            store.resolve(job -> !claimsUntilNs.containsKey(job.id.group())
-                    || job.status().delayMs(peers.clock().nowNs()) > 0);
+            store.resolve(job -> !claims.holds(job));
         }
         for (GroupQueue queue : store.changed()) {
             attempts.expire(queue);
@@ -182,7 +175,9 @@ public final class Grants {
             }
             return !isDueHere && offers(queue).asked.isEmpty() && !queue.isDueBy(nowNs + DUE_SOON_NS);
         });
-        return isUncertain || !claimsUntilNs.isEmpty() || !store.changed().isEmpty();
+        return isUncertain
+                || (!claims.isEmpty() && !store.isEmpty())
+                || !store.changed().isEmpty();
     }
 
     /** To be called about once a second. */
@@ -315,21 +310,13 @@ public final class Grants {
         }
     }
 
-    /** An owner is about to be taken over, and may not have recorded the last leases of its own workers. */
-    public void awaitClaims(NodeId owner) {
-        if (!peers.isDraining(owner)) {
-            long untilNs = peers.refusedNs(owner)
-                    .map(sinceNs -> sinceNs + RESET_NS)
-                    .orElse(peers.clock().nowNs() + Attempts.CLAIM_MS * 1_000_000L);
-            groups.all().stream()
-                    .filter(group -> group.workersOn(owner) > 0)
-                    .forEach(group -> claimsUntilNs.merge(group.key, untilNs, Math::max));
-        }
+    public ClaimWaits claims() {
+        return claims;
     }
 
-    /** The same for the last process of this data directory. */
-    public void awaitOwnClaims() {
-        groups.all().forEach(group -> claimsUntilNs.put(group.key, peers.clock().nowNs() + RESET_NS));
+    /** The workers that may have jobs whose leases are not recorded. The end of a drain records all. */
+    public int unrecordedWorkers() {
+        return isStopped ? 0 : claims.workers();
     }
 
     /** Takes back the leases of a removed member. Its handlers may have started any of them. */
@@ -356,6 +343,9 @@ public final class Grants {
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
         store.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
+        concerned.stream()
+                .filter(node -> peers.isMember(node) && !peers.isReachable(node) && !peers.isArriving(node))
+                .forEach(claims::onLost);
         // The question must not overtake the grants that are on their way.
         Set<NodeId> lessees = new LinkedHashSet<>();
         store.select(job -> job.state() == State.LEASED && peers.isMember(job.node()))

@@ -131,16 +131,6 @@ public final class Workers {
         return Optional.ofNullable(byHandle.get(handle));
     }
 
-    /** Whether any worker would claim its jobs after the end of this process. */
-    public boolean hasClaimants() {
-        for (Worker worker : byHandle.values()) {
-            if (worker.terms.getClaims()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     List<Worker> of(String group) {
         return byGroup.getOrDefault(group, List.of());
     }

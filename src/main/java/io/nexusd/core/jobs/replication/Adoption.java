@@ -294,7 +294,7 @@ public final class Adoption {
     /** The processes that a node names have ended, although they may still be members. It deletes the rows that the answer covers. */
     public void onReturned(NodeId from, Note question) {
         List<NodeId> owners = NodeId.all(question.getReturned().getOwnersList());
-        owners.stream().filter(this::standsBy).forEach(grants::awaitClaims);
+        owners.stream().filter(this::standsBy).forEach(grants.claims()::onLost);
         owners.forEach(this::adoptCopies);
         long through = takeovers.through(owners);
         Succeeded.Builder taken =

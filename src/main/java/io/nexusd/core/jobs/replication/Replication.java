@@ -404,6 +404,7 @@ public final class Replication implements Replicator, Standby.Source {
         List<Replica.Spilled> rows = new ArrayList<>(0);
         Map<String, Map<UUID, IdTable.Entry>> entries = new LinkedHashMap<>();
         boolean isPartial = hasOptions && !keepsOptions();
+        List<JobOutcome> replaced = new ArrayList<>(0);
         boolean followsJob = false;
         // A job that has returned from the disk must not overtake the removal of its earlier copy.
         for (int room = Standby.NOTE_BYTES; changes.isEmpty() && !unsent.isEmpty(); unsent.remove()) {
@@ -438,6 +439,8 @@ public final class Replication implements Replicator, Standby.Source {
                 }
                 room -= bytes;
                 rows.add(row);
+            } else if (unsent.peek() instanceof Replica.Replaced old) {
+                replaced.add(new JobOutcome(old.job(), Result.DONE));
             }
         }
         long through = queued - unsent.size();
@@ -454,6 +457,9 @@ public final class Replication implements Replicator, Standby.Source {
                         JobCodec.encodeOutcomes(outcomes, peers.clock().nowNs()).getOutcomesList())
                 .setStoredThrough(isPartial ? 0 : storedThrough(through))
                 .addAllIds(encoded);
+        if (!replaced.isEmpty()) {
+            copy.addAllReplaced(JobCodec.encodeOutcomes(replaced, 0).getOutcomesList());
+        }
         addLoaded(copies, copy);
         addTakeovers(copy, isPartial);
         if (volumes.get().stores(to)) {

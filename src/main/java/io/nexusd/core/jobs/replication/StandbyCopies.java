@@ -140,6 +140,7 @@ final class StandbyCopies {
             kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
             uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
         }
+        JobCodec.decodeOutcomes(note.getReplacedList(), nowNs).forEach(old -> remove(kept, old.job()));
         if (note.getComplete()) {
             removeUnconfirmed(kept);
         }

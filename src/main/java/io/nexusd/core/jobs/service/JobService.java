@@ -50,6 +50,9 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     /** Well within the queue of a subscription. */
     private static final int STRANDED_PER_TICK = 2000;
 
+    /** Groups and other bookkeeping expire on an idle node too. */
+    private static final int MAX_SKIPPED_TICKS = 10;
+
     private static final String NOT_JOINED =
             "this node has not joined its mesh, and jobs.min-copies is 2; publish again later, or check its peers and the network";
 
@@ -70,6 +73,11 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     private final Predicate<String> hasOlderMembers = this::hasOlderMembers;
     private JobRules rules;
     private Settings applied;
+
+    /** Whether there was any input since the last tick. */
+    private boolean hasInput;
+
+    private int skippedTicks;
     private List<String> kept = List.of();
 
     /** Creates the service. Jobs that no worker can pull, but other members could take, go to {@code push}. */
@@ -200,6 +208,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     /** Adds a member of the groups with these shared filters. */
     public void onJoined(Interests.Subscribe member, List<String> groups) {
+        hasInput = true;
         if (member.acknowledges()) {
             node.members().addWorker(member.handle(), groups, member.whenFull().map(BacklogPolicy::of));
             node.members().setTerms(member.handle(), member.terms().orElseThrow());
@@ -213,6 +222,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     }
 
     public void onLeft(long handle) {
+        hasInput = true;
         node.members().remove(handle);
         node.warnings().onLeft(handle);
     }
@@ -423,6 +433,10 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     @Override
     public boolean advance() {
+        hasInput |= !notes.isOnlyTick();
+        if (!hasInput && skippedTicks > 0) {
+            return false;
+        }
         boolean waits = node.advance();
         outlet.flush();
         charge();
@@ -444,6 +458,12 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     @Override
     public void tick() {
+        skippedTicks = !hasInput && node.isIdle() && skippedTicks < MAX_SKIPPED_TICKS ? skippedTicks + 1 : 0;
+        hasInput = false;
+        if (skippedTicks > 0) {
+            node.keyed().holders().onActive();
+            return;
+        }
         followWallClock();
         node.tick();
         pushStranded(STRANDED_PER_TICK);

@@ -363,6 +363,7 @@ public final class JobStore {
             holdKey(job);
             settle(job, false);
             close(job, Transition.REMOVE);
+            replicator.onAdded(new Replica.Replaced(job.id));
         }
         durability.await(Durability.Scope.ADDITIONS, added -> {
             replaced.forEach(replicator::onRemoved);

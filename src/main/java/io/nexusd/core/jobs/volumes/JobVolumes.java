@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -468,14 +468,14 @@ public final class JobVolumes implements Replication.Volumes {
                         && (volume.row.getReplaced() || peers.clock().nowNs() - volume.awaySinceNs >= LOST_NS));
     }
 
-    /** Whether workers that claim their jobs are connected, or at the start, were connected to the last process. */
-    public boolean hasClaimants() {
-        return volumes.own.getHasClaimants();
+    /** How many workers may have jobs whose leases are not recorded; at the start, from the last process. */
+    public int workers() {
+        return volumes.own.getWorkers();
     }
 
-    public void noteClaimants(BooleanSupplier areConnected) {
-        if (isOn && areConnected.getAsBoolean() != hasClaimants()) {
-            volumes.own.setHasClaimants(!hasClaimants());
+    public void noteWorkers(IntSupplier count) {
+        if (isOn && count.getAsInt() != workers()) {
+            volumes.own.setWorkers(count.getAsInt());
             volumes.storeOwn();
         }
     }

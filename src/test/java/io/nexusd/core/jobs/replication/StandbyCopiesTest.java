@@ -161,4 +161,18 @@ class StandbyCopiesTest extends JobFixture {
         copies.evict(OWNER, 127);
         assertThat(copies.bytes()).isZero();
     }
+
+    @Test
+    void shouldReplaceAJobOnlyTogetherWithItsSuccessor() {
+        apply(first(), one);
+        Copy.Builder note = next().addAllReplaced(
+                        JobCodec.encodeOutcomes(List.of(new JobOutcome(one.id(), Result.DONE)), 0)
+                                .getOutcomesList());
+        limit = 0;
+        assertThat(apply(note, other)).isFalse();
+        assertThat(copies.has(OWNER, one.id())).isTrue();
+        limit = Long.MAX_VALUE;
+        apply(note, other);
+        assertThat(copies.take(OWNER)).map(JobCopy::id).containsExactly(other.id());
+    }
 }

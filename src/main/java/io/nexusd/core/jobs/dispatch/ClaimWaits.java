@@ -1,0 +1,89 @@
+package io.nexusd.core.jobs.dispatch;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.groups.GroupTable;
+import io.nexusd.core.jobs.store.Job;
+import io.nexusd.model.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The time that workers get to claim uncertain jobs. An owner records a lease only when it has lasted, so after the end of both the owner and the
+ * worker's node, the worker alone knows of it. Does no I/O. Not thread-safe.
+ */
+public final class ClaimWaits {
+    /** A machine that has rebooted resets a connection only at the next ping, which clients send every five seconds. */
+    private static final long RESET_NS = 5_250_000_000L;
+
+    /** From the return of a worker until its claims have reached each owner. */
+    private static final long CLAIM_NS = 1_000_000_000L;
+
+    private final NotePeers peers;
+    private final GroupTable groups;
+    private final Map<String, Long> untilNsByGroup = new HashMap<>();
+
+    /** The workers at the end of the last process, while ordered jobs wait for them; otherwise 0. */
+    private int formerWorkers;
+
+    private long orderedUntilNs;
+
+    ClaimWaits(NotePeers peers, GroupTable groups) {
+        this.peers = peers;
+        this.groups = groups;
+    }
+
+    /** A member may have ended. Its workers notice a silent connection only after this node does. */
+    public void onLost(NodeId member) {
+        if (!peers.isDraining(member) || peers.isRefused(member)) {
+            long untilNs = peers.refusedNs(member)
+                    .map(sinceNs -> sinceNs + RESET_NS)
+                    .orElse(peers.clock().nowNs() + Attempts.CLAIM_MS * 1_000_000L);
+            groups.all().stream()
+                    .filter(group -> group.workersOn(member) > 0)
+                    .forEach(group -> untilNsByGroup.merge(group.key, untilNs, Math::max));
+        }
+    }
+
+    /** The last process of this data directory has ended with workers. Unless they return, a key waits for a whole lease. */
+    public void onRestart(int workers) {
+        if (workers > 0) {
+            long nowNs = peers.clock().nowNs();
+            groups.all().forEach(group -> untilNsByGroup.put(group.key, nowNs + RESET_NS));
+            formerWorkers = workers;
+            orderedUntilNs = nowNs + Attempts.DEFAULT_LEASE_MS * 1_000_000L;
+        }
+    }
+
+    /** The workers for which a restart would have to wait. */
+    public int workers() {
+        return Math.max(formerWorkers, presentWorkers());
+    }
+
+    private int presentWorkers() {
+        return groups.all().stream().mapToInt(GroupTable.Group::workers).sum();
+    }
+
+    /** Returns whether a wait has ended. */
+    boolean expire() {
+        if (isEmpty()) {
+            return false;
+        }
+        long nowNs = peers.clock().nowNs();
+        boolean isOver = formerWorkers > 0 && orderedUntilNs - nowNs <= 0;
+        if (isOver) {
+            formerWorkers = 0;
+        } else if (formerWorkers > 0 && presentWorkers() >= formerWorkers) {
+            orderedUntilNs = Math.min(orderedUntilNs, nowNs + CLAIM_NS);
+        }
+        return untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0) || isOver;
+    }
+
+    boolean holds(Job job) {
+        return (untilNsByGroup.containsKey(job.id.group()) || (formerWorkers > 0 && job.isInOrder()))
+                && job.status().delayMs(peers.clock().nowNs()) == 0;
+    }
+
+    boolean isEmpty() {
+        return untilNsByGroup.isEmpty() && formerWorkers == 0;
+    }
+}
