@@ -61,12 +61,21 @@ final class Causes {
         return excuses.apply(
                 "lost retained message: its last holder ended",
                 servers.daemons().stream()
-                        .filter(last -> !reach.hasLeftItsDisk(last))
+                        .filter(last -> !reach.hasLeftItsDisk(last) || hasMissedTheCommit(last, message))
                         .anyMatch(last -> last.heldAlone.messages().stream()
                                 .filter(held -> held.topic.equals(message.topic))
                                 .anyMatch(held -> last.endNs - held.sentNs < IN_TRANSIT_NS
                                         || !servers.hasHadCompany(
                                                 last, last.endNs - Checker.SETTLE.toNanos(), last.endNs))));
+    }
+
+    /** A retained message is confirmed from one disk. That one was destroyed, and this daemon ended before its own commit. */
+    private boolean hasMissedTheCommit(Daemon last, Publication message) {
+        return (last.endNs - message.answeredNs < IN_TRANSIT_NS || !reach.hasSaved(last))
+                && daemons.stream()
+                        .anyMatch(other -> other.hasDisk
+                                && !other.keepsDisk()
+                                && other.held.messages().contains(message));
     }
 
     /** Whether faults on its path have held a message up, from its transit until a given time. */
@@ -224,6 +233,17 @@ final class Causes {
                         subscriber.machines.contains(daemon.ip) && reach.isJoining(daemon, late.origin, late.sentNs));
         return late.origin != early.origin
                 && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
+    }
+
+    /** A partition has left a second copy of a session, in which the end of a server has left a hole. */
+    boolean explainMerge(Receiver device, Publication late, long arrivalNs) {
+        return !servers.ended(late.sentNs, arrivalNs).isEmpty()
+                && (sim.hasDisks() || sim.nodes().stream().anyMatch(SimNode::isSidecar))
+                && timeline.any(
+                        span -> reach.isPartition(span)
+                                && device.machines.stream().anyMatch(span::touches),
+                        late.sentNs,
+                        arrivalNs);
     }
 
     /** The ends by which the log of an origin may have been lost: those of its holders. */

@@ -105,6 +105,10 @@ final class Checker {
                                 "disorder: a new MQTT session",
                                 subscriber.hasStartedOver(message.sentNs, arrival.atNs()))
                         && !excuses.apply(
+                                "disorder: copies of an MQTT session were merged",
+                                subscriber instanceof MqttSubscriber
+                                        && causes.explainMerge(subscriber, message, arrival.atNs()))
+                        && !excuses.apply(
                                 "disorder: the publisher left a delayed path",
                                 causes.explainOvertaking(subscriber, message, arrival.atNs(), last))) {
                     overtaken.add(message + " after " + last);

@@ -328,4 +328,19 @@ class SidecarStateSimulationTest {
 
         assertAllOnce(visits.leave(), 5);
     }
+
+    @Test
+    void shouldKeepWhatFollowsASubscriptionJustBeforeItsSidecarVanishes() {
+        Simulation sim = mesh().up();
+        MqttDevice device = sim.mqtt(2);
+        device.connect("device");
+        device.subscribe("t");
+        sim.node(2).vanish();
+        sim.node(3).client().publishNumbers("t", 0, 5);
+        sim.run(ofSeconds(10));
+
+        MqttDevice returned = sim.mqtt(3);
+        returned.connect("device");
+        sim.untilAsserted(() -> assertThat(returned.texts()).isEqualTo(numbers(0, 5)));
+    }
 }

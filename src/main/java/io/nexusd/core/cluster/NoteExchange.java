@@ -16,6 +16,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
+import io.nexusd.model.Rank;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
@@ -191,8 +192,8 @@ public final class NoteExchange {
 
     private void send(NodeId to, Note note) {
         Notes.Encoded encoded = new Notes.Encoded(to, Bytes.wrap(note.toByteArray()));
-        // Most messages of a log have arrived already, whereas jobs and sessions may have no other copy.
-        if (note.hasBequest()) {
+        // Most messages of a log have arrived already, whereas jobs and sessions without a disk may have no other copy.
+        if (note.hasBequest() && peers.rank(peers.self()) != Rank.SERVER_WITH_DISK) {
             bus.publish(Notes.SEND_BULK, encoded);
         } else if (note.hasHanded()
                 && !note.getHanded().getMayRun()

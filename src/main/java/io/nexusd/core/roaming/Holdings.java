@@ -104,7 +104,14 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     void restore(Title epoch) {
         hold(epoch);
-        restored.add(epoch.getKey());
+        markRestored(epoch.getKey());
+    }
+
+    /** Another node may have a later copy, so the members are asked before its client gets it. */
+    void markRestored(String key) {
+        if (held.containsKey(key)) {
+            restored.add(key);
+        }
     }
 
     boolean isRestored(String key) {

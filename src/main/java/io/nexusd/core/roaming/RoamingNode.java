@@ -283,6 +283,9 @@ public final class RoamingNode {
                 || held == null
                 || held.getStamp() < session.epoch().getStamp()) {
             holdings.adopt(session, !isLoaded);
+            if (isLoaded && held == null) {
+                holdings.markRestored(session.epoch().getKey());
+            }
         }
     }
 
