@@ -35,9 +35,9 @@ final class JobCauses {
                     job.receipt.disks() < 2 && couldNotStoreCopy(destroyed.get()));
         }
         List<Daemon> ended = daemons.stream()
-                // A job with a key can pass through its origin between the beginning and the end of a drain.
+                // A job with a key can pass through its holder between the beginning and the end of a drain.
                 .filter(daemon -> daemon.held.messages().contains(job)
-                        || (daemon.equals(job.origin) && daemon.end != null && daemon.stopNs < job.answeredNs))
+                        || (daemon.end != null && daemon.endNs > job.sentNs && daemon.stopNs < job.answeredNs))
                 .toList();
         return ended.stream()
                 .filter(last -> last.heldAlone.messages().contains(job) && !reach.hasLeftItsDisk(last))
@@ -110,9 +110,13 @@ final class JobCauses {
         return openBytes(daemon) > Math.max(1, heirs(daemon)) * daemon.backlogBytes();
     }
 
-    /** A node has room for about two backlogs, its own and a copy. */
+    /**
+     * A node has room for 2.25 backlogs, and a standby needs it for all jobs of an owner. After a change of the members, two nodes may stand by
+     * for each other, so that the jobs of another one must fit beside both.
+     */
     private boolean lacksRoomForCopies(Daemon daemon) {
-        return openBytes(daemon) > (heirs(daemon) + 1) * daemon.backlogBytes();
+        boolean hasChanged = daemons.stream().anyMatch(other -> other.endNs < daemon.endNs);
+        return openBytes(daemon) > (hasChanged ? 0.75 : 1) * (heirs(daemon) + 1) * daemon.backlogBytes();
     }
 
     /** The jobs of the mesh that were open at the end of a daemon. */

@@ -29,6 +29,9 @@ public final class Standby {
     private static final long DECLINED_NS = 10_000_000_000L;
     private static final int MAX_FORMER = 64;
 
+    /** After this time, the state may have changed too much to compare two parts by their sizes. */
+    private static final long COMPARABLE_NS = 1_000_000_000L;
+
     /** The state that is replicated. */
     public interface Source {
         /** What a member needs to be the standby. */
@@ -65,6 +68,9 @@ public final class Standby {
      */
     public record Sent(long through, boolean isComplete, boolean isAnswered) {}
 
+    /** The beginning of a snapshot that a member has declined. */
+    private record Part(NodeId member, int size, long atNs) {}
+
     private final NotePeers peers;
     private final Source source;
     private final Deque<Sent> unacknowledged = new ArrayDeque<>();
@@ -73,6 +79,9 @@ public final class Standby {
 
     /** Null while there is none. */
     private NodeId node;
+
+    /** Null before the first. */
+    private Part longest;
 
     private long serial;
     private long acknowledged;
@@ -173,6 +182,24 @@ public final class Standby {
             onAcknowledged(unacknowledged.remove());
         } else if (isNext || verdict.getSerial() == 0) {
             decline();
+            keepLongest(new Part(from, verdict.getKeptJobs(), peers.clock().nowNs()));
+        }
+    }
+
+    /** Each member that declines a snapshot keeps its beginning. The shorter ones add nothing, and take the room of other owners. */
+    private void keepLongest(Part part) {
+        if (part.size() == 0) {
+            return;
+        }
+        Part other = longest;
+        boolean isComparable = other != null
+                && part.atNs() - other.atNs() < COMPARABLE_NS
+                && former.contains(other.member())
+                && peers.canStandBy(other.member())
+                && !other.member().equals(part.member());
+        longest = isComparable && other.size() >= part.size() ? other : part;
+        if (isComparable && other.size() != part.size()) {
+            peers.send((other.size() < part.size() ? other : part).member(), source.releaseNote());
         }
     }
 

@@ -121,7 +121,7 @@ class SubmissionMeshTest {
         mesh.isolate(owner);
         assertThat(sidecar.await(answer).refusal()).isEmpty();
         mesh.connect(owner);
-        assertThat(standby.node.open()).isOne();
+        assertThat(mesh.open()).isOne();
     }
 
     @Test

@@ -111,8 +111,10 @@ public final class Adoption {
         if (isKept && note.getComplete()) {
             giveBack(owner);
         }
-        Verdict.Builder copied =
-                Verdict.newBuilder().setSerial(note.getSerial()).setAccepted(isKept);
+        Verdict.Builder copied = Verdict.newBuilder()
+                .setSerial(note.getSerial())
+                .setAccepted(isKept)
+                .setKeptJobs(isKept ? 0 : copies.confirmed(owner));
         if (note.getVolume().isEmpty()) {
             peers.send(owner, Note.newBuilder().setCopied(copied));
             return;
@@ -227,9 +229,9 @@ public final class Adoption {
         if (presumedDead.remove(origin)) {
             List<Job> keyed = new ArrayList<>();
             for (Job job : store.select(taken -> taken.takenFrom().equals(Optional.of(origin)))) {
-                if (JobOptions.of(job.message().unpack()).isKeyed()) {
+                if (job.isKept() || JobOptions.of(job.message().unpack()).isKeyed()) {
                     // This node may have confirmed a duplicate of it, although the origin has withdrawn it.
-                    store.keep(job);
+                    store.forgetOrigin(job);
                     keyed.add(job);
                 } else {
                     store.drop(job, Removal.MOVED);
@@ -305,7 +307,10 @@ public final class Adoption {
             answer.accept(0L);
         } else {
             owners.forEach(presumedDead::remove);
-            owners.stream().flatMap(owner -> takeovers.takerOf(owner).stream()).forEach(presumedDead::remove);
+            owners.stream()
+                    .flatMap(owner -> takeovers.takerOf(owner).stream())
+                    .filter(taker -> !taker.equals(from))
+                    .forEach(presumedDead::remove);
             if (peers.placement().isAbove(from)) {
                 afterMovingUp.put(from, () -> {
                     answer.accept(through);

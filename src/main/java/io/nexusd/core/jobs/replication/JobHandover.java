@@ -149,9 +149,14 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                 && !replication.standby().exists()
                 && !peers.isDraining(peers.self())
                 && !peers.placement().isOutranked();
+        if (isSpreading && !wasSpreading) {
+            full.clear();
+        }
         if (isSpreading) {
             transfer.place(
-                    member -> replication.standby().hasDeclined(member) && peers.has(member, Capability.JOB_LEASES),
+                    member -> replication.standby().hasDeclined(member)
+                            && !full.contains(member)
+                            && peers.has(member, Capability.JOB_LEASES),
                     () -> transfer.isBusy()
                             ? null
                             : nextParcel(
@@ -235,12 +240,16 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (!peers.isReachable(owner)) {
             return !peers.isMember(owner);
         }
+        if (!jobs.isEmpty() && jobs.get(0).state() == State.UNCERTAIN) {
+            return false;
+        }
         List<Job> resting = jobs.stream()
                 .filter(job -> job.isOpen() && !job.isInOrder() && !job.mayRun() && !job.isLeaving())
                 .toList();
         resting.forEach(store::send);
         divide(resting, parcel -> transfer.send(owner, new Parcel(Optional.empty(), parcel, List.of())));
-        return true;
+        jobs.removeIf(job -> !job.mayRun());
+        return jobs.isEmpty();
     }
 
     private static void divide(List<Job> jobs, Consumer<List<Job>> parcels) {

@@ -281,6 +281,11 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) ? byOwner.get(owner).storedThrough : 0;
     }
 
+    /** The number of the copies of an owner if its last snapshot has named all of them; otherwise 0. */
+    int confirmed(NodeId owner) {
+        return byOwner.containsKey(owner) && byOwner.get(owner).unconfirmed.isEmpty() ? count(owner) : 0;
+    }
+
     int count(NodeId owner) {
         return byOwner.containsKey(owner) ? byOwner.get(owner).jobs.size() : 0;
     }

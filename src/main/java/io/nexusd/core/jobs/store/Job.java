@@ -89,6 +89,9 @@ public final class Job implements Replica {
     boolean isInSession;
     /** The owner from which it was taken without consent, and which may be alive and still own it; otherwise null. */
     NodeId takenFrom;
+
+    /** Whether that owner may have given it up. */
+    boolean isKept;
     /** Whether another owner has admitted it, so that it takes no room from new jobs. */
     boolean isInherited;
 
@@ -137,6 +140,10 @@ public final class Job implements Replica {
 
     public Optional<NodeId> takenFrom() {
         return Optional.ofNullable(takenFrom);
+    }
+
+    public boolean isKept() {
+        return isKept;
     }
 
     public boolean isLeaving() {

@@ -117,8 +117,13 @@ public final class JobStore {
         }
     }
 
-    /** Keeps an adopted job even if its former owner is alive. */
+    /** An adopted job is merged with that of its former owner if that is alive, and never just dropped. */
     public void keep(Job job) {
+        job.isKept = true;
+    }
+
+    /** The former owner of an adopted job has returned. */
+    public void forgetOrigin(Job job) {
         job.takenFrom = null;
     }
 

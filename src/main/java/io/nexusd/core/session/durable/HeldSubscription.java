@@ -262,8 +262,13 @@ public final class HeldSubscription {
         }
         // The queue may be smaller than that which held them.
         int excess = mailbox.excess(unsent.stream().filter(this::isAhead).toList());
+        long lastPassed = unsent.stream()
+                .filter(message -> !isAhead(message) && message.kind() != QueuedMessage.Kind.RETAINED)
+                .mapToLong(message -> message.envelope().number())
+                .max()
+                .orElse(0);
         for (QueuedMessage message : unsent) {
-            if (isAhead(message) && excess-- > 0) {
+            if (isAhead(message) && (excess-- > 0 || message.envelope().number() < lastPassed)) {
                 mailbox.addEarly(journal.share(message));
             } else if (isAhead(message)) {
                 mailbox.addAhead(journal.share(message), nowNs);

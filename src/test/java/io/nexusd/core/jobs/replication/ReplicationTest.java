@@ -23,6 +23,7 @@ import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -335,5 +336,27 @@ class ReplicationTest extends JobFixture {
         replication.onLoaded(job().id(), new SpillRow(RunId.own(Table.SPILLED_JOBS, GROUP), 1), 0);
         replication.standby().onReset(peer);
         assertThat(notes(peer)).flatMap(Copy::getSpilledRowsList).containsExactly(2L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 3, b", "3, 5, a"})
+    void shouldReleaseTheShorterOfTwoDeclinedSnapshots(int first, int second, String released) {
+        add(job());
+        replication.onVerdict(
+                peer,
+                Wire.Verdict.newBuilder()
+                        .setSerial(notes(peer).get(0).getSerial())
+                        .setKeptJobs(first)
+                        .build());
+        NodeId other = server("b");
+        replication.onVerdict(
+                other,
+                Wire.Verdict.newBuilder()
+                        .setSerial(notes(other).get(0).getSerial())
+                        .setKeptJobs(second)
+                        .build());
+        assertThat(Stream.of(peer, other)
+                        .filter(member -> sentTo(member).stream().anyMatch(Note::getDiscard)))
+                .containsExactly(new NodeId(released));
     }
 }
