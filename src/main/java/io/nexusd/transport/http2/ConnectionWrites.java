@@ -32,7 +32,7 @@ public final class ConnectionWrites extends FlushConsolidationHandler implements
     private ChannelHandlerContext http2;
     private boolean isScheduled;
 
-    /** Null before the first small write of a stream, and if all writes have to pass the pipeline. */
+    /** Null before the first direct write of a stream, and if all writes have to pass the pipeline. */
     private IdleSocket socket;
     /** Whether something was written since the last flush. HTTP/2 flushes after each read, which would cost a task. */
     private boolean hasWrites = true;
@@ -79,10 +79,14 @@ public final class ConnectionWrites extends FlushConsolidationHandler implements
         return loop.inEventLoop();
     }
 
-    /** Writes the data of a stream at once if it is likely to stay alone in this turn; otherwise returns null. */
+    /** Writes the data of a stream at once if it is large or likely to stay alone in this turn; otherwise returns null. */
     @SuppressWarnings("FutureReturnValueIgnored") // The listener passes the result on.
     Future<Void> writeAlone(DirectWrites stream, Buffer data) {
-        if (socket == null || !socket.takesNext() || !streams.isEmpty() || !stream.takeWindows(http2, data.length())) {
+        findSocket();
+        if (socket == null
+                || !socket.takesNext(data.length())
+                || !streams.isEmpty()
+                || !stream.takeWindows(http2, data.length())) {
             return null;
         }
         ByteBuf rest = socket.write(stream.id(), NettyBuffers.borrow(data));
@@ -107,12 +111,16 @@ public final class ConnectionWrites extends FlushConsolidationHandler implements
         }
     }
 
-    private void writeStreams() {
-        isScheduled = false;
+    private void findSocket() {
         if (http2 == null || http2.isRemoved()) {
             http2 = own.pipeline().context(Http2ConnectionHandler.class);
             socket = http2 == null ? null : IdleSocket.of(own.channel());
         }
+    }
+
+    private void writeStreams() {
+        isScheduled = false;
+        findSocket();
         while (!streams.isEmpty()) {
             streams.remove().writeJoined(http2);
         }

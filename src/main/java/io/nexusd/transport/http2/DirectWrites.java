@@ -7,7 +7,6 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.nexusd.transport.EventLoops;
@@ -23,12 +22,12 @@ import java.util.function.LongSupplier;
 
 /**
  * Joins the small writes to one HTTP/2 stream in a turn of the event loop into one DATA frame, and passes that to the connection. Vert.x and
- * Netty would put each through three queues and split it into two buffers. Large writes, and all that flow control delays, still take that
- * way, and a lone write may go to the {@link IdleSocket} at once. Used by one thread; if that is not the event loop of the connection, no write is direct.
+ * Netty would put each through three queues and split it into two buffers. A lone or large write may go to the {@link IdleSocket} at once.
+ * Other large writes, and all that flow control delays, take the usual way. Used by one thread; if that is not the event loop of the connection, no write is direct.
  */
 public final class DirectWrites {
     /** Less than the smallest limit that a peer can set for frames. */
-    static final int MAX_BYTES = 8 * 1024;
+    static final int MAX_JOINED_BYTES = 8 * 1024;
 
     private final HttpConnection connection;
     private final LongSupplier streamId;
@@ -53,17 +52,15 @@ public final class DirectWrites {
 
     /** Writes bytes. The future succeeds when they have left this process. */
     public Future<Void> write(Buffer bytes) {
-        if (bytes.length() > MAX_BYTES - joinedBytes
-                || lastQueued == null
-                || !lastQueued.succeeded()
-                || !isOnEventLoop()) {
-            queueJoined();
-            lastQueued = queue.apply(bytes);
-            return lastQueued;
+        if (lastQueued == null || !lastQueued.succeeded() || !isOnEventLoop()) {
+            return enqueue(bytes);
         }
         Future<Void> alone = writes.writeAlone(this, bytes);
         if (alone != null) {
             return alone;
+        }
+        if (bytes.length() > MAX_JOINED_BYTES - joinedBytes) {
+            return enqueue(bytes);
         }
         if (joined.isEmpty()) {
             written = EventLoops.promiseInPresentContext();
@@ -72,6 +69,12 @@ public final class DirectWrites {
         joined.add(bytes);
         joinedBytes += bytes.length();
         return written.future();
+    }
+
+    private Future<Void> enqueue(Buffer bytes) {
+        queueJoined();
+        lastQueued = queue.apply(bytes);
+        return lastQueued;
     }
 
     /** Passes the writes of this turn to Vert.x. To be called before anything that must follow them, such as the end of the stream. */
@@ -104,9 +107,7 @@ public final class DirectWrites {
         }
         Promise<Void> promise = written;
         ByteBuf frame = context.alloc().ioBuffer(Http2CodecUtil.FRAME_HEADER_LENGTH + joinedBytes);
-        frame.writeInt((joinedBytes << Byte.SIZE) | Http2FrameTypes.DATA)
-                .writeByte(0)
-                .writeInt(id());
+        DataFrames.writeHeader(frame, id(), joinedBytes);
         context.write(takeJoined(frame)).addListener(done -> promise.complete(null, done.cause()));
     }
 
@@ -123,8 +124,8 @@ public final class DirectWrites {
                 || stream.isResetSent()
                 || !stream.state().localSideOpen()
                 || !windows.isWritable(stream)
-                || windows.windowSize(stream) <= MAX_BYTES
-                || windows.windowSize(http2.connectionStream()) <= MAX_BYTES) {
+                || windows.windowSize(stream) <= Math.max(bytes, MAX_JOINED_BYTES)
+                || windows.windowSize(http2.connectionStream()) <= Math.max(bytes, MAX_JOINED_BYTES)) {
             return false;
         }
         try {

@@ -1,14 +1,11 @@
 package io.nexusd.transport.http2;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundHandler;
 import io.netty.channel.nio.AbstractNioChannel.NioUnsafe;
-import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.nexusd.transport.TurnLoop;
 import java.io.IOException;
@@ -16,14 +13,18 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
 /**
- * Writes a lone DATA frame straight to the socket of a plaintext connection on which nothing else waits. Such a write needs no buffer, task or promise,
+ * Writes lone or large data straight to the socket of a plaintext connection on which nothing else waits. Such a write needs no buffer, task or promise,
  * and its caller need not track it. Runs on the event loop of the connection.
  */
 final class IdleSocket {
-    private static final FastThreadLocal<ByteBuffer> FRAME = new FastThreadLocal<>() {
+    /** Fits a full batch of a link. */
+    static final int MAX_BYTES = 192 * 1024;
+
+    /** Small until the first large write, which a quiet node never has. */
+    private static final FastThreadLocal<ByteBuffer> FRAMES = new FastThreadLocal<>() {
         @Override
         protected ByteBuffer initialValue() {
-            return ByteBuffer.allocateDirect(Http2CodecUtil.FRAME_HEADER_LENGTH + DirectWrites.MAX_BYTES);
+            return ByteBuffer.allocateDirect(DataFrames.size(DirectWrites.MAX_JOINED_BYTES));
         }
     };
 
@@ -68,33 +69,33 @@ final class IdleSocket {
         queuedTurn = loop.turn();
     }
 
-    /** Whether the next frame is to be written here. To be called once for each. */
-    boolean takesNext() {
+    /** Whether the next write is to be made here. To be called once for each. */
+    boolean takesNext(int bytes) {
         // In the turn of its own write, Netty may call back before it has finished the frame or updated the windows.
         if (queued != null && queuedTurn != loop.turn() && queued.isSuccess()) {
             queued = null;
         }
-        return lone.next(loop.turn()) && queued == null && (guard == null || !guard.isClosing());
+        boolean isWorthACall = bytes > DirectWrites.MAX_JOINED_BYTES ? bytes <= MAX_BYTES : lone.next(loop.turn());
+        return isWorthACall && queued == null && (guard == null || !guard.isClosing());
     }
 
-    /** Writes a frame, and returns the part that the socket has not taken; null for none. */
+    /** Writes data, and returns the part of its frames that the socket has not taken; null for none. That part shares the data. */
     ByteBuf write(int streamId, ByteBuf data) {
-        int bytes = data.readableBytes();
-        ByteBuffer frame = FRAME.get().clear().limit(Http2CodecUtil.FRAME_HEADER_LENGTH + bytes);
-        frame.putInt((bytes << Byte.SIZE) | Http2FrameTypes.DATA).put((byte) 0).putInt(streamId);
-        data.getBytes(data.readerIndex(), frame);
-        if (guard != null) {
-            guard.onSent(frame.limit());
+        if (FRAMES.get().capacity() < DataFrames.size(data.readableBytes())) {
+            FRAMES.set(ByteBuffer.allocateDirect(DataFrames.size(MAX_BYTES)));
         }
-        frame.flip();
+        ByteBuffer frames = DataFrames.copy(streamId, data, FRAMES.get());
+        if (guard != null) {
+            guard.onSent(frames.limit());
+        }
         try {
             // The update of the windows may have woken another stream, whose frames come first.
             if (queued == null) {
-                socket.write(frame);
+                socket.write(frames);
             }
         } catch (IOException e) {
             // Netty meets the failure when it writes the rest, and closes the connection.
         }
-        return frame.hasRemaining() ? Unpooled.copiedBuffer(frame) : null;
+        return frames.hasRemaining() ? DataFrames.share(streamId, data).skipBytes(frames.position()) : null;
     }
 }

@@ -11,6 +11,7 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.transport.NettyChannels;
+import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.listen.ConnectionLimits;
 import io.nexusd.transport.listen.GuardedTransport;
 import io.vertx.core.Future;
@@ -29,6 +30,8 @@ import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.transport.Transport;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -87,7 +90,7 @@ class DirectWritesTest {
 
         for (int i = 0; i < 20; i++) {
             assertThat(inOwnTurn(() -> {
-                        write(50_000);
+                        write(IdleSocket.MAX_BYTES + 1);
                         return write(10);
                     }))
                     .isFalse();
@@ -107,6 +110,38 @@ class DirectWritesTest {
         NettyChannels.of(incoming.connection()).config().setAutoRead(true);
         lastWrite.await();
         await().until(() -> writtenAtOnce(1, 1, 300) == 1);
+        assertAllArrives();
+    }
+
+    @Test
+    void shouldNeedTheArrayOfALargeWriteOnlyUntilItHasSucceeded() throws Exception {
+        options.setReceiveBufferSize(1 << 15);
+        open();
+        await().until(() -> writtenAtOnce(1, 1, 20_000) == 1);
+        NettyChannels.of(incoming.connection()).config().setAutoRead(false);
+        Random random = new Random(1);
+
+        for (int i = 0; i < 30; i++) {
+            byte[] array = new byte[1 + random.nextInt(i % 2 == 0 ? IdleSocket.MAX_BYTES : 100)];
+            random.nextBytes(array);
+            sent.appendBytes(array);
+            lastWrite =
+                    inOwnTurn(() -> writes.write(GrpcFrames.wrap(array)).onSuccess(v -> Arrays.fill(array, (byte) 0)));
+        }
+
+        assertThat(lastWrite.isComplete()).isFalse();
+        NettyChannels.of(incoming.connection()).config().setAutoRead(true);
+        assertAllArrives();
+    }
+
+    @Test
+    void shouldNotWriteMoreThanTheWindowAtOnce() throws Exception {
+        options.getInitialSettings().setInitialWindowSize(20_000);
+        open();
+        await().until(() -> writtenAtOnce(1, 1, 10) == 1);
+
+        assertThat(writtenAtOnce(1, 1, 20_001)).isZero();
+
         assertAllArrives();
     }
 
