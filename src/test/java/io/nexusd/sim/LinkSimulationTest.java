@@ -94,6 +94,23 @@ class LinkSimulationTest {
     }
 
     @Test
+    void shouldEncodeFewBatchesAheadOfAnUnreachablePeerAndSendTheRestLater() {
+        Simulation sim = new Simulation(1, 2).up();
+        sim.subscriber("large", 1);
+        Publisher publisher = sim.publisher(0).publish("large", 1).awaitConfirmed();
+        double before = sim.node(0).metric("nexusd_mesh_bytes_sent_total");
+
+        sim.isolate(1);
+        publisher.publish("large", 40, 100_000);
+        sim.run(ofSeconds(1));
+
+        // The window of the stream has 1 MiB.
+        assertThat(sim.node(0).metric("nexusd_mesh_bytes_sent_total") - before).isBetween(300_000.0, 1_600_000.0);
+        sim.heal();
+        sim.checkNothingLost();
+    }
+
+    @Test
     void shouldDeliverLongAndShortMessagesOnceInBothDirectionsOfASlowLink() {
         Simulation sim = new Simulation(1, 2).up();
         sim.limitRate(sim.node(0), sim.node(1), SLOW_BYTES_PER_SECOND);

@@ -19,7 +19,8 @@ public final class Outbox {
     /** A batch ends when it holds this many messages or bytes. */
     static final int BATCH_MESSAGES = 1024;
 
-    static final int BATCH_BYTES = 256 * 1024;
+    /** With its framing, a full batch fits the arrays that links use again. */
+    static final int BATCH_BYTES = 176 * 1024;
 
     /** Acknowledgements may wait while the queue has at most this many bytes, and at most one part in this many of its limits. */
     private static final int UNHURRIED_BYTES = 64 * 1024;

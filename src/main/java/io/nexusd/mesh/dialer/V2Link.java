@@ -28,6 +28,7 @@ import io.nexusd.transport.connect.SilenceLimit;
 import io.nexusd.transport.connect.SilenceWatch;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.FrameArrays;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -47,6 +48,9 @@ final class V2Link implements Link {
     /** For the batches of all links of an event loop. Those of a busy publisher have the size of its reads. */
     private static final ThreadLocal<FrameArrays> ARRAYS = ThreadLocal.withInitial(() -> new FrameArrays(192 * 1024));
 
+    /** Vert.x would take sixteen batches beyond a full window, each of them a copy of its messages in an array of its own. */
+    private static final int MAX_UNWRITTEN_BYTES = 2 * Outbox.BATCH_BYTES;
+
     private static final int MAX_MEMBERS_REQUESTS = 4;
     /** The gossip that may wait behind a full window. */
     private static final int MAX_GOSSIP_BYTES = 4 * 1024 * 1024;
@@ -56,6 +60,7 @@ final class V2Link implements Link {
     private final MeshClient client;
     private final ClientCall call;
     private final Meters meters;
+    private final Context context = Vertx.currentContext();
     private final HeartbeatExchange heartbeats = new HeartbeatExchange();
     private final Promise<LinkHello> helloReceived = Promise.promise();
     private final Deque<Promise<KnownMembers>> membersRequests = new ArrayDeque<>();
@@ -163,7 +168,7 @@ final class V2Link implements Link {
 
     @Override
     public boolean writable() {
-        return call.writable();
+        return call.writable() && unwrittenBytes < MAX_UNWRITTEN_BYTES;
     }
 
     @Override
@@ -171,11 +176,26 @@ final class V2Link implements Link {
         FrameArrays arrays = ARRAYS.get();
         Buffer frames =
                 LinkFrames.batch(batch, peer.capabilities(), System.currentTimeMillis(), System.nanoTime(), arrays);
-        int bytes = frames.length();
-        unwrittenBytes += bytes;
         Future<Void> written = write(frames);
-        written.onComplete(result -> unwrittenBytes -= bytes);
         arrays.onWrite(frames, written);
+        if (!written.isComplete()) {
+            int bytes = frames.length();
+            unwrittenBytes += bytes;
+            written.onComplete(result -> onWritten(bytes));
+        }
+    }
+
+    private void onWritten(int bytes) {
+        boolean wasFull = unwrittenBytes >= MAX_UNWRITTEN_BYTES;
+        unwrittenBytes -= bytes;
+        if (wasFull && unwrittenBytes < MAX_UNWRITTEN_BYTES) {
+            // A write may complete within another one, which the next batch must not overtake.
+            context.runOnContext(v -> {
+                if (listener != null && !closed && writable()) {
+                    listener.onWritable();
+                }
+            });
+        }
     }
 
     @Override
