@@ -217,7 +217,8 @@ final class Chain {
      * @return whether a block was freed
      */
     boolean compact(int divisor) {
-        if (spareBytes <= blockBytes / divisor || spareBytes <= 2L * last.array.length) {
+        // A large first block that empties in order would otherwise be filled again and again.
+        if (spareBytes <= blockBytes / divisor || spareBytes <= Math.max(first.array.length, 2L * last.array.length)) {
             return false;
         }
         Block start = Compaction.start(first, last, MAX_COMPACTED);

@@ -2,8 +2,10 @@ package io.nexusd.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.model.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class CompactionTest {
@@ -22,6 +24,22 @@ class CompactionTest {
     @Test
     void shouldChooseTheEmptiestBlockWhereNoRunFreesOne() {
         assertThat(startAmong(90, 90, 80, 90, 90, 90, 1)).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotMoveRecordsThatLeaveInOrderAfterLargerOnes() {
+        AtomicInteger moves = new AtomicInteger();
+        Chain chain = new Chain(new Records(), (from, to, count) -> moves.addAndGet(count));
+
+        for (int i = 0; i < 20_000; i++) {
+            if (i >= 1000) {
+                chain.release(chain.firstRecord());
+            }
+            chain.compact(4);
+            chain.append(0, Bytes.wrap(new byte[4097], 1, i < 2000 ? 4096 : 340));
+        }
+
+        assertThat(moves).hasValue(0);
     }
 
     /** The index of the chosen block among blocks that are full to these percentages. */
