@@ -354,7 +354,7 @@ public final class Node implements ProcessSignals.Running {
 
         Map<Deployable, SharedLoop> loops =
                 new HashMap<>(Map.of(router, messageLoop, sidecar, messageLoop, reloads, messageLoop.other()));
-        if (Runtime.getRuntime().availableProcessors() == 1) {
+        if (Runtime.getRuntime().availableProcessors() <= 2) {
             loops.putAll(Map.of(dialer, messageLoop, links, messageLoop, gossip, messageLoop.other()));
         }
         Future<?> done = Future.succeededFuture();

@@ -53,7 +53,8 @@ public final class Host implements Executor {
         this.memoryBytes = memoryBytes;
         address = NetUtil.createInetAddressFromIpAddressString(ip);
         bootNs = world.timing.nextLong(TimeUnit.DAYS.toNanos(1));
-        processors = 1 + world.timing.nextInt(2);
+        // From three on, links have event loops of their own.
+        processors = 1 + 2 * world.timing.nextInt(2);
         main = new Loop(this, null, FastThreadLocalThread::new);
         world.network().attach(this);
     }
