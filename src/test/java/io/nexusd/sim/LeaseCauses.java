@@ -60,6 +60,9 @@ final class LeaseCauses {
                         "repeated job: the only disk that recorded its end was destroyed",
                         hasLostItsRecord(last, next, holders))
                 || excuses.apply(
+                        "repeated job: of two servers, the one that was killed first returned alone",
+                        reach.ofServers().hasReturnedStale(last.startNs(), next.startNs()))
+                || excuses.apply(
                         "repeated job: a broken disk did not record its end",
                         timeline.any(
                                 span -> span.kind == Kind.DISK

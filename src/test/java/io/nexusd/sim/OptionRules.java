@@ -149,6 +149,9 @@ final class OptionRules {
                                         && one.startNs <= toNs
                                         && servers.hasStartedFromNothing(one)))
                 && !excuses.apply(
+                        "option or command: of two servers, the one that was killed first returned alone",
+                        servers.hasReturnedStale(fromNs, toNs))
+                && !excuses.apply(
                         "option or command: a move of spilled jobs was not completed",
                         servers.daemons().stream().anyMatch(Daemon::maySpill) && model.openMovesNs.floor(toNs) != null);
     }

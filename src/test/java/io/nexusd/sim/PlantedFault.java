@@ -9,7 +9,8 @@ import javax.tools.ToolProvider;
 /** Faults that the random runs must find. Each replaces one piece of the source of a class. */
 enum PlantedFault {
     STANDBY_NEVER_TAKES_OVER("core/jobs/replication/Adoption", "adoptCopies(owner);", "copies.take(owner);"),
-    NEW_STANDBY_GETS_NO_OLD_JOBS("core/jobs/replication/Replication", "unsent.addAll(store.get().all());", ""),
+    NEW_STANDBY_GETS_NO_OLD_JOBS(
+            "core/jobs/replication/Replication", "concat(store.get().all().stream(),", "concat(Stream.<Job>empty(),"),
     JOB_IS_CONFIRMED_BEFORE_ITS_COPY(
             "core/jobs/replication/Replication", "hasAcknowledged(waiters.peek().through())", "hasAcknowledged(0)"),
     STANDBY_IS_NEVER_REPLACED("core/cluster/Standby", "!exists() && isWanted", "serial == 0 && isWanted"),

@@ -231,4 +231,24 @@ final class Reach {
                         ? other.hasDisk && other.diskLostNs > started.startNs
                         : other.stopNs > arrivalNs(started.startNs));
     }
+
+    /**
+     * Whether a killed server has returned between two moments, and could not learn that the only other one had run after it. It takes that
+     * disk for lost.
+     */
+    boolean hasReturnedStale(long fromNs, long toNs) {
+        return daemons.stream()
+                .filter(killed -> killed.wasKilled()
+                        && killed.hasDisk
+                        && restartNs(killed) >= fromNs
+                        && restartNs(killed) <= toNs)
+                .anyMatch(killed -> {
+                    List<Daemon> others = daemons.stream()
+                            .filter(other -> other.startNs < killed.endNs && other.endNs > killed.endNs)
+                            .toList();
+                    return others.size() == 1
+                            && others.get(0).endNs <= restartNs(killed) + REDIAL_NS
+                            && restartNs(others.get(0)) > restartNs(killed) + REDIAL_NS;
+                });
+    }
 }

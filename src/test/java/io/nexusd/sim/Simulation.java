@@ -330,6 +330,11 @@ public final class Simulation {
         await("an answer to each publish", () -> ledger.publishers.stream().allMatch(Publisher::isAnswered));
         await("the sessions of the devices", () -> ledger.devices.stream().allMatch(MqttSubscriber::isSubscribed));
         runUntil(isSettled, Checker.LAST_GAP, Duration.ofSeconds(1));
+        // After a restart, a due time follows a clock that is set back.
+        runUntil(
+                () -> nodes.stream().filter(SimNode::isUp).allMatch(node -> node.metric("nexusd_jobs_delayed") == 0),
+                Duration.ofNanos(hasDisks() ? timeline.skewNs : 0),
+                Checker.SETTLE);
         // Duplicates and false gaps can come after everything else.
         run(timeline.hasSilentEnd() ? Checker.LAST_NOTICE : Checker.SETTLE);
         return new Checker(this, excuses).violations();

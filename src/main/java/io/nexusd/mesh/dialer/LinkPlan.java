@@ -32,6 +32,9 @@ final class LinkPlan {
     private static final long FIRST_RETRY_MS = 250;
     private static final long LONGEST_RETRY_MS = 2_000;
 
+    /** The longest idle time of a link that only the membership has needed. */
+    private static final long FORMER_NEIGHBOUR_MS = 15_000;
+
     /** An attempt to reach a node. */
     record Dial(NodeId id, Endpoint endpoint) {}
 
@@ -44,6 +47,9 @@ final class LinkPlan {
         private long dueMs = Long.MIN_VALUE;
         private boolean isLinked;
         private boolean isBroken;
+        /** Whether its link was opened for a neighbour, and not for something to send. */
+        private boolean wasLasting;
+
         private long usedMs;
         private long activity;
 
@@ -210,6 +216,7 @@ final class LinkPlan {
         node.isLinked = true;
         node.isBroken = false;
         node.failures = 0;
+        node.wasLasting = isLasting(id);
         node.backoff.reset();
         node.usedMs = nowMs;
         // A link that breaks at once is not dialed in a loop.
@@ -244,7 +251,8 @@ final class LinkPlan {
             node.activity = activity;
             node.usedMs = nowMs;
         }
-        boolean isIdle = !isLasting(id) && nowMs - node.usedMs >= idleMs;
+        boolean isIdle = !isLasting(id)
+                && nowMs - node.usedMs >= (node.wasLasting ? Math.min(idleMs, FORMER_NEIGHBOUR_MS) : idleMs);
         node.isLinked = !isIdle;
         return isIdle;
     }

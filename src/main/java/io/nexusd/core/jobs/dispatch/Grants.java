@@ -310,6 +310,11 @@ public final class Grants {
         }
     }
 
+    /** Whether no job waits for an answer or a claim. */
+    public boolean isCertain() {
+        return !isUncertain && claims.isEmpty();
+    }
+
     public ClaimWaits claims() {
         return claims;
     }

@@ -131,7 +131,7 @@ public final class JobChanges {
                             job.copy().principal()),
                     false);
         }
-        store.replace(due, outcome -> {});
+        store.replace(due, true, outcome -> {});
         return true;
     }
 

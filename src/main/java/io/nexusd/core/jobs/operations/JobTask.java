@@ -285,7 +285,7 @@ final class JobTask implements RowVisitor {
         changes.flush();
         if (!closed.isEmpty() || command.getVerb() == Verb.PAUSE) {
             isWaiting = true;
-            store.replace(closed, outcome -> {
+            store.replace(closed, command.getVerb() != Verb.DELETE, outcome -> {
                 isWaiting = false;
                 outcome.failure().ifPresent(any -> abort());
             });

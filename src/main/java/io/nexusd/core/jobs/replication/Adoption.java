@@ -346,13 +346,15 @@ public final class Adoption {
         boolean spills = parcel.getToDisk() && !parcel.getMayRun() && room.spills();
         long bytes = unknownBytes(owner, jobs);
         // The sender's copies become jobs when it ends. Only those of a node up to 0.4 may be stale.
-        Predicate<NodeId> mayYield = other -> !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
+        Predicate<NodeId> mayYield = other -> parcel.getSurplus()
+                ? other.equals(owner)
+                : !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !peers.placement().isAbove(owner))
                 || disk.isRefusing()
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
-                || (parcel.getSurplus() && (bytes > Math.max(0, roomBytes) || !room.isBelowLimit(jobs)))
+                || (parcel.getSurplus() && !room.takesSurplus(jobs))
                 || (parcel.getToDisk() && !hasDiskFor(jobs))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
             answer(owner, parcel.getSerial(), false, 0);

@@ -25,6 +25,7 @@ import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -136,8 +137,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     /**
-     * Offers the members a parcel while this node has neither a disk nor a standby, and a takeover has left it with more than its limit. Jobs of an
-     * owner that may be alive stay, so that it can get them back.
+     * Offers the members a parcel while this node has neither a disk nor a standby, and a takeover has left it with more than its limit. The last jobs
+     * leave, because members may have replicas of the first.
      */
     public void spread(long limitBytes) {
         if (disk.isOn() || transfer.isBusy()) {
@@ -152,18 +153,26 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (isSpreading && !wasSpreading) {
             full.clear();
         }
-        if (isSpreading) {
+        if (isSpreading && grants.isCertain()) {
             transfer.place(
                     member -> replication.standby().hasDeclined(member)
                             && !full.contains(member)
                             && peers.has(member, Capability.JOB_LEASES),
-                    () -> transfer.isBusy()
-                            ? null
-                            : nextParcel(
-                                    job -> !job.isInOrder() && job.takenFrom().isEmpty()));
+                    () -> transfer.isBusy() ? null : lastParcel());
         } else if (wasSpreading && store.bytes() <= limitBytes) {
             replication.standby().retry();
         }
+    }
+
+    /** Null if no job can leave at present. */
+    private Parcel lastParcel() {
+        List<Job> latest = new ArrayList<>(store.all());
+        Collections.reverse(latest);
+        List<Job> jobs = firstParcel(
+                List.of(latest),
+                job -> !job.isInOrder() && job.state() != State.LEASED && job.state() != State.UNCONFIRMED);
+        jobs.forEach(store::send);
+        return jobs.isEmpty() ? null : new Parcel(Optional.empty(), jobs, List.of());
     }
 
     private void moveUp() {

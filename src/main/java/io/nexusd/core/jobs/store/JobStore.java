@@ -363,7 +363,7 @@ public final class JobStore {
     }
 
     /** Removes jobs whose successors were admitted, if they have any. The standby gets those first. The caller accounts for the jobs. */
-    public void replace(List<Job> replaced, Consumer<Durability.Outcome> proceed) {
+    public void replace(List<Job> replaced, boolean haveSuccessors, Consumer<Durability.Outcome> proceed) {
         for (Job job : replaced) {
             holdKey(job);
             settle(job, false);
@@ -371,7 +371,10 @@ public final class JobStore {
             replicator.onAdded(new Replica.Replaced(job.id));
         }
         durability.await(Durability.Scope.ADDITIONS, added -> {
-            replaced.forEach(replicator::onRemoved);
+            // Without a standby, the replica at a former one is the only second copy.
+            if (!haveSuccessors || added.replica() != Replicator.Kept.NOWHERE) {
+                replaced.forEach(replicator::onRemoved);
+            }
             durability.await(Durability.Scope.CHANGES, proceed);
         });
     }

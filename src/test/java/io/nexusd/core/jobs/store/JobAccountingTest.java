@@ -140,7 +140,7 @@ class JobAccountingTest extends JobFixture {
         assertThat(effects.events).containsExactly("peer true");
         store.complete(local, true);
         store.drop(followed(), Removal.DELETED);
-        store.replace(List.of(followed()), outcome -> {});
+        store.replace(List.of(followed()), true, outcome -> {});
         assertThat(effects.events).containsExactly("peer true", "self true", "self false", "self false");
     }
 

@@ -48,7 +48,7 @@ class KeyQueuesTest extends JobFixture {
         Job next = admit(ordered("k"));
         if (isPolled) {
             store.detach(running, JobStatus.leased(1, new JobStatus.Lease(1, 700), "", nowNs));
-            store.replace(List.of(running), outcome -> {});
+            store.replace(List.of(running), true, outcome -> {});
         } else {
             store.lease(running, SELF, 700);
             store.drop(running, Removal.DELETED);
