@@ -148,4 +148,22 @@ class OverlapSimulationTest {
         sim.await("the end of the handler", () -> !first.done().isEmpty());
         assertThat(second.started()).isEmpty();
     }
+
+    @Test
+    void shouldTakeOverOnceWhatANodeHasAcceptedBeforeItLoadedItsRows() {
+        Simulation sim = spilling(3);
+        sim.publisher(0).publish("j", 5).awaitConfirmed();
+        sim.nodes().forEach(SimNode::vanish);
+        // For five seconds it expects the third node.
+        sim.up(0, 1)
+                .publisher(0)
+                .with(job -> job.delay(ofSeconds(1)))
+                .publish("j", 3)
+                .awaitConfirmed();
+
+        sim.node(0).kill();
+        sim.up(0, 2).run(ofSeconds(12));
+
+        assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(8);
+    }
 }

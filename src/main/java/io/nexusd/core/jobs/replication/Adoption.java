@@ -278,7 +278,9 @@ public final class Adoption {
         TwinRows twins = copies.twins(owner);
         Map<String, Long> earlier = new HashMap<>(copies.takeovers(owner));
         // A running process gets its jobs back.
-        earlier.keySet().removeIf(id -> id.equals(peers.self().value()) || peers.isReachable(new NodeId(id)));
+        earlier.keySet()
+                .removeIf(id -> Stream.concat(Stream.of(peers.self()), peers.reachable().stream())
+                        .anyMatch(running -> !running.equals(owner) && Takeovers.concerns(id, running)));
         Collection<JobCopy> jobs = copies.take(owner);
         if (!jobs.isEmpty()) {
             presumedDead.add(owner);
@@ -298,26 +300,31 @@ public final class Adoption {
         List<NodeId> owners = NodeId.all(question.getReturned().getOwnersList());
         owners.stream().filter(this::standsBy).forEach(grants.claims()::onLost);
         owners.forEach(this::adoptCopies);
-        long through = takeovers.through(owners);
-        Succeeded.Builder taken =
-                Succeeded.newBuilder().setId(question.getReturned().getId());
-        Consumer<Long> answer =
-                row -> peers.waves().answer(from, question, Note.newBuilder().setSucceeded(taken.setThrough(row)));
-        if (through == 0) {
-            answer.accept(0L);
+        Succeeded taken = takeovers.takenFrom(owners);
+        Succeeded nothing = Succeeded.getDefaultInstance();
+        Consumer<Succeeded> answer = stated -> peers.waves()
+                .answer(
+                        from,
+                        question,
+                        Note.newBuilder()
+                                .setSucceeded(stated.toBuilder()
+                                        .setId(question.getReturned().getId())));
+        if (taken.equals(nothing)) {
+            answer.accept(nothing);
         } else {
             owners.forEach(presumedDead::remove);
             owners.stream()
+                    .flatMap(owner -> Stream.of(owner, Takeovers.ownRowsOf(owner)))
                     .flatMap(owner -> takeovers.takerOf(owner).stream())
                     .filter(taker -> !taker.equals(from))
                     .forEach(presumedDead::remove);
             if (peers.placement().isAbove(from)) {
                 afterMovingUp.put(from, () -> {
-                    answer.accept(through);
+                    answer.accept(taken);
                     sendTakeovers(from);
                 });
             } else {
-                disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? through : 0));
+                disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? taken : nothing));
             }
         }
     }

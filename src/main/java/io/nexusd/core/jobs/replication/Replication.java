@@ -491,9 +491,16 @@ public final class Replication implements Replicator, Standby.Source {
 
     /** A takeover follows its jobs, and its end precedes their removal. So the standby has none in between. */
     private void addTakeovers(Copy.Builder note, boolean isPartial) {
-        if (sentTakeovers != takeovers.revision()) {
+        boolean statesOwnRows = store.get().isRestoring() && unsent.isEmpty() && !isPartial;
+        if (sentTakeovers != takeovers.revision() || statesOwnRows) {
             note.setTakeovers(unsent.isEmpty() && !isPartial ? takeovers.all() : Wire.Takeovers.getDefaultInstance());
             sentTakeovers = unsent.isEmpty() ? takeovers.revision() : sentTakeovers;
+        }
+        if (statesOwnRows) {
+            note.getTakeoversBuilder()
+                    .putThroughByOwner(
+                            Takeovers.ownRowsOf(peers.self()).value(),
+                            store.get().lastRow());
         }
     }
 

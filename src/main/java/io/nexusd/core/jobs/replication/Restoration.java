@@ -34,7 +34,7 @@ public final class Restoration {
     private final JobStore store;
     private final Paging paging;
     private final Takeovers takeovers;
-    private final Polls<Long> polls;
+    private final Polls<Succeeded> polls;
 
     /** The earlier processes of the directory that had a standby, by generation. */
     private final NavigableMap<Long, NodeId> predecessors = new TreeMap<>();
@@ -58,7 +58,7 @@ public final class Restoration {
         store = parts.store();
         this.paging = paging;
         this.takeovers = takeovers;
-        polls = new Polls<>(peers, 0L, NotePeers.PATIENCE_NS, 1);
+        polls = new Polls<>(peers, Succeeded.getDefaultInstance(), NotePeers.PATIENCE_NS, 1);
     }
 
     /** Takes a row of {@link Table#PROCESSES}. These come first, then {@link #begin}, then the other rows. */
@@ -127,7 +127,7 @@ public final class Restoration {
     }
 
     public void onSucceeded(NodeId from, Succeeded answer) {
-        polls.onAnswer(from, answer.getId(), answer.getThrough());
+        polls.onAnswer(from, answer.getId(), answer);
     }
 
     /** A member is new, or notes to or from it may have been lost. */
@@ -159,18 +159,22 @@ public final class Restoration {
                         .filter(member -> !owners.contains(member))
                         .toList(),
                 id -> {
-                    polls.onAnswer(peers.self(), id, takeovers.through(owners));
+                    polls.onAnswer(peers.self(), id, takeovers.takenFrom(owners));
                     Returned.Builder returned = Returned.newBuilder().setId(id).addAllOwners(NodeId.values(owners));
                     return Note.newBuilder().setReturned(returned).build();
                 },
-                Math::max,
-                (through, silent) -> onAnswers(through));
+                (one, other) -> Succeeded.newBuilder()
+                        .setThrough(Math.max(one.getThrough(), other.getThrough()))
+                        .setOwnThrough(Math.max(one.getOwnThrough(), other.getOwnThrough()))
+                        .build(),
+                (taken, silent) -> onAnswers(taken));
     }
 
-    private void onAnswers(long through) {
+    private void onAnswers(Succeeded taken) {
         isAsking = false;
         wasAnswered = true;
-        isInDoubt = paging.dropTaken(through);
+        paging.setOwnTaken(taken.getOwnThrough());
+        isInDoubt = paging.dropTaken(taken.getThrough());
     }
 
     /** How many processes the data directory has had, this one included. */

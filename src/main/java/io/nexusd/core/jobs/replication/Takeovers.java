@@ -86,6 +86,24 @@ public final class Takeovers {
                 .orElse(0);
     }
 
+    /** Names the entry for the rows that a process has written itself, while it had not yet loaded all earlier ones. */
+    static NodeId ownRowsOf(NodeId process) {
+        String name = "own-" + process.value();
+        return new NodeId(name.substring(0, Math.min(name.length(), NodeId.MAX_LENGTH)));
+    }
+
+    static boolean concerns(String entry, NodeId process) {
+        return entry.equals(process.value()) || entry.equals(ownRowsOf(process).value());
+    }
+
+    /** All that was taken from these processes of one directory. */
+    Wire.Succeeded takenFrom(Collection<NodeId> owners) {
+        return Wire.Succeeded.newBuilder()
+                .setThrough(through(owners))
+                .setOwnThrough(through(owners.stream().map(Takeovers::ownRowsOf).toList()))
+                .build();
+    }
+
     Wire.Takeovers all() {
         Wire.Takeovers.Builder all = Wire.Takeovers.newBuilder();
         throughByOwner.forEach((owner, through) -> all.putThroughByOwner(owner.value(), through));

@@ -56,6 +56,10 @@ final class JobRows {
         last = lastOfPredecessors;
     }
 
+    static long generationOf(long row) {
+        return row >> COUNTER_BITS;
+    }
+
     /** No row of an earlier process is above this number. */
     long lastOfPredecessors() {
         return lastOfPredecessors;

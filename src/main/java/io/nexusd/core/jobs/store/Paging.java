@@ -43,12 +43,17 @@ public final class Paging {
         store.spill().restore(RunId.own(extent.table(), extent.key()), extent.rows());
     }
 
+    /** Adds the rows of one process up to this one to those that {@link #dropTaken} drops. */
+    public void setOwnTaken(long throughRow) {
+        store.spill().setOwnTaken(throughRow);
+    }
+
     /** Drops the rows of earlier processes up to one, which other nodes have taken over. Returns whether any of their jobs remain. */
     public boolean dropTaken(long throughRow) {
         store.spill().setTakenThrough(throughRow);
         List<Job> found = store.select(job -> job.row <= store.rows().lastOfPredecessors());
         found.stream()
-                .filter(job -> job.row <= throughRow && job.state != Job.State.LEASED)
+                .filter(job -> store.spill().isTaken(job.row) && job.state != Job.State.LEASED)
                 .forEach(job -> store.drop(job, Removal.MOVED));
         return store.isRestoring() || found.stream().anyMatch(Job::isOpen);
     }

@@ -93,6 +93,9 @@ final class Spill {
     /** The rows of earlier processes up to this one belong to other nodes now. */
     private long takenThrough;
 
+    /** So do those up to this one that the same process has written. */
+    private long ownTakenThrough;
+
     private boolean isReading;
     private boolean isTurnOfVisit;
 
@@ -182,6 +185,15 @@ final class Spill {
 
     void setTakenThrough(long row) {
         takenThrough = Math.max(takenThrough, row);
+    }
+
+    void setOwnTaken(long row) {
+        ownTakenThrough = Math.max(ownTakenThrough, row);
+    }
+
+    boolean isTaken(long row) {
+        return row <= takenThrough
+                || (row <= ownTakenThrough && JobRows.generationOf(row) == JobRows.generationOf(ownTakenThrough));
     }
 
     void add(JobCopy job) {
@@ -346,7 +358,7 @@ final class Spill {
     private void take(Run run, Row row) {
         run.cursor = row.number();
         uncount(run, row);
-        if (run.isFound() && row.number() <= takenThrough) {
+        if (run.isFound() && isTaken(row.number())) {
             effects.superseded();
         } else if (row.message().isEmpty()) {
             effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
@@ -417,6 +429,9 @@ final class Spill {
                 break;
             }
             lastRow = row.number();
+            if (run.isFound() && isTaken(lastRow)) {
+                continue;
+            }
             if (row.message().isEmpty()) {
                 effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
             }
