@@ -94,6 +94,10 @@ public interface Link {
         sendHeartbeat(heartbeat);
     }
 
+    default boolean hasCarriedMessages() {
+        return true;
+    }
+
     /** Whether the link rests, and the peer owes no heartbeat. */
     default boolean expectsSilence() {
         return false;

@@ -32,8 +32,7 @@ final class LinkPlan {
     private static final long FIRST_RETRY_MS = 250;
     private static final long LONGEST_RETRY_MS = 2_000;
 
-    /** The longest idle time of a link that only the membership has needed. */
-    private static final long FORMER_NEIGHBOUR_MS = 15_000;
+    private static final long SHORT_IDLE_MS = 15_000;
 
     /** An attempt to reach a node. */
     record Dial(NodeId id, Endpoint endpoint) {}
@@ -47,8 +46,10 @@ final class LinkPlan {
         private long dueMs = Long.MIN_VALUE;
         private boolean isLinked;
         private boolean isBroken;
-        /** Whether its link was opened for a neighbour, and not for something to send. */
-        private boolean wasLasting;
+        private long closedMs = Long.MIN_VALUE / 2;
+
+        /** How long its link was closed for being idle, before it was opened again. */
+        private long pauseMs;
 
         private long usedMs;
         private long activity;
@@ -216,7 +217,7 @@ final class LinkPlan {
         node.isLinked = true;
         node.isBroken = false;
         node.failures = 0;
-        node.wasLasting = isLasting(id);
+        node.pauseMs = nowMs - node.closedMs;
         node.backoff.reset();
         node.usedMs = nowMs;
         // A link that breaks at once is not dialed in a loop.
@@ -235,6 +236,11 @@ final class LinkPlan {
         return isNews;
     }
 
+    /** The idle time of a link. One that only a join or a drain has needed is unlikely to be needed again. */
+    long idleMs(NodeId id, boolean hasCarriedMessages, long longestMs) {
+        return hasCarriedMessages || node(id).pauseMs < longestMs ? longestMs : Math.min(longestMs, SHORT_IDLE_MS);
+    }
+
     void onUsed(NodeId id, long nowMs) {
         node(id).usedMs = nowMs;
     }
@@ -251,9 +257,9 @@ final class LinkPlan {
             node.activity = activity;
             node.usedMs = nowMs;
         }
-        boolean isIdle = !isLasting(id)
-                && nowMs - node.usedMs >= (node.wasLasting ? Math.min(idleMs, FORMER_NEIGHBOUR_MS) : idleMs);
+        boolean isIdle = !isLasting(id) && nowMs - node.usedMs >= idleMs;
         node.isLinked = !isIdle;
+        node.closedMs = isIdle ? nowMs : node.closedMs;
         return isIdle;
     }
 }

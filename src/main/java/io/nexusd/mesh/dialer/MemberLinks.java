@@ -207,7 +207,8 @@ final class MemberLinks implements PeerChannel.Demand {
                     id,
                     channels.nextSequence(id),
                     isBusy(id),
-                    settings.get().mesh().linkIdleMs(),
+                    plan.idleMs(
+                            id, link.hasCarriedMessages(), settings.get().mesh().linkIdleMs()),
                     nowMs)) {
                 LOG.debug("idle link closed peer={} name={}", id, link.peer().name());
                 link.announceIdle();

@@ -74,6 +74,7 @@ final class V2Link implements Link {
     private LinkEnd broken;
     private boolean closed;
     private boolean isIdle;
+    private boolean hasCarriedMessages;
     private boolean isBalanced;
     private int waitingGossipBytes;
     private long unwrittenBytes;
@@ -172,7 +173,13 @@ final class V2Link implements Link {
     }
 
     @Override
+    public boolean hasCarriedMessages() {
+        return hasCarriedMessages;
+    }
+
+    @Override
     public void send(Outbox.Batch batch) {
+        hasCarriedMessages = true;
         FrameArrays arrays = ARRAYS.get();
         Buffer frames =
                 LinkFrames.batch(batch, peer.capabilities(), System.currentTimeMillis(), System.nanoTime(), arrays);

@@ -92,4 +92,17 @@ class LinkPlanTest {
         assertThat(plan.onDialed(FAR, 1_000)).isFalse();
         assertThat(plan.takeDue(60_000)).isEmpty();
     }
+
+    @Test
+    void shouldKeepALinkLongerForMessagesOrIfItIsNeededAgain() {
+        plan.want(FAR);
+        linkAll(0);
+        assertThat(plan.idleMs(FAR, false, 90_000)).isEqualTo(15_000);
+        assertThat(plan.idleMs(FAR, true, 90_000)).isEqualTo(90_000);
+
+        plan.closesIdle(FAR, 0, false, 15_000, 15_000);
+        plan.want(FAR);
+        linkAll(30_000);
+        assertThat(plan.idleMs(FAR, false, 90_000)).isEqualTo(90_000);
+    }
 }
