@@ -370,7 +370,7 @@ public final class DialerVerticle extends VerticleBase {
                 link.sendHeartbeat(local);
             }
         }
-        supervisor.onLocalHeartbeat(local);
+        supervisor.onLocalHeartbeat(local, memberLinks::mayRest);
         policyFeed.ifPresent(PolicyFeed::tick);
         memberLinks.tick();
         publishProspect();

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,14 +91,14 @@ final class LinkSupervisor {
     }
 
     /** Checks all links. To be called after each heartbeat of this node. */
-    void onLocalHeartbeat(LocalHeartbeat local) {
+    void onLocalHeartbeat(LocalHeartbeat local, Predicate<NodeId> isUnused) {
         heartbeat = local;
         boolean isLate = MonotonicClock.nowMs() - lastReportMonoMs
                 > settings.get().discovery().beaconIntervalMs() + LATE_MS;
         reportActivity();
         punctualHeartbeats = isLate ? 0 : punctualHeartbeats + 1;
         if (punctualHeartbeats >= PUNCTUAL_HEARTBEATS) {
-            suspected.forEach(this::renew);
+            suspected.stream().filter(isUnused.negate()).forEach(this::renew);
         }
         renewOutdated();
     }

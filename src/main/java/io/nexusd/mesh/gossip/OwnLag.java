@@ -67,6 +67,11 @@ final class OwnLag {
         unansweredMonoMs = NONE;
     }
 
+    /** Whether this node has been late within the time of a recovery. */
+    boolean wasLate() {
+        return delays > 0;
+    }
+
     /** Whether this node keeps being late. */
     boolean isStarved() {
         return delays > 1;

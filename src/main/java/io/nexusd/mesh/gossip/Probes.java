@@ -113,7 +113,7 @@ final class Probes {
             queue.tell(asker, Rumours.probeResult(target, member != null));
             return;
         }
-        if (lag.isStarved()) {
+        if (lag.wasLate()) {
             // Its denial would prove nothing, and the link would add to its load.
             return;
         }

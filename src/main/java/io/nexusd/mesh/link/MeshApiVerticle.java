@@ -92,7 +92,7 @@ public final class MeshApiVerticle extends VerticleBase {
 
     private RebindableListener listener;
     private Gossip.Neighbours neighbours = Gossip.Neighbours.ALL;
-    private long heartbeats;
+    private long answeredMonoMs = MonotonicClock.nowMs();
     private boolean isDraining;
     private LocalHeartbeat heartbeat;
     private long lastReportMonoMs;
@@ -182,8 +182,10 @@ public final class MeshApiVerticle extends VerticleBase {
         boolean isChanged = heartbeat == null || !heartbeat.equalsIgnoringTime(local);
         boolean otherCluster = heartbeat != null
                 && !heartbeat.self().clusterId().equals(local.self().clusterId());
-        heartbeats++;
-        boolean isDue = heartbeats % UNCHANGED_HEARTBEAT_INTERVALS == 0;
+        long nowMonoMs = MonotonicClock.nowMs();
+        // By time, since the heartbeats of a starved node are further apart, and peers would open new links to it.
+        boolean isDue = nowMonoMs - answeredMonoMs > (UNCHANGED_HEARTBEAT_INTERVALS - 0.5) * local.beaconIntervalMs();
+        answeredMonoMs = isDue ? nowMonoMs : answeredMonoMs;
         heartbeat = local;
         if (otherCluster) {
             endLinks(
