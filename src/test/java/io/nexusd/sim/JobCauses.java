@@ -39,8 +39,11 @@ final class JobCauses {
                 .filter(daemon -> daemon.held.messages().contains(job)
                         || (daemon.end != null && daemon.endNs > job.sentNs && daemon.stopNs < job.answeredNs))
                 .toList();
+        boolean hasOnlyPassed =
+                ended.stream().noneMatch(daemon -> daemon.held.messages().contains(job));
         return ended.stream()
-                .filter(last -> last.heldAlone.messages().contains(job) && !reach.hasLeftItsDisk(last))
+                .filter(last ->
+                        (last.heldAlone.messages().contains(job) || hasOnlyPassed) && !reach.hasLeftItsDisk(last))
                 .anyMatch(last -> last.wasKilled()
                         ? excuses.apply(
                                         "lost job: its holders ended before another copy was possible",

@@ -21,6 +21,7 @@ public final class FakeStandby implements Replicator {
     public Kept kept = Kept.ON_DISK;
     public boolean keepsOptions = true;
     public boolean lags;
+    public boolean isDeclining;
     private final Deque<Consumer<Kept>> waiting = new ArrayDeque<>();
 
     public void catchUp() {
@@ -66,7 +67,7 @@ public final class FakeStandby implements Replicator {
 
     @Override
     public boolean canStore() {
-        return kept == Kept.ON_DISK;
+        return isDeclining || kept == Kept.ON_DISK;
     }
 
     @Override

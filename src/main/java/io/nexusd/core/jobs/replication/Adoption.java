@@ -362,7 +362,7 @@ public final class Adoption {
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
                 || (parcel.getSurplus() && !room.takesSurplus(jobs))
-                || (parcel.getToDisk() && !hasDiskFor(jobs))
+                || (parcel.getToDisk() && (!hasDiskFor(jobs) || areSaferAt(owner)))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
             answer(owner, parcel.getSerial(), false, 0);
             return;
@@ -416,6 +416,14 @@ public final class Adoption {
         adopt(jobs.stream().map(job -> copies.take(owner, job)).toList(), parcel.getMayRun(), null);
         store.ids().adopt(parcel.getIds().getGroup(), ids);
         whenKept(owner, reply);
+    }
+
+    /** While all standbys decline the jobs of this node, those of an owner with a disk would lose their second copy here. */
+    private boolean areSaferAt(NodeId owner) {
+        return peers.isDraining(owner)
+                && peers.placement().hasDisk(owner)
+                && store.replicator().canStore()
+                && !store.replicator().canCopy();
     }
 
     private boolean hasDiskFor(List<JobCopy> jobs) {

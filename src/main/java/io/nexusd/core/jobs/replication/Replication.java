@@ -227,6 +227,11 @@ public final class Replication implements Replicator, Standby.Source {
         earlyWaiters.add(new Waiter(0, queued, 0, kept -> proceed.run()));
     }
 
+    @Override
+    public void onShrunk() {
+        standby.retry();
+    }
+
     /** This node has stored jobs that need a standby. */
     public void use() {
         isUsed = true;

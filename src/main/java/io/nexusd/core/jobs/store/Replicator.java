@@ -34,6 +34,9 @@ public interface Replicator {
     /** As {@link #whenCopied}, but does not wait for the commit of the standby. */
     void whenReceived(Runnable proceed);
 
+    /** Jobs have left the memory, so a standby that has declined them may have room now. */
+    default void onShrunk() {}
+
     /** Whether a new job can be expected to reach a second disk. */
     boolean canStore();
 

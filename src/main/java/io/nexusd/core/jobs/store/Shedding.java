@@ -15,6 +15,7 @@ final class Shedding {
     private final Room room;
     private Deque<Job> excess = new ArrayDeque<>();
     private boolean isWaiting;
+    private boolean hasShed;
 
     Shedding(JobParts parts, Room room) {
         this.parts = parts;
@@ -29,9 +30,16 @@ final class Shedding {
                 || parts.peers().isDraining(parts.peers().self())) {
             return;
         }
-        Deque<Job> resting = new ArrayDeque<>(store.select(Shedding::isResting));
+        // The earlier jobs have replicas, which they would lose for a moment.
+        Deque<Job> resting = new ArrayDeque<>(store.select(job -> isResting(job) || job.state == Job.State.UNCERTAIN));
         excess = new ArrayDeque<>();
-        for (long bytes = store.bytes(); bytes > room.limit() && !resting.isEmpty(); excess.add(resting.removeLast())) {
+        // New jobs beyond the limit spill when they are confirmed.
+        long passing = store.select(job -> job.state == Job.State.UNCONFIRMED).stream()
+                .mapToLong(job -> Job.bytes(job.message))
+                .sum();
+        for (long bytes = store.bytes() - passing;
+                bytes > room.limit() && !resting.isEmpty();
+                excess.add(resting.removeLast())) {
             bytes -= Job.bytes(resting.getLast().message);
         }
     }
@@ -40,16 +48,25 @@ final class Shedding {
         return job.state == Job.State.WAITING || job.state == Job.State.DELAYED || job.state == Job.State.BLOCKED;
     }
 
+    private boolean hasNext() {
+        return !excess.isEmpty() && excess.element().state != Job.State.UNCERTAIN;
+    }
+
     void advance() {
-        while (!excess.isEmpty()
+        while (hasNext()
                 && !isWaiting
                 && !parts.disk().isRefusing()
                 && !room.ordered().isCongested()) {
-            for (int bytes = 0; bytes <= STEP_PAGES * room.pageBytes() && !excess.isEmpty(); ) {
+            for (int bytes = 0; bytes <= STEP_PAGES * room.pageBytes() && hasNext(); ) {
                 bytes += shed(excess.remove());
             }
             isWaiting = true;
             parts.disk().whenCommitted(failure -> isWaiting = false);
+            hasShed = true;
+        }
+        if (hasShed && excess.isEmpty() && store.stowing().isEmpty() && store.bytes() <= room.limit() + room.margin()) {
+            hasShed = false;
+            store.replicator().onShrunk();
         }
     }
 

@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.store.Durability;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.ReplicaRows;
+import io.nexusd.core.jobs.store.Replicator;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillListener;
 import io.nexusd.model.Bytes;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
@@ -36,6 +38,9 @@ final class HintLog implements SpillListener {
     private static final int PAGE_BYTES = 128 * 1024;
 
     private static final long LAG_NS = 3_000_000_000L;
+
+    /** Commands and ordered jobs wait for hints, so these are held back only for a few attempts to find a standby. */
+    private static final long STANDBY_WAIT_NS = 30_000_000_000L;
 
     private record Waiter(long through, Runnable proceed) {}
 
@@ -54,6 +59,7 @@ final class HintLog implements SpillListener {
     private final Map<Volume, Long> purges = new HashMap<>();
 
     private final Deque<Waiter> waiters = new ArrayDeque<>();
+    private OptionalLong lackingSinceNs = OptionalLong.empty();
     private long last;
 
     HintLog(JobParts parts, VolumeTable volumes, ReplicaRows rows, LongConsumer onPurged) {
@@ -168,7 +174,7 @@ final class HintLog implements SpillListener {
                 .await(
                         Durability.Scope.ADDITIONS,
                         outcome -> disk.read(Table.HINTS, volume.id, volume.confirmedHint, PAGE_BYTES, page -> {
-                            if (outcome.isCommitted() && page.isPresent()) {
+                            if (outcome.isCommitted() && page.isPresent() && !awaitsStandby(outcome)) {
                                 reading.remove(volume);
                                 if (volume.isPresent()) {
                                     send(volume, page.get(), through);
@@ -177,6 +183,17 @@ final class HintLog implements SpillListener {
                                 failed.add(volume);
                             }
                         }));
+    }
+
+    /** While all standbys decline the jobs in memory, the replicas of their rows are their only second copies. */
+    private boolean awaitsStandby(Durability.Outcome outcome) {
+        long nowNs = peers.clock().nowNs();
+        boolean lacksOne = outcome.replica() == Replicator.Kept.NOWHERE
+                && store.replicator().canStore()
+                && !store.isEmpty()
+                && !peers.isDraining(peers.self());
+        lackingSinceNs = lacksOne ? OptionalLong.of(lackingSinceNs.orElse(nowNs)) : OptionalLong.empty();
+        return lacksOne && nowNs - lackingSinceNs.getAsLong() < STANDBY_WAIT_NS;
     }
 
     private void send(Volume volume, List<Row> page, long through) {

@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.store.Replica;
 import io.nexusd.core.jobs.store.ReplicaRows;
+import io.nexusd.core.jobs.store.Replicator;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillPosition;
 import io.nexusd.model.JobCopy;
@@ -189,5 +190,18 @@ class SpilledReplicasTest extends JobFixture {
                         .setThroughRow(Long.MAX_VALUE)
                         .setPublishedThrough(jobs.get(6).id().number())))
                 .containsExactly(8L, 9L);
+    }
+
+    @Test
+    void shouldKeepReplicasForHalfAMinuteWhileNoStandbyTakesTheJobsInMemory() {
+        admit(job());
+        standby.kept = Replicator.Kept.NOWHERE;
+        standby.isDeclining = true;
+        log.onRemovedThrough(RUN, 1);
+        assertThat(sentHints()).isEmpty();
+        assertAfter(30 * SECOND, () -> {
+            log.tick();
+            return !sentHints().isEmpty();
+        });
     }
 }
