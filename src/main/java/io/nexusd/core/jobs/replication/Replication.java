@@ -71,9 +71,6 @@ public final class Replication implements Replicator, Standby.Source {
     /** It waits for the queued jobs after one position, up to another. */
     private record Waiter(long after, long through, long sinceNs, Consumer<Kept> proceed) {}
 
-    /** The standby has all rows up to this one when it has this many of the queued jobs. */
-    private record Mark(long queued, long row) {}
-
     private final NotePeers peers;
     private final Standby standby;
     private final Supplier<JobStore> store;
@@ -92,9 +89,6 @@ public final class Replication implements Replicator, Standby.Source {
     /** Removals for the former standbys, until a new one has the snapshot. */
     private final Deque<JobOutcome> forFormer = new ArrayDeque<>();
 
-    /** Null while the standby knows of the last one. */
-    private Mark mark;
-
     private long queued;
     /** The last of these that a standby has received, and the last that it has not stored. */
     private long received;
@@ -111,13 +105,7 @@ public final class Replication implements Replicator, Standby.Source {
     /** Whether this node has had an id, or a job that a standby before 0.4 would run too early. Such a standby gets neither. */
     private boolean hasOptions;
 
-    /** The rows from which unsent jobs were loaded. */
-    private final Map<JobId, Wire.LoadedRow.Builder> loaded = new HashMap<>();
-
-    private final Takeovers takeovers;
-
-    /** The revision of the takeovers that the standby has. */
-    private long sentTakeovers;
+    private final RowCoverage coverage;
 
     /** Jobs are sent in the order of their serials. This is the last one that the present standby has got. */
     private long sentSerial;
@@ -126,7 +114,7 @@ public final class Replication implements Replicator, Standby.Source {
 
     /** Creates the replication of the store that is created with it. */
     public Replication(NotePeers peers, Supplier<JobStore> store, Supplier<Volumes> volumes, Takeovers takeovers) {
-        this.takeovers = takeovers;
+        coverage = new RowCoverage(peers.self(), store, takeovers);
         this.volumes = volumes;
         spilled = new SpilledCopies(volumes);
         this.peers = peers;
@@ -163,12 +151,7 @@ public final class Replication implements Replicator, Standby.Source {
     public void onLoaded(JobId job, SpillRow row, long stamp) {
         spilled.onRemoved(row);
         if (!unsent.isEmpty() && store.get().get(job) != null) {
-            loaded.put(
-                    job,
-                    Wire.LoadedRow.newBuilder()
-                            .setTable(row.run().table().id())
-                            .setRow(row.row())
-                            .setStamp(stamp));
+            coverage.onLoaded(job, row, stamp);
         }
     }
 
@@ -378,13 +361,12 @@ public final class Replication implements Replicator, Standby.Source {
 
     @Override
     public void restart() {
-        mark = null;
+        coverage.restart();
         isStored = false;
         spilled.rewind(unsent);
         unsent.clear();
         sentSerial = 0;
-        sentTakeovers = 0;
-        loaded.clear();
+
         changes.clear();
         if (standby.exists()) {
             Stream.concat(store.get().all().stream(), store.get().stowing().keySet().stream())
@@ -399,7 +381,7 @@ public final class Replication implements Replicator, Standby.Source {
 
     @Override
     public boolean hasUnsent() {
-        return !unsent.isEmpty() || !changes.isEmpty() || sentTakeovers != takeovers.revision();
+        return !unsent.isEmpty() || !changes.isEmpty() || coverage.hasUnsent();
     }
 
     @Override
@@ -460,13 +442,13 @@ public final class Replication implements Replicator, Standby.Source {
                 .setJobs(JobCodec.encodeForOwner(copies, peers.clock().nowNs()))
                 .addAllOutcomes(
                         JobCodec.encodeOutcomes(outcomes, peers.clock().nowNs()).getOutcomesList())
-                .setStoredThrough(isPartial ? 0 : storedThrough(through))
+                .setStoredThrough(isPartial ? 0 : coverage.storedThrough(through, queued))
                 .addAllIds(encoded);
         if (!replaced.isEmpty()) {
             copy.addAllReplaced(JobCodec.encodeOutcomes(replaced, 0).getOutcomesList());
         }
-        addLoaded(copies, copy);
-        addTakeovers(copy, isPartial);
+        coverage.addLoaded(copies, copy, unsent.isEmpty());
+        coverage.addTakeovers(copy, unsent.isEmpty(), isPartial);
         if (volumes.get().stores(to)) {
             copy.setVolume(volumes.get().ownId()).setReceipt(earlyWaiters.isEmpty() ? 0 : through);
         }
@@ -480,47 +462,6 @@ public final class Replication implements Replicator, Standby.Source {
 
     private static int noteBytes(JobCopy job) {
         return Job.bytes(job.message()) + 3 * job.status().error().length();
-    }
-
-    private void addLoaded(List<JobCopy> copies, Copy.Builder note) {
-        for (int i = 0; i < copies.size() && !loaded.isEmpty(); i++) {
-            Wire.LoadedRow.Builder row = loaded.remove(copies.get(i).id());
-            if (row != null) {
-                note.addLoaded(row.setJobIndex(i));
-            }
-        }
-        if (unsent.isEmpty() && !loaded.isEmpty()) {
-            loaded.clear();
-        }
-    }
-
-    /** A takeover follows its jobs, and its end precedes their removal. So the standby has none in between. */
-    private void addTakeovers(Copy.Builder note, boolean isPartial) {
-        boolean statesOwnRows = store.get().isRestoring() && unsent.isEmpty() && !isPartial;
-        if (sentTakeovers != takeovers.revision() || statesOwnRows) {
-            note.setTakeovers(unsent.isEmpty() && !isPartial ? takeovers.all() : Wire.Takeovers.getDefaultInstance());
-            sentTakeovers = unsent.isEmpty() ? takeovers.revision() : sentTakeovers;
-        }
-        if (statesOwnRows) {
-            note.getTakeoversBuilder()
-                    .putThroughByOwner(
-                            Takeovers.ownRowsOf(peers.self()).value(),
-                            store.get().lastRow());
-        }
-    }
-
-    /** The row to state in a note that ends with this many of the queued jobs; 0 for none. */
-    private long storedThrough(long through) {
-        long lastRow = store.get().isRestoring() ? 0 : store.get().lastRow();
-        if (through == queued) {
-            mark = null;
-            return lastRow;
-        }
-        Mark reached = mark != null && mark.queued() <= through ? mark : null;
-        if (mark == null || reached != null) {
-            mark = new Mark(queued, lastRow);
-        }
-        return reached == null ? 0 : reached.row();
     }
 
     /** To be called about once a second. Publishers wait for a snapshot, so only a small one is sent for the sake of balance. */
