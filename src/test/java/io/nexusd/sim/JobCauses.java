@@ -57,14 +57,14 @@ final class JobCauses {
                                 || excuses.apply("lost job: no heir had room", lacksRoom(last)));
     }
 
-    /** The other holder was killed during the drain, and was the only heir. */
+    /** The other holder has stopped during the drain, and was the only heir. */
     private boolean wasLeftAlone(Daemon last, List<Daemon> holders) {
         return heirs(last) == 0
                 && holders.stream()
-                        .anyMatch(other -> other.wasKilled()
+                        .anyMatch(other -> !other.equals(last)
                                 && other.endNs >= last.stopNs
                                 && other.endNs <= last.endNs
-                                && reach.isAloneFrom(other.endNs, last));
+                                && reach.isAloneFrom(other.stopNs, last));
     }
 
     private boolean couldNotStoreCopy(Daemon last) {

@@ -25,6 +25,8 @@ final class LeaseCauses {
         List<Daemon> holders = reach.daemons().stream()
                 .filter(daemon -> daemon.startNs <= next.startNs()
                         && (next.holders().contains(daemon)
+                                || earlier.stream()
+                                        .anyMatch(run -> run.holders().contains(daemon))
                                 || daemon.held.messages().contains(job)
                                 || daemon.equals(job.origin)
                                 || (daemon.maySpill() && daemon.endNs >= job.sentNs)))
@@ -58,7 +60,7 @@ final class LeaseCauses {
                                         && isEdited(group, holder.endNs, holder.endNs)))
                 || excuses.apply(
                         "repeated job: the only disk that recorded its end was destroyed",
-                        hasLostItsRecord(last, next, holders))
+                        hasLostItsRecord(job, last, next, holders))
                 || excuses.apply(
                         "repeated job: of two servers, the one that was killed first returned alone",
                         reach.ofServers().hasReturnedStale(last.startNs(), next.startNs()))
@@ -93,14 +95,16 @@ final class LeaseCauses {
                 .reduce(reportedNs, Math::max);
     }
 
-    /** A disk with the job was away from the run until the end of a daemon whose disk was destroyed. */
-    private boolean hasLostItsRecord(Run last, Run next, List<Daemon> holders) {
+    /** A disk with the job was away from the run until the end of a daemon whose disk was destroyed, or a sidecar had to submit it again. */
+    private boolean hasLostItsRecord(Publication job, Run last, Run next, List<Daemon> holders) {
         return reach.daemons().stream()
                 .filter(lost -> lost.diskLostNs <= next.startNs() && lost.endNs >= last.startNs())
-                .anyMatch(lost -> holders.stream()
-                        .anyMatch(away -> away.keepsDisk()
-                                && away.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
-                                && reach.restartNs(away) + Reach.REDIAL_NS >= lost.endNs));
+                .anyMatch(lost ->
+                        (job.answeredNs > lost.endNs && !reach.ofServers().hasSuccessor(lost))
+                                || holders.stream()
+                                        .anyMatch(away -> away.keepsDisk()
+                                                && away.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
+                                                && reach.restartNs(away) + Reach.REDIAL_NS >= lost.endNs));
     }
 
     /** A client needs seconds for each silent node that it tries, and a job waits only for one. */

@@ -166,4 +166,25 @@ class OverlapSimulationTest {
 
         assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(8);
     }
+
+    @Test
+    void shouldAskAboutEachPageThatItLoadsAfterACrash() {
+        Simulation sim =
+                JobDesk.mesh(1, 3, false).set("jobs.backlog-bytes", 10_000).declare("w", "j");
+        sim.node(0).set("data.dir", "data").disk().setLatency(ofMillis(20));
+        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
+        sim.up().worker("other", "other", 2);
+        sim.publisher(0).publish("j", 16).awaitConfirmed();
+        Worker first =
+                sim.worker("w", "j", options -> options.concurrency(16), 1).takes(ofMillis(100));
+        sim.awaitClosely("the starts", () -> first.started().size() == 16);
+
+        sim.node(0).vanish();
+        sim.run(ofSeconds(1));
+        first.application().close();
+        Worker second = sim.worker("w", "j", 2);
+        sim.up(0).run(ofSeconds(15));
+
+        assertThat(second.started()).isEmpty();
+    }
 }

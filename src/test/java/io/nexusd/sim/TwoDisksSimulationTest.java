@@ -391,4 +391,20 @@ class TwoDisksSimulationTest {
                         .getDuplicate())
                 .isTrue();
     }
+
+    @Test
+    void shouldReplicateFoundJobsThatExceedTheMemory() {
+        mesh(1, 3).set("jobs.backlog-bytes", 1_000_000).up();
+        List<String> ids = put(0, 150, 2);
+        sim.nodes().forEach(SimNode::vanish);
+        sim.set("jobs.backlog-bytes", 100_000).up().run(ofSeconds(10));
+
+        lose(0);
+        sim.run(ofSeconds(10));
+        sim.nodes().forEach(SimNode::vanish);
+        sim.up().run(ofSeconds(15));
+
+        awaitTwoCopies(1, 150);
+        assertThat(desk(1).take("w", "j/#")).containsExactlyInAnyOrderElementsOf(ids);
+    }
 }

@@ -83,6 +83,7 @@ public final class Grants {
     private long sharedInquiry;
 
     private long inquiredNs;
+    private long inquiredSerial;
     private boolean isUncertain;
     private boolean isStopped;
 
@@ -119,7 +120,7 @@ public final class Grants {
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
             inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
-            store.resolve(job -> !claims.holds(job));
+            resolve();
         }
         for (GroupQueue queue : store.changed()) {
             attempts.expire(queue);
@@ -127,6 +128,17 @@ public final class Grants {
             if (!isTurnOfOthers(queue)) {
                 offer(queue, peers.self(), 0);
             }
+        }
+    }
+
+    /** The answers do not cover the jobs that were loaded after the question. */
+    private void resolve() {
+        store.resolve(job -> job.serial <= inquiredSerial && !claims.holds(job));
+        if (store.lastSerial() > inquiredSerial
+                && store.queues().stream()
+                        .flatMap(queue -> queue.jobs(State.UNCERTAIN).stream())
+                        .anyMatch(job -> !claims.holds(job))) {
+            inquireOfAll();
         }
     }
 
@@ -344,6 +356,7 @@ public final class Grants {
     public void inquireOfAll() {
         isUncertain = true;
         inquiredNs = peers.clock().nowNs();
+        inquiredSerial = store.lastSerial();
         inquire(peers.self());
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());

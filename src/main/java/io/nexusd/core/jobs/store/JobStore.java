@@ -46,6 +46,7 @@ public final class JobStore {
     /** The jobs that have left the memory for the disk, until that is committed. A standby still needs them. */
     private final Map<Job, JobCopy> stowing = new LinkedHashMap<>();
 
+    private Consumer<Job> onFound = job -> {};
     private long chargedBytes;
     private boolean hasLoadedDoubts;
 
@@ -143,7 +144,15 @@ public final class JobStore {
         hasLoadedDoubts |=
                 (mayRun && (queue == null || queue.jobs(State.UNCERTAIN).isEmpty()))
                         || (copy.status().hasLease() && copy.status().lease().holder() == 0);
-        insert(copy, Transition.LOAD, mayRun ? State.UNCERTAIN : null, row);
+        Job job = insert(copy, Transition.LOAD, mayRun ? State.UNCERTAIN : null, row);
+        if (row != 0) {
+            onFound.accept(job);
+        }
+    }
+
+    /** Sets what gets each loaded job that an earlier process had in memory. */
+    void onFound(Consumer<Job> action) {
+        onFound = action;
     }
 
     /** Adds a job that is in the ledger already. It is {@code held} in a state unless that is null or it has failed. */
@@ -632,6 +641,10 @@ public final class JobStore {
                         .map(RunId::group)
                         .distinct()
                         .toList();
+    }
+
+    public long lastSerial() {
+        return table.serial;
     }
 
     /** The highest number of a row so far. */

@@ -34,7 +34,7 @@ final class JobTable {
     int expiring;
 
     private final NotePeers peers;
-    private long serial;
+    long serial;
 
     JobTable(NotePeers peers, GroupTable groups) {
         this.peers = peers;

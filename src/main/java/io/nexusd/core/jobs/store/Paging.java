@@ -78,7 +78,8 @@ public final class Paging {
                         run -> mayLoad.test(run)
                                 && !stays.test(run)
                                 && (room.hasRoomForPage(run.table(), run.group())
-                                        || isNeeded.test(run.table(), run.group())),
+                                        || isNeeded.test(run.table(), run.group())
+                                        || (run.table() == Table.JOBS && shedding.passesFound(run.group()))),
                         room.pageBytes());
         return waits;
     }

@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.core.jobs.groups.GroupTable;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -21,6 +22,7 @@ final class Shedding {
         this.parts = parts;
         this.room = room;
         store = parts.store();
+        store.onFound(this::onFound);
     }
 
     void begin() {
@@ -41,6 +43,33 @@ final class Shedding {
                 bytes > room.limit() && !resting.isEmpty();
                 excess.add(resting.removeLast())) {
             bytes -= Job.bytes(resting.getLast().message);
+        }
+    }
+
+    /**
+     * Whether a page of an earlier process may pass through the full memory into the spill. Until its last row is read, no standby has all jobs
+     * of this node, and without workers that would last.
+     */
+    boolean passesFound(String group) {
+        return excess.isEmpty()
+                && store.stowing().isEmpty()
+                && room.hasMemory(2L * room.pageBytes())
+                && mayRespill(group);
+    }
+
+    private boolean mayRespill(String key) {
+        GroupTable.Group group = parts.groups().get(key);
+        return group != null
+                && group.workers() == 0
+                && store.replicator().canStore()
+                && store.replicator().copies() > 1
+                && !parts.disk().isRefusing()
+                && !parts.peers().isDraining(parts.peers().self());
+    }
+
+    private void onFound(Job job) {
+        if (store.bytes() > room.limit() + room.margin() && mayRespill(job.id.group())) {
+            excess.add(job);
         }
     }
 
@@ -79,7 +108,10 @@ final class Shedding {
         if (job.isInOrder()) {
             room.ordered().shed(job);
         } else {
-            store.stow(job, false);
+            store.stow(
+                    job,
+                    job.row <= store.rows().lastOfPredecessors()
+                            && store.replicator().node().isPresent());
         }
         return bytes;
     }
