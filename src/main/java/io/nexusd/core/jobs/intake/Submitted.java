@@ -108,7 +108,10 @@ public final class Submitted {
             return;
         }
         KeyClaim claim = holders.learn(note.getHolder());
-        if (claim.isReady() && !jobs.isEmpty()) {
+        // A sidecar may have inherited the keys from the last server, but a new job would end with it.
+        boolean awaitsServer =
+                peers.placement().isSidecar(peers.self()) && peers.placement().submitsJobs();
+        if (claim.isReady() && !jobs.isEmpty() && !awaitsServer) {
             new Decision(origin, note, claim.group, claim.isRestoring()).decide(jobs);
         } else {
             holders.find(claim);
