@@ -9,6 +9,7 @@ import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.Intake;
@@ -304,5 +305,27 @@ class SubmissionMeshTest {
         mesh.pass(SECOND);
         assertThat(sidecar.node.open()).isOne();
         assertThat(sidecar.effects.removed).isEqualTo(Map.of(Removal.UNADMITTED, 1L));
+    }
+
+    @Test
+    void shouldAdmitNoKeyedJobOnASidecarThatInheritedTheKeys() {
+        JobMesh diskless = new JobMesh();
+        diskless.rules.declare(GROUP, "");
+        MeshNode server = diskless.server("a");
+        MeshNode heir = diskless.sidecar("s");
+        heir.publish(1, DEDUP_ID, "first");
+        diskless.drain(server);
+        assertThat(heir.node.open()).isOne();
+        heir.isFrozen = true;
+        MeshNode next = diskless.server("b");
+        TestPeers.setLinked(heir.peers, next.id, false);
+        List<Acceptance> answer = heir.submit("j/1", DEDUP_ID, "second");
+        heir.thaw();
+        diskless.pass(100);
+        assertThat(answer).isEmpty();
+        TestPeers.setLinked(heir.peers, next.id, true);
+        assertThat(heir.await(answer).refusal()).isEmpty();
+        diskless.kill(heir);
+        assertThat(next.work()).hasSize(2);
     }
 }
