@@ -78,7 +78,12 @@ public final class Attempts {
         Job job = store.get(outcome.job());
         if (job == null) {
             if (outcome.result() != Result.RUNNING && !outcome.status().hasLease()) {
-                store.keyQueues().endHold(outcome.job());
+                boolean isLast = outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
+                store.keyQueues()
+                        .endHold(
+                                outcome.job(),
+                                from,
+                                isLast ? Integer.MAX_VALUE : outcome.status().deliveries());
             }
             return false;
         }

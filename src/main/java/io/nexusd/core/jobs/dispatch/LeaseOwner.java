@@ -114,7 +114,7 @@ public final class LeaseOwner {
 
     private LeaseVerdict ofAbsent(List<JobId> ids, LeaseOrder order) {
         if (!isClaim(order) && order.getVerb() != Verb.EXTEND) {
-            ids.forEach(store.keyQueues()::endHold);
+            ids.forEach(id -> store.keyQueues().endHold(id, null, order.getAttempt()));
         }
         return ids.stream().anyMatch(id -> hasCopy.test(id) || store.spilled(Storage.Table.JOBS, id.group()) > 0)
                 ? LeaseVerdict.LEASE_IN_DOUBT

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.model.JobId;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +17,11 @@ final class KeyHolds {
 
     private final OwnedIds ids;
 
+    /** The value of an entry is the number of its job and the attempt. The node of the worker is null unless this node has granted the job. */
+    private record Hold(IdTable.Entry entry, NodeId node) {}
+
     /** The holds that this node has made or met, by the number of their job. */
-    private final Map<Long, IdTable.Entry> known = new HashMap<>();
+    private final Map<Long, Hold> known = new HashMap<>();
 
     KeyHolds(OwnedIds ids) {
         this.ids = ids;
@@ -33,8 +37,10 @@ final class KeyHolds {
     }
 
     void add(String name, Job job, long untilNs) {
-        IdTable.Entry hold = new IdTable.Entry(name, digest(job.order.key()), job.id.number(), 1, untilNs);
-        known.put(hold.high(), hold);
+        boolean isGranted = job.state == Job.State.LEASED;
+        int attempt = job.status.deliveries() + (isGranted ? 1 : 0);
+        IdTable.Entry hold = new IdTable.Entry(name, digest(job.order.key()), job.id.number(), attempt, untilNs);
+        known.put(hold.high(), new Hold(hold, isGranted ? job.node() : null));
         ids.put(hold);
         ids.store(name, List.of(hold));
     }
@@ -42,15 +48,20 @@ final class KeyHolds {
     boolean blocks(String name, String key) {
         IdTable.Entry hold = ids.get(name, digest(key));
         if (hold != null) {
-            known.put(hold.high(), hold);
+            known.merge(hold.high(), new Hold(hold, null), (old, met) -> new Hold(hold, old.node()));
         }
         return hold != null;
     }
 
-    /** Ends the hold of a job, and returns whether it had one. */
-    boolean end(JobId job) {
-        IdTable.Entry hold = known.get(job.number());
-        if (hold == null || !SharedFilter.nameOf(job.group()).equals(hold.group())) {
+    /** Ends the hold of a job unless the report is of an earlier attempt, and returns whether it did. */
+    boolean end(JobId job, NodeId reporter, int attempt) {
+        Hold found = known.get(job.number());
+        if (found == null) {
+            return false;
+        }
+        IdTable.Entry hold = found.entry();
+        boolean isCurrent = attempt >= hold.low() || (reporter != null && reporter.equals(found.node()));
+        if (!isCurrent || !SharedFilter.nameOf(job.group()).equals(hold.group())) {
             return false;
         }
         known.remove(job.number());
@@ -62,6 +73,6 @@ final class KeyHolds {
 
     /** Returns whether the time of any hold has passed. */
     boolean expire(long nowNs) {
-        return known.values().removeIf(hold -> hold.untilNs() - nowNs <= 0);
+        return known.values().removeIf(hold -> hold.entry().untilNs() - nowNs <= 0);
     }
 }

@@ -4,6 +4,7 @@ import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobId;
+import io.nexusd.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -135,9 +136,9 @@ public final class KeyQueues {
         holds.add(job.keyQueue.group.name, job, untilNs);
     }
 
-    /** The handler of a job that this node does not have has ended. */
-    public void endHold(JobId job) {
-        if (holds.end(job)) {
+    /** An attempt at a job that this node does not have has ended. The reporter is the node of a streaming worker, or null for a poll. */
+    public void endHold(JobId job, NodeId reporter, int attempt) {
+        if (holds.end(job, reporter, attempt)) {
             reviewHolds();
         }
     }

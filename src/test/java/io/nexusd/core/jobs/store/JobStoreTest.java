@@ -184,7 +184,7 @@ class JobStoreTest {
             model.remove(number);
             store.drop(job, Removal.DELETED);
             // Its handler, if any, reports at once.
-            store.keyQueues().endHold(job.id);
+            store.keyQueues().endHold(job.id, null, Integer.MAX_VALUE);
         } else if (!expected.isConfirmed) {
             expected.isConfirmed = true;
             store.confirm(job);

@@ -7,6 +7,7 @@ import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
+import io.nexusd.model.NodeId;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,5 +151,23 @@ class KeyQueuesTest extends JobFixture {
         Job third = in("$share/w/x");
         assertThat(isOffered(served)).isTrue();
         assertThat(keys.blocker(third)).contains(served);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepAHoldAfterTheReportOfAnEarlierAttempt(boolean isReleased) {
+        Job running = first();
+        Job next = admit(ordered("k"));
+        store.lease(running, SELF, 700);
+        store.retry(running, JobStatus.due(1, 0, "rejected", nowNs), false);
+        assertThat(isOffered(running)).isTrue();
+        NodeId second = new NodeId("second");
+        store.lease(running, second, 700);
+        store.drop(running, Removal.DELETED);
+        keys.endHold(running.id, SELF, 1);
+        keys.endHold(running.id, null, 1);
+        assertThat(isOffered(next)).isFalse();
+        keys.endHold(running.id, isReleased ? second : SELF, isReleased ? 1 : 2);
+        assertThat(isOffered(next)).isTrue();
     }
 }
