@@ -72,4 +72,9 @@ public final class TestPeers {
     public static void setNeighbours(NotePeers peers, NodeId... neighbours) {
         peers.setNeighbours(new Gossip.Neighbours(true, Set.of(neighbours)));
     }
+
+    /** Tells a table the name and place of its own node. */
+    public static void locate(NotePeers peers, NodeIdentity own) {
+        peers.locate(own);
+    }
 }

@@ -73,6 +73,7 @@ final class MeshNode {
         this.disk = disk;
         id = identity.id();
         peers = new NotePeers(id, new MeshClock(() -> mesh.nowNs, disk.wallMs() * 1_000_000), this::send);
+        TestPeers.locate(peers, identity);
         peers.setRole(identity.role().orElseThrow(), disk.isOn, Settings.Placement.RANKED);
         node = new JobNode(peers, mesh.rules.get(), effects, disk);
         if (disk.isOn) {

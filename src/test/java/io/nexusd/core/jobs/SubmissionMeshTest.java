@@ -328,4 +328,20 @@ class SubmissionMeshTest {
         diskless.kill(heir);
         assertThat(next.work()).hasSize(2);
     }
+
+    @Test
+    void shouldNotAwaitTheReplacedDirectoryOfTheOnlyServer() {
+        JobMesh small = new JobMesh();
+        small.rules.declare(GROUP, "");
+        MeshNode lost = small.withDisk("a");
+        MeshNode publisher = small.sidecar("s");
+        publisher.publish(1, DEDUP_ID, "first");
+        small.kill(lost);
+        MeshNode replacement = small.withDisk("a");
+        small.pass(SECOND);
+        small.kill(replacement);
+        small.restart(replacement);
+        assertThat(publisher.await(publisher.submit("j/1", DEDUP_ID, "second")).refusal())
+                .isEmpty();
+    }
 }

@@ -438,12 +438,12 @@ public final class KeyHolders {
                                 isRunning(process) || others.getProcessesList().contains(process));
         boolean waits = (lacksBoth || !others.getKnewHolder())
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
+        // Among several used directories, names may have been swapped.
+        boolean replacesNamesake = disk.isOn() && (processes.isEmpty() || directories.size() == 1);
         List<String> before = claim.awaited;
         claim.awaited = claim.holder.getDirectoriesMap().entrySet().stream()
                 .filter(node -> waits
-                        && !(disk.isOn()
-                                && processes.isEmpty()
-                                && node.getValue().equals(peers.name(peers.self())))
+                        && !(replacesNamesake && node.getValue().equals(peers.name(peers.self())))
                         && !isRunning(node.getKey())
                         && !others.getProcessesList().contains(node.getKey()))
                 .map(Map.Entry::getValue)
