@@ -13,6 +13,7 @@ import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Census;
@@ -342,5 +343,29 @@ class VolumeMeshTest {
         standby.wake();
         assertThat(standby.node.open()).isEqualTo(8);
         assertThat(standby.replicas()).isZero();
+    }
+
+    @Test
+    void shouldKeepASecondCopyOfJobsThatSpillAfterTheStandbyHasDeclined() {
+        mesh.rules.backlogBytes = 2L * JOB_BYTES;
+        owner.node.setRules(mesh.rules.get());
+        owner.node.onNote(
+                standby.id,
+                Wire.Note.newBuilder()
+                        .setCopied(Wire.Verdict.getDefaultInstance())
+                        .build());
+        owner.onTimer(true);
+        for (boolean isBusy = true; isBusy; ) {
+            isBusy = owner.turn();
+            while (standby.turn()) {
+                isBusy = true;
+                assertThat(standby.replicas()).isGreaterThanOrEqualTo(24);
+            }
+        }
+        assertThat(owner.node.store().all()).hasSize(2);
+        mesh.pass(2 * SECOND);
+        assertTwoCopies();
+        mesh.kill(owner);
+        assertEachRunsOnce(standby);
     }
 }

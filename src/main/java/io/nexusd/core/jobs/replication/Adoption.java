@@ -120,10 +120,15 @@ public final class Adoption {
             return;
         }
         boolean isWritten = isKept && disk.takesReplicas() && copies.areStored(owner);
-        List<JobCopy> spilled =
-                isWritten ? JobCodec.decode(note.getSpilled(), peers.clock().nowNs()) : List.of();
+        List<JobCopy> spilled = disk.takesReplicas()
+                ? JobCodec.decode(note.getSpilled(), peers.clock().nowNs())
+                : List.of();
         for (int i = 0; i < spilled.size(); i++) {
             JobCopy job = spilled.get(i);
+            // Of a declined note, it stores the rows that take the place of its copies.
+            if (!isWritten && !copies.has(owner, job.id())) {
+                continue;
+            }
             RunId run = new RunId(Table.withId(note.getSpilledTables(i)).orElseThrow(), job.group(), note.getVolume());
             rows.putSpilled(run, note.getSpilledRows(i), job);
             copies.twins(owner)

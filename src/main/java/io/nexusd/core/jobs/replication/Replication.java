@@ -43,7 +43,6 @@ import java.util.stream.Stream;
 public final class Replication implements Replicator, Standby.Source {
 
     private static final int FEW_JOBS = 256;
-    private static final long OUT_OF_SEQUENCE = Long.MAX_VALUE;
 
     /** Longer than it takes to replace a silent standby. */
     private static final long LAG_NS = 3_000_000_000L;
@@ -86,8 +85,7 @@ public final class Replication implements Replicator, Standby.Source {
 
     private final Deque<JobOutcome> changes = new ArrayDeque<>();
 
-    /** Removals for the former standbys, until a new one has the snapshot. */
-    private final Deque<JobOutcome> forFormer = new ArrayDeque<>();
+    private final FormerStandbys former;
 
     private long queued;
     /** The last of these that a standby has received, and the last that it has not stored. */
@@ -120,6 +118,7 @@ public final class Replication implements Replicator, Standby.Source {
         this.peers = peers;
         this.store = store;
         standby = new Standby(peers, this);
+        former = new FormerStandbys(peers, standby, volumes);
     }
 
     public void setEnabled(boolean enabled) {
@@ -150,6 +149,7 @@ public final class Replication implements Replicator, Standby.Source {
     @Override
     public void onLoaded(JobId job, SpillRow row, long stamp) {
         spilled.onRemoved(row);
+        former.onLoaded(job);
         if (!unsent.isEmpty() && store.get().get(job) != null) {
             coverage.onLoaded(job, row, stamp);
         }
@@ -195,9 +195,12 @@ public final class Replication implements Replicator, Standby.Source {
         if (job.serial <= sentSerial) {
             changes.add(new JobOutcome(job.id, Result.DONE));
         }
-        if (job.serial <= everSentSerial && !standby.hasAcknowledged(0)) {
-            forFormer.add(new JobOutcome(job.id, Result.DONE));
-        }
+        former.onRemoved(job.id, job.serial <= everSentSerial);
+    }
+
+    @Override
+    public void onStowing(Replica.Spilled row) {
+        former.onStowing(row);
     }
 
     @Override
@@ -285,17 +288,19 @@ public final class Replication implements Replicator, Standby.Source {
 
     /** Sends what the window allows, and releases publishers; returns whether some still wait. */
     public boolean advance() {
+        former.sendRows();
         // The jobs of a draining node go to new owners instead.
         boolean isWanted = isEnabled && isUsed && !(peers.isDraining(peers.self()) && waiters.isEmpty());
         Optional<NodeId> lastDisk = lastDisk();
         lastDisk.filter(any -> isWanted && !peers.isDraining(peers.self())).ifPresent(standby::appoint);
         standby.choose(node -> !peers.canStandBy(node) && !lastDisk.equals(Optional.of(node)), isWanted);
+        former.sendRemovals();
         if (!standby.exists()
+                && store.get().stowing().isEmpty()
                 && (store.get().isEmpty() || store.get().all().iterator().next().serial > everSentSerial)) {
             standby.releaseFormer();
         }
 
-        updateFormer();
         standby.flush();
         release();
         if (!standby.exists() && (waiters.isEmpty() || isAlone())) {
@@ -311,20 +316,6 @@ public final class Replication implements Replicator, Standby.Source {
             impatient.remove().accept(Kept.NOWHERE);
         }
         return !waiters.isEmpty();
-    }
-
-    /** Stale replicas would take the room for a handover, and run again after a failover. A note out of sequence only removes replicas. */
-    private void updateFormer() {
-        while (!forFormer.isEmpty()) {
-            Copy.Builder removals = Copy.newBuilder()
-                    .setSerial(OUT_OF_SEQUENCE)
-                    .addAllOutcomes(JobCodec.encodeOutcomes(
-                                    Job.takeForNote(forFormer), peers.clock().nowNs())
-                            .getOutcomesList());
-            standby.unreleased()
-                    .filter(member -> peers.has(member, Capability.JOB_LEASES))
-                    .forEach(member -> peers.send(member, Note.newBuilder().setCopy(removals)));
-        }
     }
 
     /** Releases the publishers whose jobs the standby has confirmed. */
@@ -460,7 +451,7 @@ public final class Replication implements Replicator, Standby.Source {
         return new Standby.Sent(through, through >= initial, true);
     }
 
-    private static int noteBytes(JobCopy job) {
+    static int noteBytes(JobCopy job) {
         return Job.bytes(job.message()) + 3 * job.status().error().length();
     }
 

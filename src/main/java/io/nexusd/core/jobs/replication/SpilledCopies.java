@@ -84,10 +84,14 @@ final class SpilledCopies {
             return false;
         }
         sent.add(new Sent(through, jobs));
-        note.setSpilled(
-                JobCodec.encodeForOwner(jobs.stream().map(Replica.Spilled::job).toList(), nowNs));
-        jobs.forEach(job -> note.addSpilledTables(job.run().table().id()).addSpilledRows(job.row()));
+        encode(jobs, note, nowNs);
         return true;
+    }
+
+    static Copy.Builder encode(List<Replica.Spilled> jobs, Copy.Builder note, long nowNs) {
+        jobs.forEach(job -> note.addSpilledTables(job.run().table().id()).addSpilledRows(job.row()));
+        return note.setSpilled(
+                JobCodec.encodeForOwner(jobs.stream().map(Replica.Spilled::job).toList(), nowNs));
     }
 
     void onAcknowledged(long through, Optional<NodeId> storedAt, boolean isSnapshot) {

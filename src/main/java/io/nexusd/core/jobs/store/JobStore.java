@@ -400,11 +400,10 @@ public final class JobStore {
     /** Moves a job to the disk alone. Once that is committed, call {@link #onStowed}. */
     void stow(Job job, boolean isCopied) {
         stowing.put(job, job.copy());
-        if (job.isInOrder()) {
-            spill.addOrdered(job.copy());
-        } else {
-            spill.add(rows.tableOf(job.status), job.copy(), isCopied);
-        }
+        replicator.onStowing(
+                job.isInOrder()
+                        ? spill.addOrdered(job.copy())
+                        : spill.add(rows.tableOf(job.status), job.copy(), isCopied));
         close(job, Transition.SPILL);
     }
 

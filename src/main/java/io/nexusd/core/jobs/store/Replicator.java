@@ -34,6 +34,9 @@ public interface Replicator {
     /** As {@link #whenCopied}, but does not wait for the commit of the standby. */
     void whenReceived(Runnable proceed);
 
+    /** A job moves from the memory into this row. Its removal follows the commit, unless it is loaded first. */
+    default void onStowing(Replica.Spilled row) {}
+
     /** Jobs have left the memory, so a standby that has declined them may have room now. */
     default void onShrunk() {}
 

@@ -32,7 +32,7 @@ final class Shedding {
                 || parts.peers().isDraining(parts.peers().self())) {
             return;
         }
-        // The earlier jobs have replicas, which they would lose for a moment.
+        // The latest jobs go, since a standby that declines keeps the earliest.
         Deque<Job> resting = new ArrayDeque<>(store.select(job -> isResting(job) || job.state == Job.State.UNCERTAIN));
         excess = new ArrayDeque<>();
         // New jobs beyond the limit spill when they are confirmed.

@@ -201,17 +201,18 @@ final class Spill {
     }
 
     /** Adds an ordered job whose number has no row. */
-    void addOrdered(JobCopy job) {
-        add(Table.ORDERED_JOBS, SpillStamp.add(job, rows.nextCount()), true);
+    Replica.Spilled addOrdered(JobCopy job) {
+        return add(Table.ORDERED_JOBS, SpillStamp.add(job, rows.nextCount()), true);
     }
 
-    void add(Table table, JobCopy job, boolean isCopied) {
+    Replica.Spilled add(Table table, JobCopy job, boolean isCopied) {
         Run run = runs.computeIfAbsent(
                 RunId.own(table, job.group()), key -> new Run(key, table.isSorted() ? 0 : rows.last()));
         count(run, 1);
         long row = rows.spill(table, job);
+        Replica.Spilled spilled = new Replica.Spilled(run.key, row, job, rows.position());
         if (isCopied) {
-            replicator.onAdded(new Replica.Spilled(run.key, row, job, rows.position()));
+            replicator.onAdded(spilled);
         } else {
             onUncopied.accept(rows.position());
         }
@@ -221,6 +222,7 @@ final class Spill {
         } else if (!table.isSorted()) {
             run.uncommitted.put(row, job);
         }
+        return spilled;
     }
 
     long jobs(RunId key) {

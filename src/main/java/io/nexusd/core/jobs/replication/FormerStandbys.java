@@ -1,0 +1,103 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.codec.JobCodec;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Standby;
+import io.nexusd.core.jobs.store.Job;
+import io.nexusd.core.jobs.store.Replica;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire.Capability;
+import io.nexusd.proto.notes.Wire.Copy;
+import io.nexusd.proto.notes.Wire.Note;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the replicas of former standbys current until a new standby has the snapshot. Stale ones would take the room for a handover, and run
+ * again after a failover. Does no I/O. Not thread-safe.
+ */
+final class FormerStandbys {
+    /** A note with this serial only removes replicas, or moves them to the disk. */
+    private static final long OUT_OF_SEQUENCE = Long.MAX_VALUE;
+
+    private final NotePeers peers;
+    private final Standby standby;
+    private final Supplier<Replication.Volumes> volumes;
+    private final Map<JobId, Replica.Spilled> stowing = new HashMap<>();
+    /** The rows that take the place of removed jobs. A member that has declined for lack of memory can still store them. */
+    private final Deque<Replica.Spilled> rows = new ArrayDeque<>();
+
+    private final Deque<JobOutcome> removals = new ArrayDeque<>();
+
+    FormerStandbys(NotePeers peers, Standby standby, Supplier<Replication.Volumes> volumes) {
+        this.peers = peers;
+        this.standby = standby;
+        this.volumes = volumes;
+    }
+
+    void onStowing(Replica.Spilled row) {
+        stowing.put(row.job().id(), row);
+    }
+
+    void onLoaded(JobId job) {
+        stowing.remove(job);
+        rows.removeIf(row -> row.job().id().equals(job));
+    }
+
+    void onRemoved(JobId job, boolean wasSent) {
+        Replica.Spilled row = stowing.isEmpty() ? null : stowing.remove(job);
+        if (wasSent && !standby.hasAcknowledged(0)) {
+            removals.add(new JobOutcome(job, Result.DONE));
+            if (row != null) {
+                rows.add(row);
+            }
+        }
+    }
+
+    /** To be called before a standby is chosen, since a snapshot removes replicas too. */
+    void sendRows() {
+        while (!rows.isEmpty()) {
+            sendPage();
+        }
+    }
+
+    void sendRemovals() {
+        while (!removals.isEmpty()) {
+            Copy.Builder note = Copy.newBuilder()
+                    .addAllOutcomes(JobCodec.encodeOutcomes(
+                                    Job.takeForNote(removals), peers.clock().nowNs())
+                            .getOutcomesList());
+            send(note, member -> peers.has(member, Capability.JOB_LEASES));
+        }
+    }
+
+    private void sendPage() {
+        List<Replica.Spilled> page = new ArrayList<>();
+        int room = Standby.NOTE_BYTES;
+        while (!rows.isEmpty()
+                && (page.isEmpty() || Replication.noteBytes(rows.element().job()) <= room)) {
+            room -= Replication.noteBytes(rows.element().job());
+            page.add(rows.remove());
+        }
+        Copy.Builder note = Copy.newBuilder().setVolume(volumes.get().ownId());
+        send(
+                SpilledCopies.encode(page, note, peers.clock().nowNs()),
+                member -> volumes.get().stores(member) && volumes.get().onSending(member));
+    }
+
+    private void send(Copy.Builder note, Predicate<NodeId> takesIt) {
+        note.setSerial(OUT_OF_SEQUENCE);
+        standby.unreleased()
+                .filter(takesIt)
+                .forEach(member -> peers.send(member, Note.newBuilder().setCopy(note)));
+    }
+}
