@@ -7,6 +7,7 @@ import io.nexusd.sim.Timeline.Kind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** The limits of the promises in docs/concepts/jobs.md, judged by the daemons that held a message and by the faults between them. */
 final class JobCauses {
@@ -89,6 +90,7 @@ final class JobCauses {
         return daemon.stopNs != Timeline.OPEN
                 && (reach.hasDrainedAlone(daemon)
                         || lacksRoom(daemon)
+                        || (daemon.isSidecar && lacksDisks(daemon))
                         // Logs and sessions leave after the last deliveries, which may take two thirds of the time.
                         || (daemon.endNs - daemon.stopNs > DRAIN_NS - SECOND
                                 && reach.isAloneFrom(daemon.stopNs + DRAIN_NS * 6 / 10, daemon))
@@ -143,5 +145,14 @@ final class JobCauses {
                         && other.stopNs > daemon.endNs
                         && !timeline.any(span -> span.separates(daemon.ip, other.ip), daemon.stopNs, daemon.endNs))
                 .count();
+    }
+
+    /** Whether the disk of each server was full or failing throughout a drain. */
+    private boolean lacksDisks(Daemon draining) {
+        return daemons.stream()
+                .filter(server -> !server.isSidecar)
+                .allMatch(server -> LongStream.of(draining.stopNs, draining.endNs)
+                        .allMatch(
+                                ns -> timeline.any(span -> span.kind == Kind.DISK && span.touches(server.ip), ns, ns)));
     }
 }
