@@ -47,6 +47,7 @@ public final class ReplayNode {
     private record AfterStart(boolean expectsPeers, Runnable action) {}
 
     private final NotePeers peers;
+    private boolean hasLeft;
     private final MeshClock clock;
     private final ClockReadings readings;
     private final Origins origins;
@@ -274,7 +275,12 @@ public final class ReplayNode {
     /** A member has become silent, or was heard again. */
     public void onSuspected(NodeId id, boolean isSuspected) {
         Optional.ofNullable(origins.get(id.value()))
-                .ifPresent(origin -> origin.isSilent = isSuspected && peers.isLinked(id));
+                .ifPresent(origin -> origin.isSilent = isSuspected && peers.isLinked(id) && !hasLeft);
+    }
+
+    /** This node has left the mesh. It no longer learns that a link has closed, so it cannot tell a killed member from a silent one. */
+    public void onLeft() {
+        hasLeft = true;
     }
 
     /** The host of a member has refused a connection to it, or has accepted one. */

@@ -100,6 +100,7 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
         bus.on(
                 Membership.INTEREST_UNCONFIRMED,
                 wait -> wait.members().forEach(id -> node.onUnconfirmed(id, wait.withinNs())));
+        bus.on(Lifecycle.LEAVING, node::onLeft);
         bus.answer(Lifecycle.SEAL, flush -> {
             node.seal();
             notes.wake();
