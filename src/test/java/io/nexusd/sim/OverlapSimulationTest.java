@@ -5,8 +5,13 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.client.Subscribe;
+import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -186,5 +191,33 @@ class OverlapSimulationTest {
         sim.up(0).run(ofSeconds(15));
 
         assertThat(second.started()).isEmpty();
+    }
+
+    private static Application visit(Simulation sim, List<SubscriptionEvent> events) {
+        Application visitor = sim.application(0);
+        Subscribe options =
+                Subscribe.to("t").durable("name").awaitInterest(ofSeconds(3)).onEvent(events::add);
+        assertThat(visitor.call(client ->
+                                client.subscribeAsync(options, message -> {}).toCompletableFuture())
+                        .isDone())
+                .isFalse();
+        return visitor;
+    }
+
+    @Test
+    void shouldKeepTheGapOfANameWhoseHolderEndsWhileItAwaitsInterest() {
+        Simulation sim = new Simulation(1, 2).up();
+        List<SubscriptionEvent> events = new ArrayList<>();
+        // The search for the name takes one round trip, and the wait for interest a second one.
+        sim.slow(List.of(sim.node(0)), List.of(sim.node(1)), Duration.ofMillis(300));
+        Application first = visit(sim, events);
+        sim.run(Duration.ofMillis(1000));
+        first.host.exit();
+        sim.run(ofSeconds(5));
+        assertThat(events).isEmpty();
+
+        visit(sim, events);
+        sim.run(ofSeconds(5));
+        assertThat(events).hasAtLeastOneElementOfType(SubscriptionEvent.Gap.class);
     }
 }

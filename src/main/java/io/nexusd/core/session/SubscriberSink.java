@@ -34,6 +34,11 @@ public interface SubscriberSink {
     /** Whether the sink accepts more now. The session asks before it writes messages. */
     boolean writable();
 
+    /** Whether the first event was given to this sink, but is not written yet. */
+    default boolean withholdsFirstEvent() {
+        return false;
+    }
+
     /** Whether the subscriber is not connected, although the sink stays. Publishers do not wait for such a subscriber. */
     default boolean isAway() {
         return false;

@@ -38,6 +38,10 @@ public final class NameSink implements SubscriberSink {
     private final Owner owner;
     private final List<Notice.Gap> gaps = new ArrayList<>(0);
     private long dropped;
+    /** The losses in the first event of the present stream. */
+    private List<Notice.Gap> firstGaps = List.of();
+
+    private long firstDropped;
     private Written written = Written.NONE;
     private Listener session;
     private boolean isStopped;
@@ -65,12 +69,19 @@ public final class NameSink implements SubscriberSink {
         options = itsOptions;
         Notice.SubscriptionInfo first = info.missing(gaps.isEmpty() ? dropped : Notice.SubscriptionInfo.UNKNOWN)
                 .because(gaps);
+        firstGaps = gaps();
+        firstDropped = dropped;
         dropped = 0;
         gaps.clear();
         begun.notice(first);
     }
 
     void detach() {
+        if (stream != null && stream.withholdsFirstEvent()) {
+            firstGaps.forEach(this::addGap);
+            addDropped(firstDropped);
+        }
+        firstGaps = List.of();
         stream = null;
         options = null;
     }

@@ -70,6 +70,11 @@ final class InterestWait implements SubscriberSink {
     }
 
     @Override
+    public boolean withholdsFirstEvent() {
+        return !isOver;
+    }
+
+    @Override
     public void write(List<QueuedMessage> messages) {
         sink.write(messages);
     }
