@@ -161,7 +161,7 @@ public final class HeldSubscription {
     /** Ends an acknowledged subscription without a group, so that another node can continue it. */
     public Remainder leave() {
 
-        List<QueuedMessage> messages = session.mailbox().takeAll(!isResuming(), System.nanoTime());
+        List<QueuedMessage> messages = session.mailbox().takeAll(!isResuming(), this::isRepeated, System.nanoTime());
         Optional<Position> position = position();
         meters.dropped(Meters.Dropped.SUPERSEDED, messages.size());
         registry.remove(session, Meters.Dropped.SUPERSEDED);
@@ -291,5 +291,13 @@ public final class HeldSubscription {
     private boolean isAhead(QueuedMessage message) {
         return message.kind() != QueuedMessage.Kind.RETAINED
                 && broughtPosition.filter(at -> at.precedes(message.envelope())).isPresent();
+    }
+
+    /** Such messages come when a peer has kept them for an earlier process of this node. */
+    private boolean isRepeated(QueuedMessage message) {
+        return broughtPosition.isPresent()
+                && message.kind() != QueuedMessage.Kind.RETAINED
+                && message.envelope().number() != 0
+                && !isAhead(message);
     }
 }

@@ -148,7 +148,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
                         && session.mailbox().keepsMessages()
                         && session.options().filters().equals(holder.options().filters()))
                 .map(session -> {
-                    List<QueuedMessage> messages = session.mailbox().takeAll(true, System.nanoTime());
+                    List<QueuedMessage> messages = session.mailbox().takeAll(true, message -> false, System.nanoTime());
                     HeldSubscription.Remainder rest = new HeldSubscription.Remainder(
                             messages, session.mailbox().position());
                     registry.remove(session, Meters.Dropped.SUPERSEDED);

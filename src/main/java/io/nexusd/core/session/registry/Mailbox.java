@@ -488,8 +488,12 @@ public final class Mailbox {
         return shared;
     }
 
-    /** Removes the messages of an acknowledged subscription in the order of their delivery, the live ones only if asked to. */
-    public List<QueuedMessage> takeAll(boolean withLive, long nowNs) {
+    /**
+     * Removes the messages of an acknowledged subscription in the order of their delivery, the live ones only if asked to.
+     *
+     * @param isRepeated whether a queued message is one that the subscription has had on another node
+     */
+    public List<QueuedMessage> takeAll(boolean withLive, Predicate<QueuedMessage> isRepeated, long nowNs) {
         List<QueuedMessage> messages = new ArrayList<>(acknowledged.drain());
         backlog.next(Integer.MAX_VALUE, nowNs).stream()
                 .filter(QueuedMessage.class::isInstance)
@@ -501,7 +505,11 @@ public final class Mailbox {
         } else if (journal.isOn()) {
             // Their logs may have ended with a restart.
             messages.addAll(catchUp.waiting());
-            messages.addAll(queue.drain());
+            for (QueuedMessage message : queue.drain()) {
+                if (!isRepeated.test(message) || !catchUp.supersede(message)) {
+                    messages.add(message);
+                }
+            }
         }
         return messages;
     }

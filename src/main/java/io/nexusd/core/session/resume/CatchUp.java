@@ -485,7 +485,7 @@ public final class CatchUp {
     }
 
     /** Counts a copy that is not needed. Returns true, for the use in conditions. */
-    private boolean supersede(QueuedMessage message) {
+    public boolean supersede(QueuedMessage message) {
         meters.dropped(Meters.Dropped.SUPERSEDED, 1);
         settle(message, true);
         return true;
