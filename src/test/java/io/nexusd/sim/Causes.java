@@ -254,15 +254,14 @@ final class Causes {
         return daemons.stream()
                 .filter(daemon -> daemon.held.logs().contains(origin))
                 .filter(daemon -> daemon.wasKilled()
-                        || (daemon.end != null && (reach.hasDrainedAlone(daemon) || hasLostItsHeir(daemon, origin))))
+                        || (daemon.end != null && (reach.hasDrainedAlone(daemon) || hasLostItsHeir(daemon))))
                 .toList();
     }
 
-    /** The heir of a log was killed during the drain, and no other was in reach. */
-    private boolean hasLostItsHeir(Daemon drained, Daemon origin) {
+    /** The last possible heir of a log was killed during the drain. */
+    private boolean hasLostItsHeir(Daemon drained) {
         return daemons.stream()
                 .anyMatch(heir -> heir.wasKilled()
-                        && heir.held.logs().contains(origin)
                         && heir.endNs >= drained.stopNs
                         && heir.endNs <= drained.endNs
                         && reach.isAloneFrom(heir.endNs, drained));
