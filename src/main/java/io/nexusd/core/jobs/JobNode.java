@@ -288,7 +288,10 @@ public final class JobNode {
                 outcomes.forEach(outcome -> attempts.onOutcome(from, outcome));
                 handover.onReport(from, outcomes);
             }
-            case COPY -> adoption.onCopy(from, note.getCopy(), jobs, rules.backlogBytes(), roomBytes);
+            case COPY -> {
+                volumes.onCopy(note.getCopy());
+                adoption.onCopy(from, note.getCopy(), jobs, rules.backlogBytes(), roomBytes);
+            }
             case COPIED -> onCopied(from, note.getCopied());
             case VOLUMES -> volumes.onNote(from, note.getVolumes());
             case KEYS -> onKeys(from, note, jobs);

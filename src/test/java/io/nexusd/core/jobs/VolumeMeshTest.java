@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobState;
@@ -367,5 +368,23 @@ class VolumeMeshTest {
         assertTwoCopies();
         mesh.kill(owner);
         assertEachRunsOnce(standby);
+    }
+
+    @Test
+    void shouldNotAdoptStoredReplicasOfJobsThatEndedBeforeAllRowsWereRead() {
+        mesh.rules.backlogBytes = 64L * JOB_BYTES;
+        mesh.nodes.forEach(each -> each.node.setRules(mesh.rules.get()));
+        owner.work();
+        ids = new ArrayList<>(owner.publish(40));
+        mesh.kill(owner, standby);
+        mesh.rules.backlogBytes = 8L * JOB_BYTES;
+        MeshNode back = mesh.restart(owner);
+        back.worker(GROUP, 1);
+        MeshNode survivor = mesh.restart(standby);
+        mesh.pass(7 * SECOND);
+        ids.remove(back.end(JobOutcome.Result.DONE, 0));
+        mesh.kill(back);
+        mesh.pass(9 * SECOND);
+        assertEachRunsOnce(survivor);
     }
 }

@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.volumes;
 
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.replication.Adoption;
@@ -10,12 +11,17 @@ import io.nexusd.core.jobs.store.Durability;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.ReplicaRows;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.StoredReplicas;
+import io.nexusd.proto.notes.Wire;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -24,12 +30,18 @@ import java.util.function.Predicate;
  */
 final class FoundReplicas {
     private static final int PAGE_BYTES = 512 * 1024;
+    private static final int MAX_REMOVED = 32_768;
+    private static final int ENTRY_BYTES = 128;
 
     private final JobParts parts;
     private final JobDisk disk;
     private final ReplicaRows rows;
     private final Adoption adoption;
     private final Map<String, StoredReplicas> byKey = new LinkedHashMap<>();
+    /** The jobs from before this process that their owner has removed since. With more rows than memory, it may never have newer replicas of all. */
+    private final Set<JobId> removed = BoundedMap.newSet(MAX_REMOVED);
+
+    private final long startedAt;
     /** The key that is being adopted; null for none. */
     private String adopting;
 
@@ -43,6 +55,7 @@ final class FoundReplicas {
         disk = parts.disk();
         this.rows = rows;
         this.adoption = adoption;
+        startedAt = parts.peers().clock().next();
     }
 
     void restore(Row head) {
@@ -72,7 +85,25 @@ final class FoundReplicas {
                         : own.getThrough() > 0));
     }
 
+    /** Notes what a later process of an owner tells its standby. */
+    void onCopy(Wire.Copy note) {
+        if (!byKey.isEmpty()
+                && byKey.values().stream().anyMatch(head -> head.getVolume().equals(note.getVolume()))) {
+            JobCodec.decodeOutcomes(note.getOutcomesList(), 0).stream()
+                    .filter(outcome -> outcome.result() == JobOutcome.Result.DONE
+                            && outcome.job().number() < startedAt)
+                    .forEach(outcome -> removed.add(outcome.job()));
+        }
+    }
+
+    long bytes() {
+        return (long) ENTRY_BYTES * removed.size();
+    }
+
     void advance(Predicate<StoredReplicas> isDue) {
+        if (byKey.isEmpty() && !removed.isEmpty()) {
+            removed.clear();
+        }
         if (byKey.isEmpty() || isWaiting || disk.isFailing()) {
             return;
         }
@@ -99,6 +130,7 @@ final class FoundReplicas {
             adoption.adoptStored(page.stream()
                     .filter(one -> one.message().isPresent())
                     .map(rows::job)
+                    .filter(job -> !removed.contains(job.id()))
                     .toList());
             disk.delete(Table.JOB_REPLICAS, adopting, 0, row);
             hasAllJobs = page.isEmpty();

@@ -19,6 +19,7 @@ import io.nexusd.proto.jobs.Sighting;
 import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.jobs.VolumeHello;
 import io.nexusd.proto.jobs.VolumeNote;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
@@ -492,6 +493,11 @@ public final class JobVolumes implements Replication.Volumes {
     }
 
     public long bytes() {
-        return (long) VOLUME_BYTES * volumes.all().size();
+        return (long) VOLUME_BYTES * volumes.all().size() + found.bytes();
+    }
+
+    /** This node has got changes as a standby. */
+    public void onCopy(Wire.Copy note) {
+        found.onCopy(note);
     }
 }
