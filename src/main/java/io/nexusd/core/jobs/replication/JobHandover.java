@@ -279,17 +279,20 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         String name = holder.getGroup();
         if (isSending(name)
                 || retryNs - peers.clock().nowNs() > 0
-                || !peers.isReachable(new NodeId(holder.getNode()))
-                || grants.awaitsAnswers()) {
+                || !peers.isReachable(new NodeId(holder.getNode()))) {
             return;
         }
-        List<Job> jobs = store.keyQueues().jobs(name);
-        if (!inquiring.remove(name) && jobs.stream().anyMatch(job -> job.state() == State.LEASED)) {
-            // The answers prove that every grant has arrived, so the holder will learn of all leases.
-            inquiring.add(name);
+        // The answers prove that every grant has arrived, so the holder will learn of all leases. Groups ask side by
+        // side, since each waits for a silent member.
+        if (inquiring.add(name) && store.keyQueues().jobs(name).stream().anyMatch(job -> job.state() == State.LEASED)) {
             grants.inquireOfAll();
             return;
         }
+        if (grants.awaitsAnswers()) {
+            return;
+        }
+        inquiring.remove(name);
+        List<Job> jobs = store.keyQueues().jobs(name);
         jobs.forEach(store::send);
         // The holder inquires after each parcel with running jobs, so these travel together.
         for (boolean mayRun : List.of(true, false)) {
