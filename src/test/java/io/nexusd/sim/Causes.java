@@ -235,9 +235,10 @@ final class Causes {
                 && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
     }
 
-    /** A partition has left a second copy of a session, in which the end of a server has left a hole. */
+    /** A partition has left a second copy of a session, which lacks what preceded the SUBACK or the end of a server. */
     boolean explainMerge(Receiver device, Publication late, long arrivalNs) {
-        return !servers.ended(late.sentNs, arrivalNs).isEmpty()
+        return (late.sentNs < device.sinceNs
+                        || !servers.ended(late.sentNs, arrivalNs).isEmpty())
                 && (sim.hasDisks() || sim.nodes().stream().anyMatch(SimNode::isSidecar))
                 && timeline.any(
                         span -> reach.isPartition(span)
