@@ -92,7 +92,12 @@ final class ConfiguredPeers {
         removeDue();
     }
 
-    /** The peer itself was heard, by a beacon or an inbound link. */
+    /** The peer has opened a link to this node. */
+    void connected(NodeId peer) {
+        removedPeers.connected(peer);
+    }
+
+    /** A beacon of the peer was heard. */
     void heard(NodeId peer) {
         removedPeers.heard(peer);
     }

@@ -419,7 +419,7 @@ public final class DialerVerticle extends VerticleBase {
 
     private void onPeerConnected(PeerConnected connected) {
         NodeId id = connected.peer().id();
-        configured.heard(id);
+        configured.connected(id);
         plan.onConnected(connected.peer(), connected.fromIp());
         if (plan.isSparse()) {
             return;

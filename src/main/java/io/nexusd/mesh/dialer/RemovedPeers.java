@@ -25,9 +25,14 @@ final class RemovedPeers {
         peers.forEach(peer -> dueMonoMs.put(peer, atMonoMs));
     }
 
-    /** The peer itself was heard, by a beacon or an inbound link: it is not removed, or accepted again. */
+    /** A beacon of the peer was heard: it is not removed, or accepted again. */
     void heard(NodeId peer) {
         dueMonoMs.remove(peer);
+        removed.remove(peer);
+    }
+
+    /** The peer has connected, and is accepted again. A pending removal stands, since the peer may only be dialing back. */
+    void connected(NodeId peer) {
         removed.remove(peer);
     }
 

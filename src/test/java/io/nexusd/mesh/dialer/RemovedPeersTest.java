@@ -47,4 +47,13 @@ class RemovedPeersTest {
         assertThat(peers.isRemoved(new NodeId("n0"))).isFalse();
         assertThat(peers.isRemoved(new NodeId("n4999"))).isTrue();
     }
+
+    @Test
+    void shouldRemoveAPeerThatDialsBackMeanwhile() {
+        peers.schedule(List.of(A), 100);
+        peers.connected(A);
+        assertThat(peers.takeDue(peer -> false, 100)).containsExactly(A);
+        peers.connected(A);
+        assertThat(peers.isRemoved(A)).isFalse();
+    }
 }
