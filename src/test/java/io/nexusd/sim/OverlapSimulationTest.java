@@ -211,7 +211,7 @@ class OverlapSimulationTest {
         // The search for the name takes one round trip, and the wait for interest a second one.
         sim.slow(List.of(sim.node(0)), List.of(sim.node(1)), Duration.ofMillis(300));
         Application first = visit(sim, events);
-        sim.run(Duration.ofMillis(1000));
+        sim.run(ofSeconds(1));
         first.host.exit();
         sim.run(ofSeconds(5));
         assertThat(events).isEmpty();
