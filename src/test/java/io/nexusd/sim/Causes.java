@@ -255,17 +255,8 @@ final class Causes {
         return daemons.stream()
                 .filter(daemon -> daemon.held.logs().contains(origin))
                 .filter(daemon -> daemon.wasKilled()
-                        || (daemon.end != null && (reach.hasDrainedAlone(daemon) || hasLostItsHeir(daemon))))
+                        || (daemon.end != null && (reach.hasDrainedAlone(daemon) || reach.hasLostItsHeir(daemon))))
                 .toList();
-    }
-
-    /** The last possible heir of a log was killed during the drain. */
-    private boolean hasLostItsHeir(Daemon drained) {
-        return daemons.stream()
-                .anyMatch(heir -> heir.wasKilled()
-                        && heir.endNs >= drained.stopNs
-                        && heir.endNs <= drained.endNs
-                        && reach.isAloneFrom(heir.endNs, drained));
     }
 
     private boolean hasEndedSilently(Daemon daemon) {

@@ -95,11 +95,7 @@ final class JobCauses {
                         || (daemon.endNs - daemon.stopNs > DRAIN_NS - SECOND
                                 && reach.isAloneFrom(daemon.stopNs + DRAIN_NS * 6 / 10, daemon))
                         || timeline.any(span -> span.kind == Kind.SLOW, daemon.stopNs + DRAIN_NS / 2, daemon.endNs)
-                        || daemons.stream()
-                                .anyMatch(other -> other.wasKilled()
-                                        && other.endNs >= daemon.stopNs
-                                        && other.endNs <= daemon.endNs
-                                        && reach.isAloneFrom(other.endNs, daemon)));
+                        || reach.hasLostItsHeir(daemon));
     }
 
     private boolean hasLostAnotherBefore(Daemon daemon) {

@@ -171,6 +171,15 @@ final class Reach {
         return isAloneFrom(daemon.stopNs, daemon);
     }
 
+    /** Whether the last possible heir was killed during a drain. */
+    boolean hasLostItsHeir(Daemon drained) {
+        return daemons.stream()
+                .anyMatch(heir -> heir.wasKilled()
+                        && heir.endNs >= drained.stopNs
+                        && heir.endNs <= drained.endNs
+                        && isAloneFrom(heir.endNs, drained));
+    }
+
     boolean isAloneFrom(long sinceNs, Daemon daemon) {
         long lastNs = daemon.stopNs + DRAIN_NS - SECOND;
         for (long fromNs = sinceNs; fromNs + REDIAL_NS <= lastNs; fromNs += SECOND / 4) {

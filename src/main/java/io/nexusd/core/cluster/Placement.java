@@ -114,6 +114,11 @@ public final class Placement {
         return isOutranked() || (isSidecar(peers.self()) && (hasMetSuperior || lacksServer()));
     }
 
+    /** Whether this node is a sidecar that takes no new job itself. */
+    public boolean needsServer() {
+        return isSidecar(peers.self()) && submitsJobs();
+    }
+
     /** Whether a member of a higher rank is neither draining nor known to have ended. */
     public boolean expectsOwner() {
         for (NodeId member : superiors) {

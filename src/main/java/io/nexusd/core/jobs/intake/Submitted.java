@@ -109,9 +109,7 @@ public final class Submitted {
         }
         KeyClaim claim = holders.learn(note.getHolder());
         // A sidecar may have inherited the keys from the last server, but a new job would end with it.
-        boolean awaitsServer =
-                peers.placement().isSidecar(peers.self()) && peers.placement().submitsJobs();
-        if (claim.isReady() && !jobs.isEmpty() && !awaitsServer) {
+        if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer()) {
             new Decision(origin, note, claim.group, claim.isRestoring()).decide(jobs);
         } else {
             holders.find(claim);

@@ -136,9 +136,7 @@ public final class Submitter {
 
     /** Whether this node is a sidecar whose servers have all ended or are draining. */
     public boolean hasNoServer() {
-        return peers.placement().isSidecar(peers.self())
-                && peers.placement().submitsJobs()
-                && !peers.placement().expectsOwner();
+        return peers.placement().needsServer() && !peers.placement().expectsOwner();
     }
 
     public void submit(PendingPublish publish) {
@@ -155,10 +153,8 @@ public final class Submitter {
     }
 
     private JobStatus statusNow(PendingPublish publish) {
-        return publish.options.dueMs() == 0
-                ? JobStatus.NEW
-                : publish.options.status(
-                        publish.message, parts.disk().wallMs(), peers.clock().nowNs());
+        return publish.options.status(
+                publish.message, parts.disk().wallMs(), peers.clock().nowNs());
     }
 
     /** Takes verdicts, the result of a search, or the outcome of a delivery. */

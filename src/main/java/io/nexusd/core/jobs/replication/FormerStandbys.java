@@ -84,8 +84,8 @@ final class FormerStandbys {
         List<Replica.Spilled> page = new ArrayList<>();
         int room = Standby.NOTE_BYTES;
         while (!rows.isEmpty()
-                && (page.isEmpty() || Replication.noteBytes(rows.element().job()) <= room)) {
-            room -= Replication.noteBytes(rows.element().job());
+                && (page.isEmpty() || Job.noteBytes(rows.element().job()) <= room)) {
+            room -= Job.noteBytes(rows.element().job());
             page.add(rows.remove());
         }
         Copy.Builder note = Copy.newBuilder().setVolume(volumes.get().ownId());

@@ -402,16 +402,16 @@ public final class Replication implements Replicator, Standby.Source {
                     && (job.isOpen() || store.get().stowing().containsKey(job))) {
                 JobCopy replica =
                         job.isOpen() ? job.replica() : store.get().stowing().get(job);
-                if (room < noteBytes(replica) && room < Standby.NOTE_BYTES) {
+                if (room < Job.noteBytes(replica) && room < Standby.NOTE_BYTES) {
                     break;
                 }
-                room -= noteBytes(replica);
+                room -= Job.noteBytes(replica);
                 followsJob = true;
                 sentSerial = job.serial;
                 everSentSerial = Math.max(everSentSerial, sentSerial);
                 copies.add(replica);
             } else if (unsent.peek() instanceof Replica.Spilled row) {
-                int bytes = noteBytes(row.job());
+                int bytes = Job.noteBytes(row.job());
                 if (room < bytes && room < Standby.NOTE_BYTES) {
                     break;
                 }
@@ -449,10 +449,6 @@ public final class Replication implements Replicator, Standby.Source {
         }
         peers.send(to, Note.newBuilder().setCopy(copy));
         return new Standby.Sent(through, through >= initial, true);
-    }
-
-    static int noteBytes(JobCopy job) {
-        return Job.bytes(job.message()) + 3 * job.status().error().length();
     }
 
     /** To be called about once a second. Publishers wait for a snapshot, so only a small one is sent for the sake of balance. */

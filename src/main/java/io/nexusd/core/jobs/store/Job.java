@@ -185,6 +185,14 @@ public final class Job implements Replica {
 
     /** An upper bound of its size in a note. */
     public int noteBytes() {
+        return noteBytes(message, status);
+    }
+
+    public static int noteBytes(JobCopy job) {
+        return noteBytes(job.message(), job.status());
+    }
+
+    private static int noteBytes(Packed message, JobStatus status) {
         return bytes(message) + 3 * status.error().length();
     }
 

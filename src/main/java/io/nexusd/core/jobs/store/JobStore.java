@@ -399,11 +399,10 @@ public final class JobStore {
 
     /** Moves a job to the disk alone. Once that is committed, call {@link #onStowed}. */
     void stow(Job job, boolean isCopied) {
-        stowing.put(job, job.copy());
+        JobCopy copy = job.copy();
+        stowing.put(job, copy);
         replicator.onStowing(
-                job.isInOrder()
-                        ? spill.addOrdered(job.copy())
-                        : spill.add(rows.tableOf(job.status), job.copy(), isCopied));
+                job.isInOrder() ? spill.addOrdered(copy) : spill.add(rows.tableOf(job.status), copy, isCopied));
         close(job, Transition.SPILL);
     }
 

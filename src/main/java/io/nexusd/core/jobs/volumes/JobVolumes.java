@@ -475,8 +475,9 @@ public final class JobVolumes implements Replication.Volumes {
     }
 
     public void noteWorkers(IntSupplier count) {
-        if (isOn && count.getAsInt() != workers()) {
-            volumes.own.setWorkers(count.getAsInt());
+        int present = isOn ? count.getAsInt() : workers();
+        if (present != workers()) {
+            volumes.own.setWorkers(present);
             volumes.storeOwn();
         }
     }
