@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.core.memory.Heap;
+import io.nexusd.proto.admin.PurgeGroupRequest;
+import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -219,5 +222,24 @@ class OverlapSimulationTest {
         visit(sim, events);
         sim.run(ofSeconds(5));
         assertThat(events).hasAtLeastOneElementOfType(SubscriptionEvent.Gap.class);
+    }
+
+    @Test
+    void shouldNotPurgeAgainWhenAFrozenNodePassesTheCommandOn() {
+        Simulation sim = JobDesk.mesh(1, 6, false)
+                .set("mesh.full-mesh-limit", 2)
+                .set("discovery.peer-timeout-ms", 60_000)
+                .declare("w", "j")
+                .up();
+        sim.run(ofSeconds(5));
+        sim.node(3).pause().endAfter(ofSeconds(20));
+        new JobDesk(sim, 0)
+                .admin("PurgeGroup", PurgeGroupRequest.newBuilder().setName("w"), PurgeGroupResponse.parser());
+        sim.run(ofSeconds(5));
+        IntStream.of(1, 2, 4, 5).forEach(node -> sim.publisher(node).publish("j", 1));
+        sim.run(ofSeconds(15));
+
+        sim.worker("w", "j", 0);
+        sim.checkNothingLost();
     }
 }

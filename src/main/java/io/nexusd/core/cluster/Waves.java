@@ -31,6 +31,7 @@ public final class Waves {
     private static final long ASKING_NS = 2 * NotePeers.PATIENCE_NS;
     private static final long MEMORY_NS = ASKING_NS + NotePeers.PATIENCE_NS;
     private static final int MAX_WAVES = 65_536;
+    private static final int MAX_AUTHORS = 2048;
 
     /** The members to ask, each by a note of its own or together by {@link #ask}. */
     public record Audience(List<NodeId> singly, List<NodeId> together) {}
@@ -72,6 +73,10 @@ public final class Waves {
     private final Map<Key, Given> given = new BoundedMap<>(MAX_WAVES);
 
     private final Map<Long, Asking> asking = new BoundedMap<>(MAX_WAVES);
+
+    /** By author, the last wave that was forgotten. A node that was frozen or cut off may still pass such a one on. */
+    private final Map<NodeId, Long> expiredThrough = BoundedMap.leastRecentlyUsed(MAX_AUTHORS);
+
     private long lastId;
 
     Waves(NotePeers peers) {
@@ -178,6 +183,9 @@ public final class Waves {
     private void onWave(NodeId from, Wave wave, BiConsumer<NodeId, Note> protocols) {
         Key key = new Key(new NodeId(wave.getAuthor()), wave.getId());
         boolean isNew = echo.find(key).isEmpty();
+        if (isNew && key.id() <= expiredThrough.getOrDefault(key.author(), 0L)) {
+            return;
+        }
         if (wave.getRound() == 0) {
             echo.hearDirectly(key, from);
         } else if (echo.hear(key, wave.getRound(), from).isPresent()) {
@@ -261,7 +269,7 @@ public final class Waves {
     /** Forgets old waves. To be called about once a second. */
     public void tick() {
         long nowNs = peers.clock().nowNs();
-        echo.expire(nowNs);
+        echo.expire(nowNs).forEach(key -> expiredThrough.merge(key.author(), key.id(), Math::max));
         given.values().removeIf(answer -> answer.untilNs() - nowNs <= 0);
         unanswered.values().removeIf(waves -> waves.get(waves.size() - 1).untilNs() - nowNs <= 0);
     }

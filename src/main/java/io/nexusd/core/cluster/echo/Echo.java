@@ -120,8 +120,13 @@ public final class Echo<K, P, A> {
         collected.remove(branches.remove(question));
     }
 
-    /** Forgets the questions that have expired. For users that set their expiry with {@link Branch#keepUntil}. */
-    public void expire(long nowNs) {
-        branches.values().removeIf(branch -> branch.untilNs - nowNs <= 0);
+    /** Forgets and returns the questions that have expired. For users that set their expiry with {@link Branch#keepUntil}. */
+    public List<K> expire(long nowNs) {
+        List<K> expired = branches.values().stream()
+                .filter(branch -> branch.untilNs - nowNs <= 0)
+                .map(branch -> branch.question)
+                .toList();
+        expired.forEach(branches::remove);
+        return expired;
     }
 }
