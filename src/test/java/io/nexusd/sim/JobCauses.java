@@ -111,13 +111,10 @@ final class JobCauses {
         return openBytes(daemon) > Math.max(1, heirs(daemon)) * daemon.backlogBytes();
     }
 
-    /**
-     * A node has room for 2.25 backlogs, and a standby needs it for all jobs of an owner. After a change of the members, two nodes may stand by
-     * for each other, so that the jobs of another one must fit beside both.
-     */
+    /** Whether the open jobs exceeded the backlogs of all daemons. A standby needs room for all jobs of an owner. */
     private boolean lacksRoomForCopies(Daemon daemon) {
-        boolean hasChanged = daemons.stream().anyMatch(other -> other.endNs < daemon.endNs);
-        return openBytes(daemon) > (hasChanged ? 0.75 : 1) * (heirs(daemon) + 1) * daemon.backlogBytes();
+
+        return openBytes(daemon) > (heirs(daemon) + 1) * daemon.backlogBytes();
     }
 
     /** The jobs of the mesh that were open at the end of a daemon. */

@@ -126,6 +126,18 @@ public final class Standby {
         declinedUntilNs.clear();
     }
 
+    /** A member has room. It {@code isWaiting} if it needs that of the present standby for its own state. */
+    public void onVacancy(NodeId member, boolean isWaiting) {
+        declinedUntilNs.remove(member);
+        if (isWaiting
+                && isSynced
+                && peers.canStandBy(member)
+                && rank(member) >= rank(node)
+                && !peers.isDraining(peers.self())) {
+            appoint(member);
+        }
+    }
+
     private int rank(NodeId member) {
         return LEVEL_WEIGHT * peers.placement().level(member) + 2 * peers.distance(member) + source.preference(member);
     }

@@ -156,7 +156,7 @@ public final class JobNode {
         });
         grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
         handover = new JobHandover(parts, replication, grants);
-        adoption = new Adoption(parts, room, grants, attempts, takeovers, handover);
+        adoption = new Adoption(parts, room, grants, attempts, takeovers, handover, replication.standby());
         leaseOwner = new LeaseOwner(parts, attempts, grants, post, adoption::hasCopy);
         leaseCalls = new LeaseCalls(peers, workers, leases, post);
         pollers = new Pollers(peers, members, leaseCalls, post);
@@ -504,7 +504,7 @@ public final class JobNode {
         leases.flush();
         waits |= grants.offerElsewhere();
         waits |= handover.advance();
-        handover.spread(rules.backlogBytes());
+        handover.spread(rules.backlogBytes(), adoption.isCrowded());
         waits |= keyed.advanceSpill();
         waits |= store.advanceLeases(peers.isDraining(peers.self()));
         waits |= volumes.advance(run -> !operations.pins(run));
@@ -532,7 +532,7 @@ public final class JobNode {
         keyed.tick();
         resends.trim();
         submitter.fences().tick();
-        adoption.tick();
+        adoption.tick(rules.backlogBytes());
     }
 
     /** Removes up to this many jobs of groups that have no worker, but members on nodes of release 0.1. They stay in the ledger. */

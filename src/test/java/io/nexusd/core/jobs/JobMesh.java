@@ -21,6 +21,10 @@ final class JobMesh {
     final TestRules rules = new TestRules();
     final List<MeshNode> nodes = new ArrayList<>();
     long nowNs = JobFixture.START_NS;
+
+    /** The memory of each node for jobs and replicas. */
+    long roomBytes = Long.MAX_VALUE;
+
     private int processes;
 
     MeshNode server(String name) {

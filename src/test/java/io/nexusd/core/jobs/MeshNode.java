@@ -142,6 +142,7 @@ final class MeshNode {
         if (!inbox.isEmpty()) {
             Letter next = inbox.remove();
             received.add(next.note());
+            node.setRoom(mesh.roomBytes - node.bytes() - node.copyBytes());
             node.onNote(next.from(), next.note());
         }
         isAwake = false;

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;
@@ -69,6 +70,7 @@ public final class Adoption {
     private final JobHandover handover;
     private final StandbyCopies copies;
     private final ReplicaRows rows;
+    private final Vacancies vacancies;
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
@@ -81,7 +83,13 @@ public final class Adoption {
     private long spilledBytes;
 
     public Adoption(
-            JobParts parts, Room room, Grants grants, Attempts attempts, Takeovers takeovers, JobHandover handover) {
+            JobParts parts,
+            Room room,
+            Grants grants,
+            Attempts attempts,
+            Takeovers takeovers,
+            JobHandover handover,
+            Standby standby) {
         this.handover = handover;
         peers = parts.peers();
         groups = parts.groups();
@@ -93,6 +101,7 @@ public final class Adoption {
         this.takeovers = takeovers;
         copies = new StandbyCopies(parts);
         rows = new ReplicaRows(parts);
+        vacancies = new Vacancies(parts, copies, standby);
     }
 
     /** Applies changes of copies, which may take {@code roomBytes} more. */
@@ -101,15 +110,22 @@ public final class Adoption {
             return;
         }
         long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes();
+        long maxBytes = copies.bytes() + Math.min(roomBytes, allowed - copies.bytes());
+        if (copies.bytes() > maxBytes && !jobs.isEmpty() && !disk.isOn() && copies.expects(owner, note)) {
+            // Otherwise two owners could each fill half of the room, and neither would get a standby.
+            evict(
+                    maxBytes,
+                    other -> !other.equals(owner) && vacancies.hasDeclined(other) && !copies.wereComplete(other));
+        }
         boolean isKept = !isSidecarOfServers()
-                && copies.apply(
-                        owner,
-                        note,
-                        jobs,
-                        copies.bytes() + Math.min(roomBytes, allowed - copies.bytes()),
-                        peers.clock().nowNs());
+                && copies.apply(owner, note, jobs, maxBytes, peers.clock().nowNs());
         if (isKept && note.getComplete()) {
             giveBack(owner);
+        }
+        if (isKept) {
+            vacancies.onAccepted(owner);
+        } else if (!jobs.isEmpty()) {
+            vacancies.onDeclined(owner);
         }
         Verdict.Builder copied = Verdict.newBuilder()
                 .setSerial(note.getSerial())
@@ -202,8 +218,14 @@ public final class Adoption {
     }
 
     /** To be called about once a second. */
-    public void tick() {
+    public void tick(long backlogBytes) {
         copies.expireIds(peers.clock().nowNs());
+        vacancies.tick(backlogBytes);
+    }
+
+    /** Whether this node has lately had no room for the replicas of an owner. */
+    public boolean isCrowded() {
+        return vacancies.isCrowded();
     }
 
     /** Whether this node would take a job over if its owner ended. */
@@ -225,6 +247,7 @@ public final class Adoption {
 
     public void onDiscard(NodeId owner) {
         copies.take(owner);
+        vacancies.onDiscarded(owner);
         giveBack(owner);
     }
 
@@ -359,7 +382,7 @@ public final class Adoption {
         long bytes = unknownBytes(owner, jobs);
         // The sender's copies become jobs when it ends. Only those of a node up to 0.4 may be stale.
         Predicate<NodeId> mayYield = other -> parcel.getSurplus()
-                ? other.equals(owner)
+                ? other.equals(owner) || standsBySeveralBesides(owner)
                 : !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !peers.placement().isAbove(owner))
@@ -387,6 +410,14 @@ public final class Adoption {
             adopt(taken, parcel.getMayRun(), null);
         }
         confirm(owner, parcel.getSerial());
+    }
+
+    /** Another member then stands by for none, and has room for one of them. */
+    private boolean standsBySeveralBesides(NodeId owner) {
+        return copies.owners().stream()
+                        .filter(other -> !other.equals(owner) && standsBy(other))
+                        .count()
+                > 1;
     }
 
     /** If two nodes took the same job from each other, both would remove it. */
@@ -453,10 +484,10 @@ public final class Adoption {
 
     /** An owner that is in reach has its jobs without these copies, and looks for another standby. The fewest copies go first. */
     private boolean makeRoom(long bytes, long roomBytes, Predicate<NodeId> mayYield) {
-        if (bytes == 0 || bytes <= roomBytes) {
-            return true;
-        }
-        long allowed = copies.bytes() - (bytes - roomBytes);
+        return bytes == 0 || bytes <= roomBytes || evict(copies.bytes() - (bytes - roomBytes), mayYield);
+    }
+
+    private boolean evict(long allowed, Predicate<NodeId> mayYield) {
         List<NodeId> owners = copies.owners().stream()
                 .filter(peers::isReachable)
                 .filter(mayYield)
@@ -465,6 +496,7 @@ public final class Adoption {
         for (NodeId owner : owners) {
             if (allowed >= 0 && copies.bytes() > allowed) {
                 copies.evict(owner, allowed);
+                vacancies.onDeclined(owner);
                 peers.send(owner, Note.newBuilder().setCopied(Verdict.getDefaultInstance()));
             }
         }

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
  * again after a failover. Does no I/O. Not thread-safe.
  */
 final class FormerStandbys {
-    /** A note with this serial only removes replicas, or moves them to the disk. */
-    private static final long OUT_OF_SEQUENCE = Long.MAX_VALUE;
+    /** A note with this serial is no part of the sequence between an owner and its standby. */
+    static final long OUT_OF_SEQUENCE = Long.MAX_VALUE;
 
     private final NotePeers peers;
     private final Standby standby;

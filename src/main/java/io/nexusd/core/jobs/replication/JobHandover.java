@@ -137,17 +137,17 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     /**
-     * Offers the members a parcel while this node has neither a disk nor a standby, and a takeover has left it with more than its limit. The last jobs
-     * leave, because members may have replicas of the first.
+     * Offers the members a parcel while a takeover has left this diskless node with more than its limit, and it lacks a standby or the room to be one.
+     * The last jobs leave, because members may have replicas of the first.
      */
-    public void spread(long limitBytes) {
+    public void spread(long limitBytes, boolean isCrowded) {
         if (disk.isOn() || transfer.isBusy()) {
             return;
         }
         boolean wasSpreading = isSpreading;
         isSpreading = store.bytes() > limitBytes
                 && store.hasInherited()
-                && !replication.standby().exists()
+                && (!replication.standby().exists() || (isCrowded && replication.copies() == 2))
                 && !peers.isDraining(peers.self())
                 && !peers.placement().isOutranked();
         if (isSpreading && !wasSpreading) {
@@ -155,7 +155,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         }
         if (isSpreading && grants.isCertain()) {
             transfer.place(
-                    member -> replication.standby().hasDeclined(member)
+                    member -> (replication.standby().hasDeclined(member) || isCrowded)
                             && !full.contains(member)
                             && peers.has(member, Capability.JOB_LEASES),
                     () -> transfer.isBusy() ? null : lastParcel());

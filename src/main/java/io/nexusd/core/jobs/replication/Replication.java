@@ -239,6 +239,10 @@ public final class Replication implements Replicator, Standby.Source {
     }
 
     public void onVerdict(NodeId from, Wire.Verdict verdict) {
+        if (verdict.getVacancy() != Wire.Verdict.Vacancy.NO_VACANCY) {
+            standby.onVacancy(from, verdict.getVacancy() == Wire.Verdict.Vacancy.IN_EXCHANGE);
+            return;
+        }
         if (!node().equals(Optional.of(from))) {
             return;
         }

@@ -47,6 +47,9 @@ final class StandbyCopies {
 
         private long serial;
 
+        /** Whether a snapshot has ever ended, so that confirmations may have counted these copies. */
+        private boolean wasComplete;
+
         /** These are all open jobs of the owner up to this row of its data directory. */
         private long storedThrough;
         /** Null unless they are on disk too. */
@@ -142,6 +145,7 @@ final class StandbyCopies {
         }
         JobCodec.decodeOutcomes(note.getReplacedList(), nowNs).forEach(old -> remove(kept, old.job()));
         if (note.getComplete()) {
+            kept.wasComplete = true;
             removeUnconfirmed(kept);
         }
         if (kept.stored != null) {
@@ -284,6 +288,15 @@ final class StandbyCopies {
     /** The number of the copies of an owner if its last snapshot has named all of them; otherwise 0. */
     int confirmed(NodeId owner) {
         return byOwner.containsKey(owner) && byOwner.get(owner).unconfirmed.isEmpty() ? count(owner) : 0;
+    }
+
+    boolean wereComplete(NodeId owner) {
+        return byOwner.get(owner).wasComplete;
+    }
+
+    /** Whether a note begins or continues a sequence. */
+    boolean expects(NodeId owner, Copy note) {
+        return note.getFirst() || isAt(owner, note.getSerial() - 1);
     }
 
     int count(NodeId owner) {

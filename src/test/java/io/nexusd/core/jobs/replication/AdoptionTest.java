@@ -89,7 +89,7 @@ class AdoptionTest extends DispatchFixture {
         assertThat(copy(server("c"), job())).isFalse();
         assertThat(adoption.copiedIds("w", id(1, 0).digest())).hasSize(1);
         pass(HOUR);
-        adoption.tick();
+        adoption.tick(rules.backlogBytes);
         assertThat(adoption.copyBytes()).isEqualTo(bytes(10));
     }
 

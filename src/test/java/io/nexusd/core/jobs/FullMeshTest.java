@@ -1,0 +1,53 @@
+package io.nexusd.core.jobs;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Servers without disks come and go while their backlogs are nearly full. */
+class FullMeshTest {
+    private static final int JOB_BYTES = 130 * 1024;
+    private static final int BACKLOG_JOBS = 24;
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Integer.getInteger("nexusd.seeds", 60));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldReplicateAllJobsThatFitIntoTheBacklogs(int seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        mesh.roomBytes = mesh.rules.backlogBytes * 9 / 4;
+        int size = random.nextInt(3, 6);
+        int jobsEach = random.nextInt(BACKLOG_JOBS / 2, BACKLOG_JOBS);
+        IntStream.range(0, size).forEach(i -> mesh.server("n" + random.nextInt(1000)).jobBytes = JOB_BYTES);
+        mesh.nodes.forEach(node -> node.publish(jobsEach));
+
+        for (int round = 0; round < 4; round++) {
+            mesh.kill(mesh.nodes.get(random.nextInt(mesh.nodes.size())));
+            mesh.pass(random.nextLong(7 * SECOND));
+            if (size * jobsEach >= mesh.nodes.size() * BACKLOG_JOBS || random.nextBoolean()) {
+                mesh.server("n" + random.nextInt(1000));
+            }
+            mesh.pass(5 * SECOND);
+
+            assertThat(mesh.open()).isEqualTo(size * jobsEach);
+            assertThat(mesh.nodes.stream().map(each -> each.node.copies()))
+                    .as(
+                            "jobs and replicas: %s",
+                            mesh.nodes.stream()
+                                    .map(each -> each.node.open() + "+" + each.node.copyBytes() / JOB_BYTES)
+                                    .toList())
+                    .containsOnly(2);
+        }
+        mesh.check();
+    }
+}
