@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * Sends the daemon on this host several times what its memory holds, in an order and with sizes from a seed, beside a healthy publisher and
@@ -66,7 +67,7 @@ public final class Overload {
                 () -> stalledEvents(stalled),
                 () -> stalledCalls(stalled / 2),
                 this::fanOut,
-                () -> sleepers(sleepers),
+                this::sleepers,
                 this::slowDevices,
                 this::jobs,
                 () -> publish(60_000, i -> Message.of("order/" + i, new byte[100]), 1000)));
@@ -81,6 +82,7 @@ public final class Overload {
                 }
             });
             Future<Integer> sent = threads.submit(() -> publishSteadily(healthy));
+            connectDevices(sleepers);
             for (Future<?> load : loads.stream().map(threads::submit).toList()) {
                 load.get();
             }
@@ -151,20 +153,29 @@ public final class Overload {
         return null;
     }
 
-    private Void sleepers(int count) throws IOException {
-        for (int i = 0; i < count; i++) {
-            Sockets.device(mqttPort, "sleeper-" + i, i < 100 ? "ota/" + i : "fleet/#")
-                    .close();
-        }
-        publish(1500, i -> Message.of("fleet/" + i % 10, new byte[100]), 100);
-        return publish(100, i -> Message.of("ota/" + i, new byte[MIB]), 2);
-    }
-
-    private Void slowDevices() throws IOException {
+    /** They precede the loads, because a sidecar takes no new session while its server has no room for the others. */
+    private void connectDevices(int sleepers) throws IOException {
         for (int i = 0; i < 50; i++) {
             open.add(Sockets.device(mqttPort, "slow-" + i, "firmware"));
         }
-        return publish(2, i -> Message.of("firmware", new byte[4_000_000]), 1);
+        for (int i = 0; i < sleepers; i++) {
+            Sockets.device(mqttPort, "sleeper-" + i, i < 100 ? "ota/" + i : "fleet/#")
+                    .close();
+        }
+    }
+
+    private Void sleepers() {
+        publishForSessions(1500, i -> Message.of("fleet/" + i % 10, new byte[100]), 100);
+        return publishForSessions(100, i -> Message.of("ota/" + i, new byte[MIB]), 2);
+    }
+
+    /** A sidecar refuses what its server cannot store. */
+    private Void publishForSessions(int count, IntFunction<Message> message, int window) {
+        return publish(count, message, window, failure -> failure.getMessage().contains("no server has room"));
+    }
+
+    private Void slowDevices() {
+        return publishForSessions(2, i -> Message.of("firmware", new byte[4_000_000]), 1);
     }
 
     private Void jobs() {
@@ -201,11 +212,19 @@ public final class Overload {
     }
 
     private Void publish(int count, IntFunction<Message> message, int window) {
+        return publish(count, message, window, failure -> false);
+    }
+
+    private Void publish(int count, IntFunction<Message> message, int window, Predicate<Throwable> isRefusal) {
         try (NexusdClient client = connect()) {
             for (int first = 0; first < count; first += window) {
                 List<CompletableFuture<?>> results = new ArrayList<>();
                 for (int i = first; i < Math.min(count, first + window); i++) {
-                    results.add(client.publishAsync(message.apply(i)).toCompletableFuture());
+                    results.add(client.publishAsync(message.apply(i))
+                            .toCompletableFuture()
+                            .exceptionallyCompose(failure -> isRefusal.test(failure)
+                                    ? CompletableFuture.completedFuture(null)
+                                    : CompletableFuture.failedFuture(failure)));
                 }
                 results.forEach(CompletableFuture::join);
             }
