@@ -25,7 +25,7 @@ class FullMeshTest {
         JobMesh mesh = new JobMesh();
         mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
-        mesh.roomBytes = mesh.rules.backlogBytes * 9 / 4;
+        mesh.roomBytes = mesh.rules.backlogBytes * 12 / 5;
         int size = random.nextInt(3, 6);
         int jobsEach = random.nextInt(BACKLOG_JOBS / 2, BACKLOG_JOBS);
         IntStream.range(0, size).forEach(i -> mesh.server("n" + random.nextInt(1000)).jobBytes = JOB_BYTES);

@@ -164,13 +164,16 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         }
     }
 
-    /** Null if no job can leave at present. */
+    /** Null if no job can leave at present. Those of an owner that has returned are about to be given back. */
     private Parcel lastParcel() {
         List<Job> latest = new ArrayList<>(store.all());
         Collections.reverse(latest);
         List<Job> jobs = firstParcel(
                 List.of(latest),
-                job -> !job.isInOrder() && job.state() != State.LEASED && job.state() != State.UNCONFIRMED);
+                job -> job.isInherited()
+                        && job.takenFrom().filter(peers::isMember).isEmpty()
+                        && !job.isInOrder()
+                        && job.state() != State.LEASED);
         jobs.forEach(store::send);
         return jobs.isEmpty() ? null : new Parcel(Optional.empty(), jobs, List.of());
     }

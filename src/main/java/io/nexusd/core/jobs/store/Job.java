@@ -142,6 +142,10 @@ public final class Job implements Replica {
         return Optional.ofNullable(takenFrom);
     }
 
+    public boolean isInherited() {
+        return isInherited;
+    }
+
     public boolean isKept() {
         return isKept;
     }

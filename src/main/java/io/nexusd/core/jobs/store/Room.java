@@ -116,13 +116,14 @@ public final class Room {
         return store.bytes() + bytes <= limit() && hasMemory(bytes);
     }
 
-    /** Whether this node stays within its limit with the jobs of another. */
+    /** Whether this node has few jobs of its own, as after a restart, and stays within its limit with those of another. */
     public boolean takesSurplus(List<JobCopy> jobs) {
-        return store.bytes()
-                        + jobs.stream()
-                                .mapToLong(job -> Job.bytes(job.message()))
-                                .sum()
-                <= limit();
+        return store.bytes() - store.table().inheritedBytes < limit() / 2
+                && store.bytes()
+                                + jobs.stream()
+                                        .mapToLong(job -> Job.bytes(job.message()))
+                                        .sum()
+                        <= limit();
     }
 
     /** Whether a job can stay in memory, on a node that {@link #spills}. */
