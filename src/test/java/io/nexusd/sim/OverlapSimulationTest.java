@@ -242,4 +242,24 @@ class OverlapSimulationTest {
         sim.worker("w", "j", 0);
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldCatchUpOnAFilterThatTheReplicaOfASessionLacked() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(2).set("node.role", "sidecar");
+        MqttDevice before = sim.up(0, 2).mqtt(2);
+        before.connect("device");
+        sim.isolate(0);
+        sim.node(1).start();
+        before.subscribe("t");
+        sim.run(ofSeconds(8));
+        before.disconnect();
+        MqttDevice after = sim.mqtt(0);
+        assertThat(after.connect("device").isSessionPresent()).isTrue();
+        sim.node(0).client().publish("t", "during the cut");
+
+        sim.heal();
+
+        sim.await("the message", () -> after.texts().contains("during the cut"));
+    }
 }

@@ -6,6 +6,7 @@ import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.durable.HeldSubscription;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Position;
 import io.nexusd.model.SharedFilter;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ final class ClientFilters {
     }
 
     /** Adds the subscriptions of an earlier copy of the session that the client may still have, and the messages that this one lacks. */
-    void merge(List<Filter> filters, List<Envelope> messages) {
+    void merge(List<Filter> filters, List<Envelope> messages, Optional<Position> position) {
         List<Envelope> lacking = messages.stream()
                 .filter(message -> !(matches(message, QueuedMessage.Kind.REPLAYED)
                         && session.journal().knows(message)))
@@ -91,7 +92,7 @@ final class ClientFilters {
                 .forEach(this::inherit);
         setAbsent(session.connection() == null);
         if (feed == null && !own.all().isEmpty()) {
-            openFeed(HeldSubscription.Remainder.NONE);
+            openFeed(new HeldSubscription.Remainder(List.of(), position));
         }
         if (feed != null) {
             feed.subscription()

@@ -164,14 +164,13 @@ final class SessionCodec {
                         true,
                         nowNs))
                 .toList();
-        Optional<Position> position =
-                Optional.of(in.getPosition()).filter(text -> !text.isEmpty()).map(Position::parse);
+
         session.filters()
                 .restore(
                         in.getFiltersList().stream()
                                 .map(SessionCodec::fromStored)
                                 .toList(),
-                        new HeldSubscription.Remainder(messages, position));
+                        new HeldSubscription.Remainder(messages, position(in)));
         session.insureWill(session.will(), session.willNs() - nowNs);
         return session;
     }
@@ -195,7 +194,12 @@ final class SessionCodec {
                         IntStream.range(0, earlier.messages().size())
                                 .filter(i -> !retained.contains(i))
                                 .mapToObj(earlier.messages()::get)
-                                .toList());
+                                .toList(),
+                        position(in));
+    }
+
+    private static Optional<Position> position(Stored.Session in) {
+        return Optional.of(in.getPosition()).filter(text -> !text.isEmpty()).map(Position::parse);
     }
 
     static Testament pack(Title epoch, Wills.Will will, long delayNs) {
