@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.sim.world.Stores;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -261,5 +263,26 @@ class OverlapSimulationTest {
         sim.heal();
 
         sim.await("the message", () -> after.texts().contains("during the cut"));
+    }
+
+    private static boolean ownsJobs(SimNode node) {
+        return Stores.of(node.daemon().host, "JobStore")
+                .filter(store -> !((JobStore) store).isEmpty())
+                .isPresent();
+    }
+
+    @Test
+    void shouldNotLoadJobsWhoseStoredReplicasAreBeingAdopted() {
+        Simulation sim = spilling(2);
+        sim.publisher(0).publish("j", 10).awaitConfirmed();
+        sim.nodes().forEach(SimNode::vanish);
+        sim.up(1).node(1).disk().setLatency(ofMillis(300));
+        sim.await("the first page", () -> ownsJobs(sim.node(1)));
+
+        sim.node(0).start();
+
+        assertThat(sim.runUntil(() -> ownsJobs(sim.node(0)), ofSeconds(10))).isFalse();
+        sim.worker("w", "j", 0);
+        sim.checkNothingLost();
     }
 }

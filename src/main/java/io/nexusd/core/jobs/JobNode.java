@@ -303,10 +303,7 @@ public final class JobNode {
             case TAKE_OVER -> adoption.onTakeOver(from, note.getTakeOver());
             case HANDED -> adoption.onHanded(from, note.getHanded(), jobs, roomBytes);
             case TOOK_OVER -> handover.onTookOver(from, note.getTookOver());
-            case RETURNED -> {
-                adoption.onReturned(from, note);
-                volumes.reviewSoon();
-            }
+            case RETURNED -> volumes.onReturned(from, note);
             case SUCCEEDED -> restoration.onSucceeded(from, note.getSucceeded());
             case TAKEOVERS -> {
                 takeovers.addAll(note.getTakeovers());

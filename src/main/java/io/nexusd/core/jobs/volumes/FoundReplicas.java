@@ -14,6 +14,7 @@ import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
+import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.notes.Wire;
@@ -40,6 +41,9 @@ final class FoundReplicas {
     private final Map<String, StoredReplicas> byKey = new LinkedHashMap<>();
     /** The jobs from before this process that their owner has removed since. With more rows than memory, it may never have newer replicas of all. */
     private final Set<JobId> removed = BoundedMap.newSet(MAX_REMOVED);
+
+    /** The questions of returning owners. They would load the jobs that are being adopted, so they get their answers afterwards. */
+    private final Map<NodeId, Wire.Note> questions = new LinkedHashMap<>();
 
     private final long startedAt;
     /** The key that is being adopted; null for none. */
@@ -96,6 +100,17 @@ final class FoundReplicas {
         }
     }
 
+    void onReturned(NodeId from, Wire.Note question) {
+        if (adopting != null
+                && question.getReturned()
+                        .getOwnersList()
+                        .contains(byKey.get(adopting).getOwner())) {
+            questions.put(from, question);
+        } else {
+            adoption.onReturned(from, question);
+        }
+    }
+
     long bytes() {
         return (long) ENTRY_BYTES * removed.size();
     }
@@ -144,6 +159,8 @@ final class FoundReplicas {
             adopting = null;
             hasAllJobs = false;
             ids = new IdTable();
+            questions.forEach(adoption::onReturned);
+            questions.clear();
         }
     }
 }

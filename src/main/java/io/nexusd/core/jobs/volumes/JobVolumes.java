@@ -482,8 +482,9 @@ public final class JobVolumes implements Replication.Volumes {
         }
     }
 
-    /** Greets the members whose hints have changed, at the end of this turn. */
-    public void reviewSoon() {
+    /** A member asks what was taken from its earlier processes. */
+    public void onReturned(NodeId from, Note question) {
+        found.onReturned(from, question);
         isReviewDue = true;
     }
 
