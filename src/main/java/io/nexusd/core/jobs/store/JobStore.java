@@ -48,6 +48,7 @@ public final class JobStore {
 
     private Consumer<Job> onFound = job -> {};
     private long chargedBytes;
+    private long stowingBytes;
     private boolean hasLoadedDoubts;
 
     public JobStore(NotePeers peers, GroupTable groups, JobEffects effects, JobDisk disk, Replicator replicator) {
@@ -401,13 +402,14 @@ public final class JobStore {
     void stow(Job job, boolean isCopied) {
         JobCopy copy = job.copy();
         stowing.put(job, copy);
+        stowingBytes += Job.bytes(copy.message());
         replicator.onStowing(
                 job.isInOrder() ? spill.addOrdered(copy) : spill.add(rows.tableOf(job.status), copy, isCopied));
         close(job, Transition.SPILL);
     }
 
     void onStowed(Job job) {
-        stowing.remove(job);
+        stowingBytes -= Job.bytes(stowing.remove(job).message());
         if (get(job.id) == null) {
             replicator.onRemoved(job);
         }
@@ -416,6 +418,10 @@ public final class JobStore {
     /** The jobs that are on their way from the memory to the disk, as they were. */
     public Map<Job, JobCopy> stowing() {
         return Collections.unmodifiableMap(stowing);
+    }
+
+    long stowingBytes() {
+        return stowingBytes;
     }
 
     private void close(Job job, Transition transition) {
@@ -672,6 +678,7 @@ public final class JobStore {
                 + table.keyQueues.indexBytes()
                 + horizons().bytes()
                 + ids.table().bytes()
+                + stowingBytes
                 + chargedBytes;
     }
 

@@ -69,7 +69,7 @@ public final class OrderedSpill implements RowVisitor {
     /** Whether further ordered jobs have to wait for the disk. */
     public boolean isCongested() {
         return surplusBytes >= (long) MAX_PAGES * room.pageBytes()
-                || (!batch.isEmpty() && !room.hasMemory(room.pageBytes()));
+                || (!(batch.isEmpty() && store.stowing().isEmpty()) && !room.hasMemory(room.pageBytes()));
     }
 
     /** Whether a job that has just been added is about to leave the memory. */

@@ -6,7 +6,7 @@ import java.util.Deque;
 
 /**
  * Spills the latest jobs beyond the limit. After a takeover a node has two backlogs in memory, for which no standby may have room. The heap
- * is nearly full then, so it takes one step for each commit. Does no I/O. Not thread-safe.
+ * is nearly full then, so it takes a step only when disk and standby have the last. Does no I/O. Not thread-safe.
  */
 final class Shedding {
     private static final int STEP_PAGES = 4;
@@ -84,6 +84,7 @@ final class Shedding {
     void advance() {
         while (hasNext()
                 && !isWaiting
+                && store.stowingBytes() < room.pageBytes()
                 && !parts.disk().isRefusing()
                 && !room.ordered().isCongested()) {
             for (int bytes = 0; bytes <= STEP_PAGES * room.pageBytes() && hasNext(); ) {

@@ -343,4 +343,22 @@ class PagingTest extends JobFixture {
         assertThat(store.all()).hasSize(5).noneMatch(Job::mayRun);
         assertThat(store.takeLoadedDoubts()).isFalse();
     }
+
+    @Test
+    void shouldChargeShedJobsAndShedNoMoreUntilTheStandbyHasThem() {
+        for (int i = 0; i < 128; i++) {
+            store.adopt(job(), false, null);
+        }
+        standby.lags = true;
+        paging.onDeclined();
+
+        load();
+        assertThat(store.spilled()).isBetween(1L, 33L);
+        assertThat(store.memory()).isEqualTo(bytes(128));
+
+        standby.catchUp();
+        load();
+        assertThat(store.spilled()).isEqualTo(64);
+        assertThat(store.memory()).isEqualTo(bytes(64));
+    }
 }
