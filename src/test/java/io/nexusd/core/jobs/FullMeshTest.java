@@ -32,7 +32,14 @@ class FullMeshTest {
         mesh.nodes.forEach(node -> node.publish(jobsEach));
 
         for (int round = 0; round < 4; round++) {
-            mesh.kill(mesh.nodes.get(random.nextInt(mesh.nodes.size())));
+            MeshNode absent = mesh.nodes.get(random.nextInt(mesh.nodes.size()));
+            if (round == 0 && seed % 2 == 0) {
+                mesh.isolate(absent);
+                mesh.pass(SECOND);
+                mesh.connect(absent);
+            } else {
+                mesh.kill(absent);
+            }
             mesh.pass(random.nextLong(7 * SECOND));
             if (size * jobsEach >= mesh.nodes.size() * BACKLOG_JOBS || random.nextBoolean()) {
                 mesh.server("n" + random.nextInt(1000));

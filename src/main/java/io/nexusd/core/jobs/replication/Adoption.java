@@ -110,22 +110,29 @@ public final class Adoption {
             return;
         }
         long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes();
-        long maxBytes = copies.bytes() + Math.min(roomBytes, allowed - copies.bytes());
+        List<Job> returned = returnedBy(owner, jobs);
+        long freed =
+                returned.stream().mapToLong(job -> Job.bytes(job.message())).sum();
+        long maxBytes = copies.bytes() + freed + Math.min(roomBytes, allowed - copies.bytes());
         if (copies.bytes() > maxBytes && !jobs.isEmpty() && !disk.isOn() && copies.expects(owner, note)) {
             // Otherwise two owners could each fill half of the room, and neither would get a standby.
             evict(
                     maxBytes,
-                    other -> !other.equals(owner) && vacancies.hasDeclined(other) && !copies.wereComplete(other));
+                    other -> !other.equals(owner)
+                            && vacancies.hasDeclined(other)
+                            && !copies.wereComplete(other)
+                            && !presumedDead.contains(other));
         }
         boolean isKept = !isSidecarOfServers()
                 && copies.apply(owner, note, jobs, maxBytes, peers.clock().nowNs());
-        if (isKept && note.getComplete()) {
-            giveBack(owner);
-        }
         if (isKept) {
+            returned.forEach(job -> store.drop(job, Removal.MOVED));
             vacancies.onAccepted(owner);
         } else if (!jobs.isEmpty()) {
             vacancies.onDeclined(owner);
+        }
+        if (isKept && note.getComplete()) {
+            giveBack(owner);
         }
         Verdict.Builder copied = Verdict.newBuilder()
                 .setSerial(note.getSerial())
@@ -251,14 +258,29 @@ public final class Adoption {
         giveBack(owner);
     }
 
+    /** The adopted jobs that become replicas again at once, since there may be no room for both. A takeover of stored jobs ends only as a whole. */
+    private List<Job> returnedBy(NodeId origin, List<JobCopy> replicas) {
+        return !presumedDead.contains(origin) || disk.isOn() || hasAdopted(origin)
+                ? List.of()
+                : replicas.stream()
+                        .map(replica -> store.get(replica.id()))
+                        .filter(job -> job != null && job.takenFrom().equals(Optional.of(origin)) && !mustMerge(job))
+                        .toList();
+    }
+
+    /** This node may have confirmed a duplicate of such a job, although its origin has withdrawn it. */
+    private static boolean mustMerge(Job job) {
+        return job.isKept() || JobOptions.of(job.message().unpack()).isKeyed();
+    }
+
     /** An origin that was presumed dead is alive, and its jobs have a second copy again. */
     private void giveBack(NodeId origin) {
         takeovers.remove(origin);
         if (presumedDead.remove(origin)) {
             List<Job> keyed = new ArrayList<>();
             for (Job job : store.select(taken -> taken.takenFrom().equals(Optional.of(origin)))) {
-                if (job.isKept() || JobOptions.of(job.message().unpack()).isKeyed()) {
-                    // This node may have confirmed a duplicate of it, although the origin has withdrawn it.
+                if (mustMerge(job)) {
+
                     store.forgetOrigin(job);
                     keyed.add(job);
                 } else {
