@@ -285,4 +285,20 @@ class OverlapSimulationTest {
         sim.worker("w", "j", 0);
         sim.checkNothingLost();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldDeliverWhatPrecedesTheFirstRetainedMessageOfALateSidecar(int seed) {
+        Simulation sim = new Simulation(seed, 3);
+        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
+        sim.up(0, 1).subscriber("news", 0);
+        sim.subscriber("news", 1);
+        sim.worker("w", "j", 0);
+        Fault cut = sim.blockDials(sim.select(2), sim.select(0, 1));
+        sim.node(2).start();
+        sim.publisher(2).publish("news", 3).retain("state").publish("news", 3);
+        cut.last(ofSeconds(4));
+
+        sim.checkNothingLost();
+    }
 }

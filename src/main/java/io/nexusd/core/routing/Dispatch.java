@@ -136,7 +136,8 @@ final class Dispatch {
             interestedPeers = peers.size();
             if (envelope.retain()) {
                 peers.addAll(routes.neighbours(envelope.topic()));
-                retained.keeper().ifPresent(peers::addKeeper);
+                // Before its greeting, a message would hide the earlier ones from the keeper. It fetches this one then.
+                retained.keeper().filter(routes::hasPeer).ifPresent(peers::addKeeper);
             }
             receivers = peers.receivers();
         }

@@ -167,6 +167,10 @@ public final class RouteTable implements JobRoutes {
         interestByPeer.putIfAbsent(id, List.of());
     }
 
+    boolean hasPeer(NodeId id) {
+        return interestByPeer.containsKey(id);
+    }
+
     /** Replaces the interest of a peer. An unknown peer is ignored. */
     void setPeerInterest(NodeId id, List<String> filters) {
         List<String> before = interestByPeer.get(id);
