@@ -1,12 +1,16 @@
 package io.nexusd.sim;
 
+import io.nexusd.sim.load.HotSwap;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
-/** Faults that the random runs must find. Each replaces one piece of the source of a class. */
+/** Faults that the random runs must find. Each replaces one piece of the source of a class, and keeps its methods and lambdas. */
 enum PlantedFault {
     STANDBY_NEVER_TAKES_OVER("core/jobs/replication/Adoption", "adoptCopies(owner);", "copies.take(owner);"),
     NEW_STANDBY_GETS_NO_OLD_JOBS(
@@ -30,7 +34,8 @@ enum PlantedFault {
             "wanted == State.CLOSED || job.status.deliveries() > 0 ||"),
     NODE_LOST_IS_NOT_REPORTED(
             "core/session/resume/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
-    DRAIN_DROPS_INHERITED_LOGS("core/replay/LogHandover", "unsent.add(new Parcel(List.of(), List.of(log)))", "{}"),
+    DRAIN_DROPS_INHERITED_LOGS(
+            "core/replay/LogHandover", "unsent.add(new Parcel(List.of(), List.of(log)))", "unsent.size()"),
     LOGS_LAST_15_SECONDS("core/replay/LogStore", "limits.logAgeNs()", "15_000_000_000L"),
     DRAIN_DROPS_ITS_OWN_LOG("core/replay/LogHandover", "unsent.add(own);", ""),
     TOPIC_HAS_NO_WITNESS("core/replay/OriginNews", "witnesses.onAnnounced();", ""),
@@ -88,8 +93,34 @@ enum PlantedFault {
         return String.join(faulty, around);
     }
 
-    /** Compiles the faulty class, and returns its directory, which has to come first in a class path. */
-    Path compile() throws IOException {
+    /** Puts the fault into the running JVM. */
+    void plant() throws IOException {
+        load(compile());
+    }
+
+    void remove() throws IOException {
+        load(Path.of("target", "classes"));
+    }
+
+    private void load(Path classes) throws IOException {
+        String name = "io/nexusd/" + type;
+        Map<String, byte[]> code = new HashMap<>();
+        Path outer = classes.resolve(name);
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(outer.getParent(), outer.getFileName() + "{,$*}.class")) {
+            for (Path file : files) {
+                code.put(
+                        classes.relativize(file)
+                                .toString()
+                                .replace(".class", "")
+                                .replace('/', '.'),
+                        Files.readAllBytes(file));
+            }
+        }
+        HotSwap.replace(code);
+    }
+
+    private Path compile() throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "planted")), name());
         Path source = Files.writeString(directory.resolve(file().getFileName()), source());
         if (ToolProvider.getSystemJavaCompiler()
