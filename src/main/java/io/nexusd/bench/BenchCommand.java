@@ -7,6 +7,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Secrets;
 import io.nexusd.telemetry.SafeText;
+import io.nexusd.transport.connect.ClientOptions;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -262,11 +263,12 @@ public final class BenchCommand implements Callable<Integer> {
         checkRange("--batch", batch, 0, 10_000);
         checkRange("--timeout", timeoutMs, 1, 3_600_000);
         Endpoint publishTo = endpoint("--target", target);
+        ClientOptions options = security.load(System.getenv(), err::println);
         return new BenchPlan(
                 publishTo,
                 target2 == null ? publishTo : endpoint("--target2", target2),
-                security.load(System.getenv(), err::println),
-                client == Client.JAVA ? Optional.of(this::connect) : Optional.empty(),
+                options,
+                client == Client.JAVA ? Optional.of(daemon -> connect(daemon, options)) : Optional.empty(),
                 // The Java client sends and receives batches.
                 client == Client.JAVA ? BenchPlan.Mode.BATCH : mode,
                 codec,
@@ -285,8 +287,8 @@ public final class BenchCommand implements Callable<Integer> {
                 pids);
     }
 
-    private NexusdClient connect(Endpoint daemon) {
-        return security.clients(System.getenv())
+    private NexusdClient connect(Endpoint daemon, ClientOptions options) {
+        return security.clients(System.getenv(), options)
                 .apply(daemon.toString())
                 .clientId("nexusd-bench")
                 .timeout(Duration.ofMillis(timeoutMs))

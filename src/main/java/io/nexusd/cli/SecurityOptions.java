@@ -97,8 +97,12 @@ public final class SecurityOptions {
                 Optional.ofNullable(fileOfToken).filter(file -> Files.isRegularFile(Path.of(file))));
     }
 
-    /** Returns the Java client with these options, for any list of addresses. {@link #load} reports invalid files. */
-    public Function<String, ClientBuilder> clients(Map<String, String> environment) {
+    /**
+     * Returns the Java client with these options, for any list of addresses.
+     *
+     * @param loaded the result of {@link #load}, which has the token of a pipe that cannot be read again
+     */
+    public Function<String, ClientBuilder> clients(Map<String, String> environment, ClientOptions loaded) {
         Profile profile = Profile.read(environment);
         boolean usesTls = tls || "true".equals(profile.get("tls"));
         String caFile = or(ca, profile.get("ca"));
@@ -106,8 +110,6 @@ public final class SecurityOptions {
         String keyFile = or(key, profile.get("key"));
         String name = or(serverName, profile.get("server-name"));
         String path = or(socket, profile.get("socket"));
-        String secret = token;
-        String fileOfToken = or(tokenFile, or(environment.get(TOKEN_FILE), profile.get("token-file")));
         return addresses -> {
             ClientBuilder client = NexusdClient.builder(addresses);
             if (usesTls) {
@@ -119,10 +121,10 @@ public final class SecurityOptions {
             }
             ifGiven(name, client::serverName);
             ifGiven(path, file -> client.socket(Path.of(file)));
-            if (secret == null) {
-                ifGiven(fileOfToken, file -> client.tokenFile(Path.of(file)));
+            if (loaded.tokenFile().isPresent()) {
+                client.tokenFile(Path.of(loaded.tokenFile().get()));
             } else {
-                client.token(secret);
+                loaded.token().ifPresent(client::token);
             }
             return client;
         };

@@ -40,6 +40,7 @@ import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LedgerCheck;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestCertificates;
 import io.nexusd.testkit.TestDaemon;
@@ -120,6 +121,20 @@ class NarrowRightsIT {
     @AfterAll
     static void stop() {
         daemon.close();
+    }
+
+    @Test
+    void shouldSubscribeWithATokenFromAPipe() throws IOException {
+        Path pipe = dir.resolve("token.pipe");
+        ShellCommand.run("mkfifo", "-m", "600", pipe.toString());
+        CliRun subscriber = cli(pipe, "SUB", "public/piped", "--ready", "--count", "1");
+        Files.writeString(pipe, TOKENS.get("guest"));
+        subscriber.awaitReady();
+
+        Path file = Files.writeString(dir.resolve("publisher.token"), TOKENS.get("guest"));
+        cli(file, "PUB", "public/piped", "hello").ends(0);
+
+        assertThat(subscriber.ends(0).text()).contains("hello");
     }
 
     @Test

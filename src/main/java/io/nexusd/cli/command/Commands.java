@@ -8,6 +8,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.IpAddress;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Version;
+import io.nexusd.transport.connect.ClientOptions;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -240,7 +241,8 @@ public final class Commands {
         if (noConnect) {
             context.mayConnect(false);
         }
-        context.client(security.load(System.getenv(), context.output()::note), () -> security.clients(System.getenv()));
+        ClientOptions options = security.load(System.getenv(), context.output()::note);
+        context.client(options, () -> security.clients(System.getenv(), options));
         if (index != null) {
             context.target(Discover.nth(index, context));
         } else if (host != null || port != null) {
