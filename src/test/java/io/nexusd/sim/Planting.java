@@ -67,7 +67,7 @@ final class Planting implements Callable<Integer> {
             Explore.run(seed, EnumSet.allOf(RandomRun.Step.class), false, new TreeMap<>());
             return Optional.empty();
         } catch (Throwable e) {
-            return e.toString().lines().findFirst();
+            return String.valueOf(e.getMessage()).lines().findFirst();
         }
     }
 }

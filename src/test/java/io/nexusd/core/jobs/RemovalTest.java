@@ -70,6 +70,7 @@ class RemovalTest {
                 .containsOnly(
                         "JobStore.complete",
                         "Adoption.giveBack",
+                        "Adoption.onCopy",
                         "Paging.dropTaken",
                         "JobTask.change",
                         "JobChanges.moveDeferred",

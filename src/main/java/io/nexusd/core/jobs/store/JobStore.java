@@ -32,6 +32,7 @@ public final class JobStore {
     /** Enough for an offer and a pull. */
     private static final long AVOID_NS = 250_000_000L;
 
+    private final NotePeers peers;
     private final NodeId self;
     private final MeshClock clock;
     private final JobEffects effects;
@@ -52,6 +53,7 @@ public final class JobStore {
     private boolean hasLoadedDoubts;
 
     public JobStore(NotePeers peers, GroupTable groups, JobEffects effects, JobDisk disk, Replicator replicator) {
+        this.peers = peers;
         self = peers.self();
         clock = peers.clock();
         this.effects = effects;
@@ -145,10 +147,26 @@ public final class JobStore {
         hasLoadedDoubts |=
                 (mayRun && (queue == null || queue.jobs(State.UNCERTAIN).isEmpty()))
                         || (copy.status().hasLease() && copy.status().lease().holder() == 0);
-        Job job = insert(copy, Transition.LOAD, mayRun ? State.UNCERTAIN : null, row);
+        boolean waits = row == 0 && awaitsStandby(copy);
+        Job job = insert(copy, Transition.LOAD, mayRun ? State.UNCERTAIN : waits ? State.UNCONFIRMED : null, row);
         if (row != 0) {
             onFound.accept(job);
+        } else if (waits) {
+            replicator.whenReceived(() -> {
+                if (job.state == State.UNCONFIRMED) {
+                    confirm(job);
+                }
+            });
         }
+    }
+
+    /** A standby that takes a job for spilled would start it without asking the workers. An ordered one waits in its fetch instead. */
+    private boolean awaitsStandby(JobCopy loaded) {
+        return replicator.node().isPresent()
+                && !peers.isDraining(self)
+                && !loaded.status().hasLease()
+                && get(loaded.id()) == null
+                && OrderKey.of(loaded.message()) == null;
     }
 
     /** Sets what gets each loaded job that an earlier process had in memory. */

@@ -29,7 +29,7 @@ public enum Transition {
     /** No worker turns out to have it. */
     RESOLVE(Set.of(UNCERTAIN), DETACHED, WAITING, DELAYED, BLOCKED, LEAVING),
     /** It returns from the disk. */
-    LOAD(Set.of(NEW), DETACHED, UNCERTAIN, WAITING, DELAYED, BLOCKED, FAILED),
+    LOAD(Set.of(NEW), UNCONFIRMED, DETACHED, UNCERTAIN, WAITING, DELAYED, BLOCKED, FAILED),
     /** Its time has come. */
     WAKE(Set.of(DELAYED, AVOIDING), AVOIDING, WAITING),
     BLOCK(Set.of(WAITING, DELAYED, AVOIDING), BLOCKED),

@@ -361,4 +361,16 @@ class PagingTest extends JobFixture {
         assertThat(store.spilled()).isEqualTo(64);
         assertThat(store.memory()).isEqualTo(bytes(64));
     }
+
+    @Test
+    void shouldOfferALoadedJobOnlyWhenTheStandbyKnowsOfTheLoad() {
+        spill(1, GROUP, JobStatus.NEW);
+        standby.lags = true;
+
+        assertThat(load()).hasSize(1);
+        assertThat(store.queue(GROUP).availableFor(SELF)).isZero();
+
+        standby.catchUp();
+        assertThat(store.queue(GROUP).availableFor(SELF)).isOne();
+    }
 }
