@@ -301,4 +301,23 @@ class OverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldKeepItsReplicasThroughKillsAtAnyMomentOfItsStart() {
+        Simulation sim = spilling(2);
+        sim.publisher(0).publish("j", 40).awaitConfirmed();
+        sim.nodes().forEach(SimNode::vanish);
+        sim.node(1).disk().setLatency(ofMillis(20));
+        for (int ms = 20; ms < 500; ms += 60) {
+            sim.node(1).start();
+            sim.run(ofMillis(ms));
+            sim.node(1).vanish().start();
+            sim.run(ofSeconds(2));
+            sim.node(1).vanish();
+        }
+
+        sim.node(0).loseDisk();
+        sim.up().worker("w", "j", 0);
+        sim.checkNothingLost();
+    }
 }

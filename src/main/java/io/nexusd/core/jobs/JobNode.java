@@ -362,6 +362,8 @@ public final class JobNode {
     /** To be called when the groups and volumes of the data directory are read. */
     public void onRestored() {
         grants.claims().onRestart(volumes.workers());
+        // One commit has both, since a volume that has missed a generation counts as a backup.
+        restoration.storeProcess();
         volumes.begin(restoration.generation());
     }
 

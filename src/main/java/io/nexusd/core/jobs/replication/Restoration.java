@@ -69,15 +69,21 @@ public final class Restoration {
         }
     }
 
-    /** Notes this process, before it writes any row. */
+    /** Numbers this process, before it writes any job. */
     public void begin() {
         while (predecessors.size() > MAX_PREDECESSORS) {
             predecessors.pollFirstEntry();
         }
-        disk.delete(Table.PROCESSES, "", 0, generation);
-        predecessors.forEach((number, id) -> disk.put(Table.PROCESSES, "", number, Bytes.utf8(id.value()), null));
-        disk.put(Table.PROCESSES, "", generation, Bytes.EMPTY, null);
         paging.setGeneration(generation);
+    }
+
+    /** Notes this process in its directory, after {@link #addJobs}. */
+    public void storeProcess() {
+        disk.delete(Table.PROCESSES, "", 0, generation);
+        if (isInDoubt) {
+            predecessors.forEach((number, id) -> disk.put(Table.PROCESSES, "", number, Bytes.utf8(id.value()), null));
+        }
+        disk.put(Table.PROCESSES, "", generation, Bytes.EMPTY, null);
     }
 
     public void setDelayedCount(Row row) {
@@ -104,9 +110,6 @@ public final class Restoration {
             paging.restore(extent);
         }
         isInDoubt = store.isRestoring() && !predecessors.isEmpty();
-        if (!isInDoubt) {
-            disk.delete(Table.PROCESSES, "", 0, generation - 1);
-        }
     }
 
     /** The node has started. Reading jobs earlier would delay that. */

@@ -27,6 +27,7 @@ class RestorationTest extends DispatchFixture {
         disk.rows(Table.PROCESSES).forEach(restoration::addProcess);
         restoration.begin();
         restoration.addJobs(disk.extents(Table.JOBS, ""));
+        restoration.storeProcess();
         restoration.onStarted();
     }
 
