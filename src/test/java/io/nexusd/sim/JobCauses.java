@@ -91,6 +91,13 @@ final class JobCauses {
                 && (reach.hasDrainedAlone(daemon)
                         || lacksRoom(daemon)
                         || (daemon.isSidecar && lacksDisks(daemon))
+                        // It could never read the jobs of its last process.
+                        || timeline.any(
+                                span -> span.kind == Kind.DISK
+                                        && span.touches(daemon.ip)
+                                        && span.fromNs <= daemon.startNs,
+                                daemon.endNs - SECOND,
+                                daemon.endNs)
                         // Logs and sessions leave after the last deliveries, which may take two thirds of the time.
                         || (daemon.endNs - daemon.stopNs > DRAIN_NS - SECOND
                                 && reach.isAloneFrom(daemon.stopNs + DRAIN_NS * 6 / 10, daemon))

@@ -186,7 +186,7 @@ final class Reach {
             long beginNs = fromNs;
             long endNs = fromNs + redialNs(daemon.ip, fromNs, fromNs + REDIAL_NS);
             if (daemons.stream()
-                    .anyMatch(other -> other != daemon
+                    .anyMatch(other -> !other.ip.equals(daemon.ip)
                             && other.startNs <= beginNs
                             && other.stopNs > endNs
                             && !(other.startNs > daemon.stopNs && isJoining(other, daemon, lastNs))
