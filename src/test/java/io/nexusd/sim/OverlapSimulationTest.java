@@ -320,4 +320,27 @@ class OverlapSimulationTest {
         sim.up().worker("w", "j", 0);
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldWaitForSpilledOrderedJobsWhoseReplicasAreOnAFailingDisk() {
+        Simulation sim = JobDesk.mesh(1, 3, true)
+                .set("jobs.backlog-bytes", 10_000)
+                .declare("w", "j")
+                .up(0, 1);
+        Publisher publisher = sim.publisher(0, 2)
+                .with(job -> job.orderKey("k"))
+                .publish("j", 60)
+                .awaitConfirmed();
+        sim.up(2).node(1).breakDisk(true).endAfter(ofSeconds(30));
+        publisher.publish("j", 1).awaitConfirmed();
+        sim.run(ofSeconds(3));
+        sim.node(0).kill();
+        sim.run(ofSeconds(8));
+        publisher.publish("j", 1).awaitConfirmed();
+
+        Worker worker = sim.worker("w", "j", 2);
+
+        sim.await("all jobs", () -> worker.done().size() == 62);
+        assertThat(worker.done()).isEqualTo(publisher.publications());
+    }
 }

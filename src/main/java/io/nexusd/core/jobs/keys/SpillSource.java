@@ -142,7 +142,7 @@ final class SpillSource {
         private void noteSources() {
             Stream.concat(volumes.members().stream(), holders.replicatedOwners().stream())
                     .forEach(source -> answer.addSources(source.value()));
-            require(parts.disk().isFailing() || volumes.isComplete());
+            require(volumes.isComplete());
         }
 
         private boolean require(boolean condition) {
