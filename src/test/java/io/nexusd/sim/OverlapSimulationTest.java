@@ -343,4 +343,21 @@ class OverlapSimulationTest {
         sim.await("all jobs", () -> worker.done().size() == 62);
         assertThat(worker.done()).isEqualTo(publisher.publications());
     }
+
+    @Test
+    void shouldKeepALogAtAnHeirThatHasStartedWithItsClockAhead() {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.subscriber("t", 2);
+        sim.isolate(2).endAfter(ofSeconds(28));
+        sim.run(ofSeconds(8));
+        sim.publisher(0).publish("t", 3).awaitConfirmed();
+        sim.node(1).stepWallClock(ofHours(1));
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(6));
+
+        sim.node(0).stop();
+        sim.run(ofSeconds(2));
+
+        sim.checkNothingLost();
+    }
 }

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Logs and their {@link Attachment} as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
@@ -38,12 +39,15 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private final Origins origins;
     private final LogStore logs;
     private final Attachment attachment;
+    private final Supplier<ReplayLimits> ownLimits;
     private final Transfer<Parcel> transfer;
     private final Map<NodeId, Arriving> arriving = new HashMap<>();
     private final Deque<Parcel> unsent = new ArrayDeque<>();
     private final List<Parcel> unplaced = new ArrayList<>();
 
-    LogHandover(NotePeers peers, Origins origins, LogStore logs, Attachment attachment) {
+    LogHandover(
+            NotePeers peers, Origins origins, LogStore logs, Attachment attachment, Supplier<ReplayLimits> ownLimits) {
+        this.ownLimits = ownLimits;
         this.peers = peers;
         this.origins = origins;
         this.logs = logs;
@@ -118,7 +122,10 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
                 int bytes = part.getBlocksList().stream()
                         .mapToInt(block -> block.getRecords().size())
                         .sum();
-                Bequest.Builder numbered = part.toBuilder().setAttempt(id).setIndex(index++);
+                Bequest.Builder numbered = part.toBuilder()
+                        .setAttempt(id)
+                        .setIndex(index++)
+                        .setAgedThrough(logs.agedThrough(part.getOrigin(), ownLimits.get()));
                 Note note = Note.newBuilder()
                         .setBequest(numbered.setLast(sources.isEmpty()))
                         .build();
@@ -168,7 +175,8 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         }
     }
 
-    void onPart(NodeId from, Bequest part, ReplayLimits limits) {
+    void onPart(NodeId from, Bequest part) {
+        ReplayLimits limits = ownLimits.get();
         if (part.getIndex() == 0) {
             arriving.put(from, new Arriving());
             arriving.get(from).attempt = part.getAttempt();
@@ -193,6 +201,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         if (part.getLast()) {
             arriving.remove(from);
             logs.inherited().putAll(parcel.logs);
+            parcel.logs.keySet().forEach(origin -> logs.setAgedThrough(origin, part.getAgedThrough(), limits));
             origins.onInherited(parcel.logs.keySet());
         }
         peers.send(from, Note.newBuilder().setInherited(part.getAttempt()));

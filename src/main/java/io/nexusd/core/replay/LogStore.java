@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +36,14 @@ final class LogStore {
 
     private record Request(NodeId from, Fetch fetch, long untilNs) {}
 
+    /** How much older the numbers of an inherited log look than its messages are. */
+    private record Lag(long byNs, long untilNs) {}
+
     private final NotePeers peers;
     private final MeshClock clock;
     private final BiPredicate<NodeId, List<String>> isRouted;
     private final Map<String, OriginLog> inherited = new LinkedHashMap<>();
+    private final Map<String, Lag> lags = new HashMap<>();
     private final List<Request> waiting = new ArrayList<>();
     /** Fetches that were answered as complete just now, perhaps by an interest that an outdated one is about to replace. */
     private final Deque<Request> completed = new ArrayDeque<>();
@@ -124,12 +129,13 @@ final class LogStore {
     void trim(ReplayLimits limits, Predicate<String> keepsAge) {
         completed.removeIf(request -> request.untilNs() - clock.nowNs() <= 0);
         long oldest = clock.ago(limits.logAgeNs());
+        lags.values().removeIf(lag -> lag.untilNs() - clock.nowNs() <= 0);
         if (!keepsAge.test(peers.self().value())) {
             own.removeThrough(oldest);
         }
         inherited.forEach((origin, log) -> {
             if (!keepsAge.test(origin)) {
-                log.removeThrough(oldest);
+                log.removeThrough(agedThrough(origin, limits));
             }
         });
         shrink(limits);
@@ -154,5 +160,19 @@ final class LogStore {
 
     static long bytes(Collection<OriginLog> logs) {
         return logs.isEmpty() ? 0 : logs.stream().mapToLong(OriginLog::bytes).sum();
+    }
+
+    /** The number up to which the messages of a log are too old. */
+    long agedThrough(String origin, ReplayLimits limits) {
+        return clock.ago(limits.logAgeNs())
+                - (lags.containsKey(origin) ? lags.get(origin).byNs() : 0);
+    }
+
+    /** Takes that number from the last holder of a log, which states 0 up to release 0.4. */
+    void setAgedThrough(String origin, long number, ReplayLimits limits) {
+        long byNs = clock.ago(limits.logAgeNs()) - number;
+        if (number > 0 && byNs > NotePeers.PATIENCE_NS) {
+            lags.put(origin, new Lag(byNs, clock.nowNs() + limits.logAgeNs()));
+        }
     }
 }

@@ -103,7 +103,7 @@ public final class ReplayNode {
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
         this.attachment = attachment;
-        handover = new LogHandover(peers, origins, logs, attachment);
+        handover = new LogHandover(peers, origins, logs, attachment, () -> this.limits);
         readings = new ClockReadings(peers);
         trimmedNs = clock.nowNs();
         aloneNs = trimmedNs;
@@ -337,7 +337,7 @@ public final class ReplayNode {
                 news.witnesses.onPage(note.getPage().getId());
                 reads.onPage(from, note.getPage());
             }
-            case BEQUEST -> handover.onPart(from, note.getBequest(), limits);
+            case BEQUEST -> handover.onPart(from, note.getBequest());
             case INHERITED -> handover.onTaken(from, note.getInherited());
             default -> {}
         }
