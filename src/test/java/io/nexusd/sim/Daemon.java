@@ -50,7 +50,7 @@ final class Daemon {
     /** Null unless it has held more than its budget. */
     String overdraft;
 
-    /** What it held when its drain began, and at its end. */
+    /** What it held when its drain began, when others ended during it, and at its end. */
     Contents held = Contents.NONE;
 
     /** The part of that which no other running daemon held at its end. Of a sidecar, only logs count as copies. */
@@ -144,6 +144,11 @@ final class Daemon {
         stopNs = Math.min(stopNs, endNs);
         held = held.with(Contents.of(sim, this));
         heldAlone = withoutCopies(held);
+        // A draining node may take over and pass on what it had neither at the beginning nor at the end.
+        sim.daemons.values().stream()
+                .filter(other -> other.draining != null && other.end == null)
+                .forEach(other -> other.held =
+                        other.held.with(new Contents(Contents.of(sim, other).messages(), Set.of(), Set.of())));
         if (wasKilled() && sim.nodes().stream().anyMatch(SimNode::isDraining)) {
             // Its last answers are still on their way, and a draining node removes the jobs that they confirm.
             Contents messages = new Contents(held.messages(), Set.of(), Set.of());

@@ -158,12 +158,26 @@ final class ModelName {
         boolean isLogged = message.origin.stopNs > dueNs
                 && dueNs - message.sentNs < LOGGED_NS
                 && servers.isUndivided(0, dueNs)
-                && servers.ended(0, dueNs).stream().allMatch(servers::hasSuccessor);
+                && servers.ended(0, dueNs).stream()
+                        .allMatch(server -> servers.hasSuccessor(server) && !hasEndedWithItsSidecar(all, server));
         long lastVisitNs = Objects.requireNonNullElse(visitsNs.floor(message.sentNs), 0L);
         boolean hasName = servers.daemons().stream()
                 .filter(daemon -> daemon.endNs >= lastVisitNs && daemon.stopNs <= message.sentNs)
                 .allMatch(daemon -> servers.hasSaved(daemon) || servers.hasSuccessor(daemon));
         return isLogged || (hasName && hasArrived && (isStored || (isUndivided && ended.isEmpty())));
+    }
+
+    /** A sidecar stores the name at one server. Both have ended with it, before another server could get it. */
+    private static boolean hasEndedWithItsSidecar(Reach all, Daemon server) {
+        return server.wasKilled()
+                && hasHeldTheName(server)
+                && all.ended(server.endNs, server.endNs + Reach.REDIAL_NS).stream()
+                        .anyMatch(other -> other.isSidecar && other.wasKilled() && hasHeldTheName(other));
+    }
+
+    private static boolean hasHeldTheName(Daemon ended) {
+        return ended.heldAlone.sessions().stream()
+                .anyMatch(key -> key.toString().startsWith("n"));
     }
 
     /** While a server is down, the name may be only on its disk. */
