@@ -13,6 +13,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ public final class JobStore {
     /** The jobs that have left the memory for the disk, until that is committed. A standby still needs them. */
     private final Map<Job, JobCopy> stowing = new LinkedHashMap<>();
 
+    private final List<Job> loading = new ArrayList<>();
     private Consumer<Job> onFound = job -> {};
     private long chargedBytes;
     private long stowingBytes;
@@ -147,23 +149,31 @@ public final class JobStore {
         hasLoadedDoubts |=
                 (mayRun && (queue == null || queue.jobs(State.UNCERTAIN).isEmpty()))
                         || (copy.status().hasLease() && copy.status().lease().holder() == 0);
-        boolean waits = row == 0 && awaitsStandby(copy);
+        boolean waits = row == 0 && awaitsDurability(copy);
         Job job = insert(copy, Transition.LOAD, mayRun ? State.UNCERTAIN : waits ? State.UNCONFIRMED : null, row);
         if (row != 0) {
             onFound.accept(job);
         } else if (waits) {
-            replicator.whenReceived(() -> {
-                if (job.state == State.UNCONFIRMED) {
-                    confirm(job);
-                }
-            });
+            loading.add(job);
         }
     }
 
-    /** A standby that takes a job for spilled would start it without asking the workers. An ordered one waits in its fetch instead. */
-    private boolean awaitsStandby(JobCopy loaded) {
-        return replicator.node().isPresent()
-                && !peers.isDraining(self)
+    /** Gives the jobs that have returned from the spill to the workers, once disk and standby know that. */
+    void confirmLoads() {
+        if (!loading.isEmpty()) {
+            List<Job> loaded = List.copyOf(loading);
+            loading.clear();
+            durability.await(
+                    Durability.Scope.ADDITIONS,
+                    outcome -> loaded.stream()
+                            .filter(job -> job.state == State.UNCONFIRMED)
+                            .forEach(this::confirm));
+        }
+    }
+
+    /** A later owner that takes a job for spilled would start it without asking the workers. An ordered one waits in its fetch instead. */
+    private boolean awaitsDurability(JobCopy loaded) {
+        return !peers.isDraining(self)
                 && !loaded.status().hasLease()
                 && get(loaded.id()) == null
                 && OrderKey.of(loaded.message()) == null;

@@ -373,4 +373,15 @@ class PagingTest extends JobFixture {
         standby.catchUp();
         assertThat(store.queue(GROUP).availableFor(SELF)).isOne();
     }
+
+    @Test
+    void shouldOfferALoadedJobOnlyAfterTheCommit() {
+        spill(1, GROUP, JobStatus.NEW);
+        readPages(true, () -> disk.hangs = !store.isEmpty());
+        assertThat(store.queue(GROUP).availableFor(SELF)).isZero();
+
+        disk.hangs = false;
+        load();
+        assertThat(store.queue(GROUP).availableFor(SELF)).isOne();
+    }
 }
