@@ -264,11 +264,11 @@ public final class Replication implements Replicator, Standby.Source {
         }
     }
 
-    /** A draining member whose disk is the only other one. It keeps its replicas while it is away. */
+    /** A draining member whose disk is the only other one, or the only one with room. It keeps its replicas while it is away. */
     private Optional<NodeId> lastDisk() {
         NodeId last = null;
         for (NodeId member : volumes.get().members()) {
-            if (peers.canStandBy(member)) {
+            if (peers.canStandBy(member) && !standby.hasDeclined(member)) {
                 return Optional.empty();
             }
             last = peers.isDraining(member)

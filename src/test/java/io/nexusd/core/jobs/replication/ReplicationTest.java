@@ -359,4 +359,19 @@ class ReplicationTest extends JobFixture {
                         .filter(member -> sentTo(member).stream().anyMatch(Note::getDiscard)))
                 .containsExactly(new NodeId(released));
     }
+
+    @Test
+    void shouldTurnToADrainingDiskWhenTheOthersDecline() {
+        NodeId other = server("b");
+        volumes.members.add(other);
+        peers.onDraining(peer);
+        add(job());
+        replication.whenCopied(confirmed::add);
+        assertThat(notes(other)).isNotEmpty();
+
+        replication.onVerdict(other, Wire.Verdict.getDefaultInstance());
+        acknowledge(peer, true);
+
+        assertThat(confirmed).containsExactly(Kept.ON_DISK);
+    }
 }
