@@ -360,4 +360,22 @@ class OverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldNotAwaitAReplacedDiskUnderAnEarlierProcess() {
+        Simulation sim = spilling(2);
+        sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 15).awaitConfirmed();
+        sim.nodes().forEach(SimNode::vanish);
+        sim.slow(sim.select(0), sim.select(1), ofMillis(100));
+        sim.nodes().forEach(SimNode::start);
+        sim.await("their meeting", () -> sim.node(1).isStarted() && sim.node(1).members() == 1);
+        sim.run(ofMillis(300));
+        sim.node(1).vanish();
+        sim.node(0).loseDisk();
+        sim.heal();
+
+        sim.up().worker("w", "j", 1);
+
+        sim.checkNothingLost();
+    }
 }

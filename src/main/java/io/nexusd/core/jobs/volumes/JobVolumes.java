@@ -363,7 +363,7 @@ public final class JobVolumes implements Replication.Volumes {
     public Stream<String> dismissed() {
         return volumes.all().stream()
                 .filter(volume -> volume.isCleared && !volume.wasSeen)
-                .map(volume -> volume.row.getLast().getProcess());
+                .flatMap(Volume::processes);
     }
 
     /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk. */

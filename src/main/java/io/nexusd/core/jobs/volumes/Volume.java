@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.volumes;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.StoredVolume;
 import io.nexusd.proto.jobs.VolumeHello;
+import java.util.stream.Stream;
 
 /** What this node knows of the data directory of another one. Not thread-safe. */
 final class Volume {
@@ -56,5 +57,10 @@ final class Volume {
     /** Whether this node has learned which of its spilled jobs that one has taken. */
     boolean isMerged() {
         return isPresent() ? hello.getKnowsYou() && appliedHint >= hello.getTakenThrough() : !row.getAhead();
+    }
+
+    /** Those that this node has met, the latest first. */
+    Stream<String> processes() {
+        return Stream.concat(Stream.of(row.getLast().getProcess()), row.getEarlierProcessesList().stream());
     }
 }

@@ -27,6 +27,8 @@ final class VolumeTable {
     /** Nodes that end within this time have ended together. */
     private static final long TOGETHER_NS = 2_000_000_000L;
 
+    private static final int MAX_EARLIER = 8;
+
     private final NotePeers peers;
     private final JobDisk disk;
     private final JobEffects effects;
@@ -131,6 +133,7 @@ final class VolumeTable {
                             peers.clock().nowNs()));
         }
         Volume volume = get(id);
+        noteEarlier(volume, node);
         volume.node = node;
         volume.wasSeen = true;
         volume.isCleared = false;
@@ -144,6 +147,15 @@ final class VolumeTable {
                 .setEndedAt(0);
         store(volume);
         return volume;
+    }
+
+    /** The claim for the keys of a group may still name such a process. */
+    private static void noteEarlier(Volume volume, NodeId present) {
+        String last = volume.row.getLast().getProcess();
+        if (!last.isEmpty() && !last.equals(present.value())) {
+            List<String> earlier = volume.processes().limit(MAX_EARLIER).toList();
+            volume.row.clearEarlierProcesses().addAllEarlierProcesses(earlier);
+        }
     }
 
     /** The volumes that are away, and whose node had a name. */
