@@ -5,17 +5,12 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.client.Subscribe;
-import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Stores;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,34 +193,6 @@ class OverlapSimulationTest {
         assertThat(second.started()).isEmpty();
     }
 
-    private static Application visit(Simulation sim, List<SubscriptionEvent> events) {
-        Application visitor = sim.application(0);
-        Subscribe options =
-                Subscribe.to("t").durable("name").awaitInterest(ofSeconds(3)).onEvent(events::add);
-        assertThat(visitor.call(client ->
-                                client.subscribeAsync(options, message -> {}).toCompletableFuture())
-                        .isDone())
-                .isFalse();
-        return visitor;
-    }
-
-    @Test
-    void shouldKeepTheGapOfANameWhoseHolderEndsWhileItAwaitsInterest() {
-        Simulation sim = new Simulation(1, 2).up();
-        List<SubscriptionEvent> events = new ArrayList<>();
-        // The search for the name takes one round trip, and the wait for interest a second one.
-        sim.slow(List.of(sim.node(0)), List.of(sim.node(1)), Duration.ofMillis(300));
-        Application first = visit(sim, events);
-        sim.run(ofSeconds(1));
-        first.host.exit();
-        sim.run(ofSeconds(5));
-        assertThat(events).isEmpty();
-
-        visit(sim, events);
-        sim.run(ofSeconds(5));
-        assertThat(events).hasAtLeastOneElementOfType(SubscriptionEvent.Gap.class);
-    }
-
     @Test
     void shouldNotPurgeAgainWhenAFrozenNodePassesTheCommandOn() {
         Simulation sim = JobDesk.mesh(1, 6, false)
@@ -243,26 +210,6 @@ class OverlapSimulationTest {
 
         sim.worker("w", "j", 0);
         sim.checkNothingLost();
-    }
-
-    @Test
-    void shouldCatchUpOnAFilterThatTheReplicaOfASessionLacked() {
-        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
-        sim.node(2).set("node.role", "sidecar");
-        MqttDevice before = sim.up(0, 2).mqtt(2);
-        before.connect("device");
-        sim.isolate(0);
-        sim.node(1).start();
-        before.subscribe("t");
-        sim.run(ofSeconds(8));
-        before.disconnect();
-        MqttDevice after = sim.mqtt(0);
-        assertThat(after.connect("device").isSessionPresent()).isTrue();
-        sim.node(0).client().publish("t", "during the cut");
-
-        sim.heal();
-
-        sim.await("the message", () -> after.texts().contains("during the cut"));
     }
 
     private static boolean ownsJobs(SimNode node) {
@@ -283,22 +230,6 @@ class OverlapSimulationTest {
 
         assertThat(sim.runUntil(() -> ownsJobs(sim.node(0)), ofSeconds(10))).isFalse();
         sim.worker("w", "j", 0);
-        sim.checkNothingLost();
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void shouldDeliverWhatPrecedesTheFirstRetainedMessageOfALateSidecar(int seed) {
-        Simulation sim = new Simulation(seed, 3);
-        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
-        sim.up(0, 1).subscriber("news", 0);
-        sim.subscriber("news", 1);
-        sim.worker("w", "j", 0);
-        Fault cut = sim.blockDials(sim.select(2), sim.select(0, 1));
-        sim.node(2).start();
-        sim.publisher(2).publish("news", 3).retain("state").publish("news", 3);
-        cut.last(ofSeconds(4));
-
         sim.checkNothingLost();
     }
 
@@ -342,23 +273,6 @@ class OverlapSimulationTest {
 
         sim.await("all jobs", () -> worker.done().size() == 62);
         assertThat(worker.done()).isEqualTo(publisher.publications());
-    }
-
-    @Test
-    void shouldKeepALogAtAnHeirThatHasStartedWithItsClockAhead() {
-        Simulation sim = new Simulation(1, 3).up();
-        sim.subscriber("t", 2);
-        sim.isolate(2).endAfter(ofSeconds(28));
-        sim.run(ofSeconds(8));
-        sim.publisher(0).publish("t", 3).awaitConfirmed();
-        sim.node(1).stepWallClock(ofHours(1));
-        sim.node(1).kill().start();
-        sim.run(ofSeconds(6));
-
-        sim.node(0).stop();
-        sim.run(ofSeconds(2));
-
-        sim.checkNothingLost();
     }
 
     @Test

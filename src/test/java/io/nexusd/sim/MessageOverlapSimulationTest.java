@@ -1,0 +1,100 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.client.Subscribe;
+import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Subscriptions and sessions through a fault that falls into the recovery from another one. */
+@Simulated
+class MessageOverlapSimulationTest {
+    private static Application visit(Simulation sim, List<SubscriptionEvent> events) {
+        Application visitor = sim.application(0);
+        Subscribe options =
+                Subscribe.to("t").durable("name").awaitInterest(ofSeconds(3)).onEvent(events::add);
+        assertThat(visitor.call(client ->
+                                client.subscribeAsync(options, message -> {}).toCompletableFuture())
+                        .isDone())
+                .isFalse();
+        return visitor;
+    }
+
+    @Test
+    void shouldKeepTheGapOfANameWhoseHolderEndsWhileItAwaitsInterest() {
+        Simulation sim = new Simulation(1, 2).up();
+        List<SubscriptionEvent> events = new ArrayList<>();
+        // The search for the name takes one round trip, and the wait for interest a second one.
+        sim.slow(List.of(sim.node(0)), List.of(sim.node(1)), Duration.ofMillis(300));
+        Application first = visit(sim, events);
+        sim.run(ofSeconds(1));
+        first.host.exit();
+        sim.run(ofSeconds(5));
+        assertThat(events).isEmpty();
+
+        visit(sim, events);
+        sim.run(ofSeconds(5));
+        assertThat(events).hasAtLeastOneElementOfType(SubscriptionEvent.Gap.class);
+    }
+
+    @Test
+    void shouldCatchUpOnAFilterThatTheReplicaOfASessionLacked() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(2).set("node.role", "sidecar");
+        MqttDevice before = sim.up(0, 2).mqtt(2);
+        before.connect("device");
+        sim.isolate(0);
+        sim.node(1).start();
+        before.subscribe("t");
+        sim.run(ofSeconds(8));
+        before.disconnect();
+        MqttDevice after = sim.mqtt(0);
+        assertThat(after.connect("device").isSessionPresent()).isTrue();
+        sim.node(0).client().publish("t", "during the cut");
+
+        sim.heal();
+
+        sim.await("the message", () -> after.texts().contains("during the cut"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldDeliverWhatPrecedesTheFirstRetainedMessageOfALateSidecar(int seed) {
+        Simulation sim = new Simulation(seed, 3);
+        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
+        sim.up(0, 1).subscriber("news", 0);
+        sim.subscriber("news", 1);
+        sim.worker("w", "j", 0);
+        Fault cut = sim.blockDials(sim.select(2), sim.select(0, 1));
+        sim.node(2).start();
+        sim.publisher(2).publish("news", 3).retain("state").publish("news", 3);
+        cut.last(ofSeconds(4));
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldKeepALogAtAnHeirThatHasStartedWithItsClockAhead() {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.subscriber("t", 2);
+        sim.isolate(2).endAfter(ofSeconds(28));
+        sim.run(ofSeconds(8));
+        sim.publisher(0).publish("t", 3).awaitConfirmed();
+        sim.node(1).stepWallClock(ofHours(1));
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(6));
+
+        sim.node(0).stop();
+        sim.run(ofSeconds(2));
+
+        sim.checkNothingLost();
+    }
+}
