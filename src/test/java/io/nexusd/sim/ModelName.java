@@ -158,21 +158,23 @@ final class ModelName {
         boolean isLogged = message.origin.stopNs > dueNs
                 && dueNs - message.sentNs < LOGGED_NS
                 && servers.isUndivided(0, dueNs)
-                && servers.ended(0, dueNs).stream()
-                        .allMatch(server -> servers.hasSuccessor(server) && !hasEndedWithItsSidecar(all, server));
+                && servers.ended(0, dueNs).stream().allMatch(server -> hasPassedOnTheName(all, server));
         long lastVisitNs = Objects.requireNonNullElse(visitsNs.floor(message.sentNs), 0L);
         boolean hasName = servers.daemons().stream()
                 .filter(daemon -> daemon.endNs >= lastVisitNs && daemon.stopNs <= message.sentNs)
-                .allMatch(daemon -> servers.hasSaved(daemon) || servers.hasSuccessor(daemon));
+                .allMatch(daemon -> servers.hasSaved(daemon) || hasPassedOnTheName(all, daemon));
         return isLogged || (hasName && hasArrived && (isStored || (isUndivided && ended.isEmpty())));
     }
 
-    /** A sidecar stores the name at one server. Both have ended with it, before another server could get it. */
-    private static boolean hasEndedWithItsSidecar(Reach all, Daemon server) {
-        return server.wasKilled()
-                && hasHeldTheName(server)
-                && all.ended(server.endNs, server.endNs + Reach.REDIAL_NS).stream()
-                        .anyMatch(other -> other.isSidecar && other.wasKilled() && hasHeldTheName(other));
+    /** A name is on one disk. Its other copy is in the memory of a standby or of its sidecar, which must last until the takeover. */
+    private static boolean hasPassedOnTheName(Reach all, Daemon server) {
+        return all.ofServers().hasSuccessor(server)
+                && !(server.wasKilled()
+                        && hasHeldTheName(server)
+                        && all.ended(server.endNs, server.endNs + 2 * Reach.REDIAL_NS).stream()
+                                .anyMatch(other -> !other.equals(server)
+                                        && other.wasKilled()
+                                        && (!other.isSidecar || hasHeldTheName(other))));
     }
 
     private static boolean hasHeldTheName(Daemon ended) {
