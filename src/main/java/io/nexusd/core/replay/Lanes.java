@@ -115,6 +115,12 @@ public final class Lanes {
         return lanes.containsKey(origin);
     }
 
+    /** Whether there is a lane for an origin, unless its log has turned out to end before it. */
+    public boolean mayFind(String origin) {
+        Lane lane = lanes.get(origin);
+        return lane != null && !(lane.state == State.CAUGHT_UP && lane.through == lane.start);
+    }
+
     /** Whether live messages have to wait. */
     public boolean isActive() {
         return !lanes.isEmpty() && lanes.values().stream().anyMatch(lane -> lane.state != State.AWAY);

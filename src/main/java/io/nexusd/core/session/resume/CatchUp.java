@@ -568,7 +568,7 @@ public final class CatchUp {
     /** The position after everything that was written. */
     public Position position() {
         Position position = cursor.position(node);
-        if (!formerHome.isEmpty() && (state.lacksSurvey() || lanes.has(formerHome))) {
+        if (!formerHome.isEmpty() && (state.lacksSurvey() || lanes.mayFind(formerHome))) {
             position = position.after(Map.of(formerHome, cursor.from(formerHome)));
         }
         return unreported.isEmpty() ? position : position.with(Position.Flag.INEXACT);
