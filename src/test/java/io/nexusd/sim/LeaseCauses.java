@@ -63,7 +63,7 @@ final class LeaseCauses {
                         hasLostItsRecord(job, last, next, holders))
                 || excuses.apply(
                         "repeated job: of two servers, the one that was killed first returned alone",
-                        reach.ofServers().hasReturnedStale(last.startNs(), next.startNs()))
+                        reach.ofServers().hasReturnedStale(job.sentNs, next.startNs()))
                 || excuses.apply(
                         "repeated job: a broken disk did not record its end",
                         timeline.any(
