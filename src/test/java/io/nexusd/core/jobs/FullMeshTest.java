@@ -46,7 +46,7 @@ class FullMeshTest {
             }
             mesh.pass(5 * SECOND);
 
-            assertThat(mesh.open()).isEqualTo(size * jobsEach);
+            assertThat(mesh.open()).isEqualTo((long) size * jobsEach);
             assertThat(mesh.nodes.stream().map(each -> each.node.copies()))
                     .as(
                             "jobs and replicas: %s",
