@@ -292,4 +292,25 @@ class OverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldRepeatAClaimForAnOwnerThatReturnsAfterIt() {
+        Simulation sim = JobDesk.mesh(1, 2, true)
+                .set("jobs.standby", false)
+                .declare("w", "j")
+                .up();
+        Worker worker =
+                sim.worker("w", "j", options -> options.concurrency(1), 0, 1).takes(ofSeconds(25));
+        Worker other = sim.worker("w", "j", 1);
+        sim.run(ofSeconds(6));
+        sim.publisher(0).publish("j", 1);
+        sim.awaitClosely("the start", () -> !worker.started().isEmpty());
+        sim.node(0).kill();
+        sim.run(ofSeconds(8));
+
+        sim.up(0).await("the end of the handler", () -> !worker.done().isEmpty());
+
+        assertThat(other.started()).isEmpty();
+        sim.checkNothingLost();
+    }
 }

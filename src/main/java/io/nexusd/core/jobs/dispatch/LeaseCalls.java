@@ -65,6 +65,15 @@ public final class LeaseCalls {
             size = orders.size();
         }
 
+        boolean isAbsent() {
+            return asked.isEmpty() && rounds >= ROUNDS_FOR_ABSENCE;
+        }
+
+        /** A claim that no owner knows waits for the inquiry of one that is restarting. */
+        boolean isDormant() {
+            return claimant != NO_WORKER && isAbsent();
+        }
+
         void doubt() {
             rounds = 0;
             isInDoubt = true;
@@ -122,6 +131,9 @@ public final class LeaseCalls {
     }
 
     private boolean begin(Call call) {
+        if (orders + call.size > MAX_ORDERS) {
+            calls.stream().filter(Call::isDormant).toList().forEach(old -> end(old, LeaseVerdict.LEASE_OVER));
+        }
         if (orders + call.size > MAX_ORDERS) {
             call.reply.accept(LeaseVerdict.LEASE_IN_DOUBT);
             return false;
@@ -203,8 +215,10 @@ public final class LeaseCalls {
                     || (call.claimant != NO_WORKER
                             && workers.find(call.claimant).isEmpty())) {
                 end(call, LeaseVerdict.LEASE_IN_DOUBT);
-            } else if (call.asked.isEmpty() && call.rounds >= ROUNDS_FOR_ABSENCE) {
-                end(call, LeaseVerdict.LEASE_OVER);
+            } else if (call.isAbsent()) {
+                if (!call.isDormant()) {
+                    end(call, LeaseVerdict.LEASE_OVER);
+                }
             } else if (call.retryNs - nowNs <= 0 || (call.asked.isEmpty() && !call.isInDoubt)) {
                 call.retryNs = nowNs + RETRY_NS;
                 call.isInDoubt = mayMissOwners();
@@ -212,7 +226,7 @@ public final class LeaseCalls {
                 owners().forEach(owner -> ask(call, owner));
             }
         }
-        return !calls.isEmpty();
+        return !calls.stream().allMatch(Call::isDormant);
     }
 
     private boolean mayMissOwners() {
