@@ -42,6 +42,15 @@ final class LeaseCauses {
                         "repeated job: an earlier delivery waited in a frozen worker or its node",
                         wasFrozenWithIt(job, last, next))
                 || excuses.apply(
+                        "repeated job: a second run has shared its lease with the first, which was rejected",
+                        next.startNs() < last.endNs()
+                                && earlier.stream()
+                                        .anyMatch(first -> first.endNs() > last.startNs()
+                                                && first.endNs() <= next.startNs()
+                                                && !group.done
+                                                        .getOrDefault(job, List.of())
+                                                        .contains(first)))
+                || excuses.apply(
                         "repeated job: a partition during the lease",
                         timeline.any(divides, earlier.get(0).startNs() - SETTLE_NS, reportedNs))
                 || excuses.apply(

@@ -255,9 +255,12 @@ final class Reach {
                     List<Daemon> others = daemons.stream()
                             .filter(other -> other.startNs < killed.endNs && other.endNs > killed.endNs)
                             .toList();
-                    return others.size() == 1
-                            && others.get(0).endNs <= restartNs(killed) + REDIAL_NS
-                            && restartNs(others.get(0)) > restartNs(killed) + REDIAL_NS;
+                    // It cannot have met one that was still opening its directory.
+                    return !others.isEmpty()
+                            && others.stream().skip(1).allMatch(other -> other.startNs + IN_TRANSIT_NS > killed.endNs)
+                            && others.stream()
+                                    .allMatch(other -> other.endNs <= restartNs(killed) + REDIAL_NS
+                                            && restartNs(other) > restartNs(killed) + REDIAL_NS);
                 });
     }
 }
