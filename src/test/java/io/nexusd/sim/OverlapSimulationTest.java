@@ -313,4 +313,16 @@ class OverlapSimulationTest {
         assertThat(other.started()).isEmpty();
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldKeepAnInheritedDelayWhenTheClockIsSetBack() {
+        Simulation sim = new Simulation(1, 2).declare("w", "j").up(0);
+        sim.publisher(0).with(job -> job.delay(ofSeconds(20))).publish("j", 1).awaitConfirmed();
+        sim.up(1).node(0).stop();
+
+        sim.node(1).stepWallClock(ofHours(-1));
+
+        sim.worker("w", "j", 1);
+        sim.checkNothingLost();
+    }
 }

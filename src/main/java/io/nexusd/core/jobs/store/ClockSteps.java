@@ -33,7 +33,7 @@ public final class ClockSteps implements RowVisitor {
 
     public void onStep(long forwardMs) {
         isDue = true;
-        wasSetBack = forwardMs < 0;
+        wasSetBack = forwardMs < 0 && parts.disk().isOn();
         correctInMemory();
     }
 
@@ -56,7 +56,7 @@ public final class ClockSteps implements RowVisitor {
     }
 
     /**
-     * A time of day follows the clock. A delay keeps its length, unless it began before this process: a clock that was
+     * A time of day follows the clock. A delay keeps its length, unless it may come from the disk: a clock that was
      * ahead at the start has shortened that one.
      */
     private Optional<JobStatus> corrected(JobCopy job) {
