@@ -128,10 +128,9 @@ final class LogStore {
     /** Applies the limits of age and size. The logs of origins that {@code keepsAge} accepts lose nothing by age. */
     void trim(ReplayLimits limits, Predicate<String> keepsAge) {
         completed.removeIf(request -> request.untilNs() - clock.nowNs() <= 0);
-        long oldest = clock.ago(limits.logAgeNs());
         lags.values().removeIf(lag -> lag.untilNs() - clock.nowNs() <= 0);
         if (!keepsAge.test(peers.self().value())) {
-            own.removeThrough(oldest);
+            own.removeThrough(agedThrough(peers.self().value(), limits));
         }
         inherited.forEach((origin, log) -> {
             if (!keepsAge.test(origin)) {

@@ -280,7 +280,6 @@ public final class Adoption {
             List<Job> keyed = new ArrayList<>();
             for (Job job : store.select(taken -> taken.takenFrom().equals(Optional.of(origin)))) {
                 if (mustMerge(job)) {
-
                     store.forgetOrigin(job);
                     keyed.add(job);
                 } else {
