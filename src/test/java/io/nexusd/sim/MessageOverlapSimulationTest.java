@@ -97,4 +97,27 @@ class MessageOverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldContinueASessionAtASidecarWhileTheOnlyServerDrains() {
+        Simulation sim =
+                new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT).declare("w", "j");
+        sim.node(0).set("data.dir", "data");
+        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
+        MqttDevice before = sim.up().mqtt(0);
+        before.connect("device");
+        before.subscribe("t");
+        sim.publisher(0).publish("j", 1).awaitConfirmed();
+        sim.node(2).kill();
+        sim.node(0).drain();
+        sim.run(ofSeconds(2));
+        sim.node(1).client().publish("t", "during the drain");
+
+        MqttDevice after = sim.mqtt(1);
+
+        assertThat(after.connect("device").isSessionPresent()).isTrue();
+        sim.node(0).stop().start();
+        sim.awaitMesh().run(ofSeconds(10));
+        assertThat(after.texts()).containsExactly("during the drain");
+    }
 }

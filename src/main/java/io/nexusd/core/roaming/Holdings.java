@@ -13,13 +13,12 @@ import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +54,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
     /** A parcel comes again if its confirmation was lost. */
     private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
-    /** The sessions of a draining node that wait for an heir, by what that needs. */
-    private final Map<Capability, Deque<Parcel>> orphans = new EnumMap<>(Capability.class);
+    /** The sessions of a draining node that wait for an heir, by what that needs and by key. */
+    private final Map<Capability, Map<String, Parcel>> orphans = new EnumMap<>(Capability.class);
     /** The subscriptions that have the streams of held names. */
     private final Map<String, String> holders = new HashMap<>();
 
@@ -271,8 +270,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         if (peers.isDraining(peers.self())) {
             leaving.put(parcel.epoch().getKey(), Optional.empty());
             lastOrphan = parcel;
-            orphans.computeIfAbsent(SessionEpochs.capability(parcel.epoch()), needed -> new ArrayDeque<>())
-                    .add(parcel);
+            orphans.computeIfAbsent(SessionEpochs.capability(parcel.epoch()), needed -> new LinkedHashMap<>())
+                    .put(parcel.epoch().getKey(), parcel);
         } else {
             leaving.remove(parcel.epoch().getKey());
             adopt(parcel);
@@ -286,14 +285,33 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         return Optional.ofNullable(lastOrphan);
     }
 
+    /** Sends a session that waits for an heir to the node at which its client asks, whatever the rank of that. */
+    void offerOrphan(Title wanted, NodeId seeker) {
+        Map<String, Parcel> waiting = orphans.getOrDefault(SessionEpochs.capability(wanted), Map.of());
+        Parcel parcel = waiting.get(wanted.getKey());
+        if (parcel != null
+                && parcel.epoch().getOwner().equals(wanted.getOwner())
+                && peers.isReachable(seeker)
+                && !peers.isDraining(seeker)) {
+            transfers.send(seeker, waiting.remove(wanted.getKey()));
+        }
+    }
+
+    /** Null if there is none. */
+    private static Parcel removeFirst(Map<String, Parcel> parcels) {
+        return parcels.isEmpty()
+                ? null
+                : parcels.remove(parcels.keySet().iterator().next());
+    }
+
     /** Continues the transfers; returns whether they last. */
     boolean advance() {
         transfers.advance();
         boolean mayPlace = false;
-        for (Map.Entry<Capability, Deque<Parcel>> waiting : orphans.entrySet()) {
+        for (Map.Entry<Capability, Map<String, Parcel>> waiting : orphans.entrySet()) {
             Predicate<NodeId> suits = member -> peers.has(member, waiting.getKey());
             if (!waiting.getValue().isEmpty()) {
-                transfers.place(suits, waiting.getValue()::poll);
+                transfers.place(suits, () -> removeFirst(waiting.getValue()));
             }
             mayPlace |= !waiting.getValue().isEmpty()
                     && (peers.isAnyArriving()

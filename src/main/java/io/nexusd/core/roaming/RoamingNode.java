@@ -368,6 +368,9 @@ public final class RoamingNode {
         frontend.storedFor(epoch).stream()
                 .filter(holder -> seek.getSilentHoldersList().contains(holder.value()))
                 .forEach(holder -> frontend.takeOver(holder, epoch));
+        if (!seek.getClean()) {
+            holdings.offerOrphan(epoch, from);
+        }
         if (unanswered.size() < MAX_UNANSWERED) {
             unanswered.add(new Asked(from, seek, peers.clock().nowNs()));
         }
