@@ -35,6 +35,7 @@ import java.util.function.Predicate;
  * daemon must declare the group {@code workers/jobs}.
  */
 public final class Overload {
+    private static final int SLOW_DEVICES = 50;
     private static final int MIB = 1 << 20;
     private static final int AT_ONCE = 3;
     private static final long LIMIT_NS = TimeUnit.MINUTES.toNanos(3);
@@ -54,12 +55,17 @@ public final class Overload {
     }
 
     public static void main(String[] args) throws Exception {
-        System.out.println(new Overload(5672, 1883).run(Long.parseLong(args[0])));
+        System.out.println(new Overload(5672, 1883).run(Long.parseLong(args[0]), true));
         System.exit(0);
     }
 
     /** Returns a summary. */
     public String run(long seed) throws Exception {
+        return run(seed, false);
+    }
+
+    /** A sidecar takes no new session while its server has no room for the others, so its devices connect before the loads. */
+    private String run(long seed, boolean isSidecar) throws Exception {
         Random random = new Random(seed);
         int stalled = 20 + random.nextInt(20);
         int sleepers = 300 + random.nextInt(700);
@@ -67,8 +73,8 @@ public final class Overload {
                 () -> stalledEvents(stalled),
                 () -> stalledCalls(stalled / 2),
                 this::fanOut,
-                this::sleepers,
-                this::slowDevices,
+                () -> sleepers(isSidecar ? 0 : sleepers),
+                () -> slowDevices(isSidecar ? 0 : SLOW_DEVICES),
                 this::jobs,
                 () -> publish(60_000, i -> Message.of("order/" + i, new byte[100]), 1000)));
         Collections.shuffle(loads, random);
@@ -82,7 +88,10 @@ public final class Overload {
                 }
             });
             Future<Integer> sent = threads.submit(() -> publishSteadily(healthy));
-            connectDevices(sleepers);
+            if (isSidecar) {
+                connectSlowDevices(SLOW_DEVICES);
+                connectSleepers(sleepers);
+            }
             for (Future<?> load : loads.stream().map(threads::submit).toList()) {
                 load.get();
             }
@@ -153,18 +162,21 @@ public final class Overload {
         return null;
     }
 
-    /** They precede the loads, because a sidecar takes no new session while its server has no room for the others. */
-    private void connectDevices(int sleepers) throws IOException {
-        for (int i = 0; i < 50; i++) {
+    private void connectSlowDevices(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
             open.add(Sockets.device(mqttPort, "slow-" + i, "firmware"));
         }
-        for (int i = 0; i < sleepers; i++) {
+    }
+
+    private void connectSleepers(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
             Sockets.device(mqttPort, "sleeper-" + i, i < 100 ? "ota/" + i : "fleet/#")
                     .close();
         }
     }
 
-    private Void sleepers() {
+    private Void sleepers(int newcomers) throws IOException {
+        connectSleepers(newcomers);
         publishForSessions(1500, i -> Message.of("fleet/" + i % 10, new byte[100]), 100);
         return publishForSessions(100, i -> Message.of("ota/" + i, new byte[MIB]), 2);
     }
@@ -174,7 +186,8 @@ public final class Overload {
         return publish(count, message, window, failure -> failure.getMessage().contains("no server has room"));
     }
 
-    private Void slowDevices() {
+    private Void slowDevices(int newcomers) throws IOException {
+        connectSlowDevices(newcomers);
         return publishForSessions(2, i -> Message.of("firmware", new byte[4_000_000]), 1);
     }
 
