@@ -196,7 +196,7 @@ final class MqttSubscriber extends Receiver {
         return sim.daemons.values().stream()
                 .filter(last -> last.hasDisk && last.heldAlone.sessions().contains(key))
                 .map(last -> new Period(
-                        last.endNs,
+                        last.stopNs,
                         sim.daemons.values().stream()
                                 .filter(next -> next.ip.equals(last.ip) && next.startNs >= last.endNs)
                                 .mapToLong(next -> next.startNs)

@@ -54,7 +54,7 @@ abstract class Receiver {
         return host.name();
     }
 
-    /** The times in which its subscription was only on the disk of a stopped node. */
+    /** The times in which its subscription was only on the disk of a draining or stopped node. */
     List<Timeline.Period> outages() {
         return List.of();
     }

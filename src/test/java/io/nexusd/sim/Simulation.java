@@ -333,7 +333,7 @@ public final class Simulation {
         // After a restart, a due time follows a clock that is set back.
         runUntil(
                 () -> nodes.stream().filter(SimNode::isUp).allMatch(node -> node.metric("nexusd_jobs_delayed") == 0),
-                Duration.ofNanos(hasDisks() ? timeline.skewNs : 0),
+                Checker.LAST_NOTICE.plusNanos(hasDisks() ? timeline.skewNs : 0),
                 Checker.SETTLE);
         // Duplicates and false gaps can come after everything else.
         run(timeline.hasSilentEnd() ? Checker.LAST_NOTICE : Checker.SETTLE);
