@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * What the reserved headers of a publish ask for. A text is empty if its header is absent.
@@ -61,8 +62,10 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
     }
 
     /** The same for a message that was published just now, whose delay a step of the wall clock must not change. */
-    public JobStatus status(Envelope message, long wallMs, long nowNs) {
-        return status(isTimeOfDay(message) ? wallMs : message.timestampMs(), nowNs);
+    public JobStatus status(Envelope message, LongSupplier wallMs, LongSupplier nowNs) {
+        return dueMs == 0
+                ? JobStatus.NEW
+                : status(isTimeOfDay(message) ? wallMs.getAsLong() : message.timestampMs(), nowNs.getAsLong());
     }
 
     public boolean isTimeOfDay(Envelope message) {

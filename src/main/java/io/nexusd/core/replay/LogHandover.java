@@ -167,11 +167,11 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     }
 
     /** Makes the logs of parcels that are not complete fit beside the inherited ones. */
-    void shrink(ReplayLimits limits) {
+    void shrink() {
         if (!arriving.isEmpty()) {
             List<OriginLog> all = new ArrayList<>(logs.inherited().values());
             arriving.values().forEach(parcel -> all.addAll(parcel.logs.values()));
-            LogStore.shrink(all, limits.inheritedBytes());
+            LogStore.shrink(all, ownLimits.get().inheritedBytes());
         }
     }
 
@@ -195,7 +195,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
             parcel.logs
                     .computeIfAbsent(part.getOrigin().intern(), origin -> new OriginLog(new Store(origin)))
                     .inherit(part, limits.inheritedBytes(), peers.clock().nowNs());
-            shrink(limits);
+            shrink();
         }
         parcel.parts++;
         if (part.getLast()) {

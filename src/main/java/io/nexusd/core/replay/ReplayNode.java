@@ -112,7 +112,7 @@ public final class ReplayNode {
     /** Changes the limits. Logs that are larger lose messages at once. */
     public void setLimits(ReplayLimits changed) {
         limits = changed;
-        handover.shrink(changed);
+        handover.shrink();
         logs.shrink(changed);
     }
 

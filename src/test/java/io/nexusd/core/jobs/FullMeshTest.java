@@ -4,8 +4,10 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.sim.Seeds;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -14,13 +16,13 @@ class FullMeshTest {
     private static final int JOB_BYTES = 130 * 1024;
     private static final int BACKLOG_JOBS = 24;
 
-    static IntStream seeds() {
-        return IntStream.rangeClosed(1, Integer.getInteger("nexusd.seeds", 60));
+    static LongStream seeds() {
+        return Seeds.of(60);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void shouldReplicateAllJobsThatFitIntoTheBacklogs(int seed) {
+    void shouldReplicateAllJobsThatFitIntoTheBacklogs(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         JobMesh mesh = new JobMesh();
         mesh.rules.declare(GROUP, "");

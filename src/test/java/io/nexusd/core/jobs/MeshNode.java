@@ -97,8 +97,7 @@ final class MeshNode {
                 .toList());
         disk.rows(Table.VOLUMES).forEach(node.volumes()::restore);
         disk.rows(Table.REPLICA_OWNERS).forEach(node.volumes()::restore);
-        found.storeProcess();
-        node.volumes().begin(found.generation());
+        node.onRestored();
         disk.rows(Table.KEY_HOLDERS).forEach(node.keyed()::restore);
         node.keyed().onRestored();
         disk.rows(Table.JOB_IDS).forEach(node.keyed()::restore);

@@ -216,7 +216,7 @@ public final class LeaseCalls {
                             && workers.find(call.claimant).isEmpty())) {
                 end(call, LeaseVerdict.LEASE_IN_DOUBT);
             } else if (call.isAbsent()) {
-                if (!call.isDormant()) {
+                if (call.claimant == NO_WORKER) {
                     end(call, LeaseVerdict.LEASE_OVER);
                 }
             } else if (call.retryNs - nowNs <= 0 || (call.asked.isEmpty() && !call.isInDoubt)) {

@@ -153,8 +153,7 @@ public final class Submitter {
     }
 
     private JobStatus statusNow(PendingPublish publish) {
-        return publish.options.status(
-                publish.message, parts.disk().wallMs(), peers.clock().nowNs());
+        return publish.options.status(publish.message, parts.disk()::wallMs, peers.clock()::nowNs);
     }
 
     /** Takes verdicts, the result of a search, or the outcome of a delivery. */

@@ -115,13 +115,7 @@ public final class Adoption {
                 returned.stream().mapToLong(job -> Job.bytes(job.message())).sum();
         long maxBytes = copies.bytes() + freed + Math.min(roomBytes, allowed - copies.bytes());
         if (copies.bytes() > maxBytes && !jobs.isEmpty() && !disk.isOn() && copies.expects(owner, note)) {
-            // Otherwise two owners could each fill half of the room, and neither would get a standby.
-            evict(
-                    maxBytes,
-                    other -> !other.equals(owner)
-                            && vacancies.hasDeclined(other)
-                            && !copies.wereComplete(other)
-                            && !presumedDead.contains(other));
+            evictIncomplete(owner, maxBytes);
         }
         boolean isKept = !isSidecarOfServers()
                 && copies.apply(owner, note, jobs, maxBytes, peers.clock().nowNs());
@@ -140,8 +134,24 @@ public final class Adoption {
                 .setKeptJobs(isKept ? 0 : copies.confirmed(owner));
         if (note.getVolume().isEmpty()) {
             peers.send(owner, Note.newBuilder().setCopied(copied));
-            return;
+        } else {
+            storeAndAnswer(owner, note, copied);
         }
+    }
+
+    /** Two owners could otherwise each fill half of the room, and neither would get a standby. */
+    private void evictIncomplete(NodeId spared, long maxBytes) {
+        evict(
+                maxBytes,
+                other -> !other.equals(spared)
+                        && vacancies.hasDeclined(other)
+                        && !copies.wereComplete(other)
+                        && !presumedDead.contains(other));
+    }
+
+    /** Writes the spilled jobs of a note, and sends the verdict after the commit. */
+    private void storeAndAnswer(NodeId owner, Copy note, Verdict.Builder copied) {
+        boolean isKept = copied.getAccepted();
         boolean isWritten = isKept && disk.takesReplicas() && copies.areStored(owner);
         List<JobCopy> spilled = disk.takesReplicas()
                 ? JobCodec.decode(note.getSpilled(), peers.clock().nowNs())

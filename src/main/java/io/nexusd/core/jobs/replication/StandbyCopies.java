@@ -108,7 +108,7 @@ final class StandbyCopies {
                 put(kept, id, nowNs);
             }
         }
-        if (!note.getFirst() && note.getSerial() != kept.serial + 1) {
+        if (!expects(owner, note)) {
             return false;
         }
         if (note.getFirst()) {

@@ -78,7 +78,7 @@ final class JobPublishes {
             int index,
             JobBatch batch) {
         Packed message = Packed.of(envelope);
-        JobStatus status = options.status(envelope, System.currentTimeMillis(), System.nanoTime());
+        JobStatus status = options.status(envelope, System::currentTimeMillis, System::nanoTime);
         String principal =
                 envelope.sender().jobs().isLimited() ? envelope.sender().principal() : "";
         boolean isKept = false;
