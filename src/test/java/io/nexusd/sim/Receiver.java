@@ -54,7 +54,7 @@ abstract class Receiver {
         return host.name();
     }
 
-    /** The times in which its subscription was only on the disk of a draining or stopped node. */
+    /** The times in which its subscription was only on the disk of a draining or stopped node, or its client dialed silent machines. */
     List<Timeline.Period> outages() {
         return List.of();
     }

@@ -11,6 +11,9 @@ import java.util.List;
 public final class Subscriber extends Receiver {
     static final Duration INTEREST_WAIT = Duration.ofSeconds(5);
 
+    /** How long the client waits for a silent address. */
+    private static final long DIAL_NS = 5 * Reach.SECOND;
+
     /** An event that reports a loss, and the daemon that has sent it. */
     record Gap(SubscriptionEvent event, Daemon reporter, long atNs) {
         /** The id of the node whose messages are missing; empty if it names none. */
@@ -30,6 +33,8 @@ public final class Subscriber extends Receiver {
 
     private final List<SubscriptionEvent> events = new ArrayList<>();
     private final Application application;
+    private final List<Timeline.Period> searches = new ArrayList<>();
+    private long interruptedNs;
 
     Subscriber(Simulation sim, Application application, String filter) {
         super(sim, application.host, filter);
@@ -56,9 +61,31 @@ public final class Subscriber extends Receiver {
         events.add(event);
         if (event instanceof SubscriptionEvent.Gap || event instanceof SubscriptionEvent.Dropped) {
             reported.add(new Gap(event, application.daemon(), sim.world.nowNs()));
+        } else if (event instanceof SubscriptionEvent.Interrupted) {
+            interruptedNs = sim.world.nowNs();
+        } else if (event instanceof SubscriptionEvent.Resumed
+                && sim.world.nowNs() - interruptedNs >= DIAL_NS
+                && hasMetSilence()) {
+            searches.add(new Timeline.Period(interruptedNs, sim.world.nowNs() - DIAL_NS));
         }
         machines.add(application.daemon().ip);
         sim.world.journal().add(name(), event + " at " + host.lastSender());
+    }
+
+    /** Whether a machine was off or frozen since the last interruption. */
+    private boolean hasMetSilence() {
+        Reach reach = new Reach(sim);
+        return sim.daemons.values().stream()
+                .anyMatch(daemon -> (daemon.end == Timeline.Kind.VANISH && reach.restartNs(daemon) > interruptedNs)
+                        || sim.timeline.any(
+                                span -> span.kind == Timeline.Kind.PAUSE && span.touches(daemon.ip),
+                                interruptedNs,
+                                sim.world.nowNs()));
+    }
+
+    @Override
+    List<Timeline.Period> outages() {
+        return searches;
     }
 
     public List<SubscriptionEvent> events() {
