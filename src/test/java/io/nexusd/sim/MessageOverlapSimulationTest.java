@@ -120,4 +120,19 @@ class MessageOverlapSimulationTest {
         sim.awaitMesh().run(ofSeconds(10));
         assertThat(after.texts()).containsExactly("during the drain");
     }
+
+    @Test
+    void shouldReportWhatALostOriginHasPublishedSinceWhenASubscriberMovesToItsSide() {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("t", 1, 2);
+        Publisher publisher = sim.publisher(0).publish("t", 1).awaitConfirmed();
+        sim.cut(sim.select(0), sim.select(1));
+        sim.await("the report of the lost origin", () -> !subscriber.gaps().isEmpty());
+        publisher.publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(100));
+
+        sim.node(1).stop();
+
+        sim.check();
+    }
 }

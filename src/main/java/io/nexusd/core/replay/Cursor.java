@@ -1,14 +1,19 @@
 package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Interrupted;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Position;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /** The {@link Position} of a subscription while it receives messages. Not thread-safe. */
 public final class Cursor {
     private static final int MAX_STATED = 8;
+    private static final long LOST_NS = TimeUnit.DAYS.toNanos(1);
+
+    private record Lost(long number, long reportedAt) {}
 
     /** Changes with each message, without a new entry in the map. */
     private static final class Last {
@@ -19,6 +24,9 @@ public final class Cursor {
     private final Map<String, Long> reported;
     /** The numbers with which it began, and those of lost origins. They outlive the floor, because those messages may still be on their way to this node. */
     private final Map<String, Long> stated;
+
+    /** The lost origins that the floor has passed. They stay in the position, because the next node may be on their side of a partition. */
+    private final Map<String, Lost> lost = new BoundedMap<>(MAX_STATED);
 
     private final long start;
     private long floor;
@@ -49,6 +57,7 @@ public final class Cursor {
     }
 
     private Last begin(String source) {
+        lost.remove(source);
         Last first = new Last();
         first.number = stated.getOrDefault(source, 0L);
         return first;
@@ -59,6 +68,7 @@ public final class Cursor {
         if (from(source) > number) {
             byOrigin.computeIfAbsent(source, unknown -> new Last()).number = number;
             stated.remove(source);
+            lost.remove(source);
         }
     }
 
@@ -94,12 +104,16 @@ public final class Cursor {
             reported.put(source, clock);
         } else {
             reported.remove(source);
+            lost.remove(source);
         }
     }
 
     /** Replaces the entries up to a number, which the subscription must have passed for every origin. */
     public void raiseFloor(long number) {
         if (number > floor) {
+            if (!reported.isEmpty() || !lost.isEmpty()) {
+                keepLost(number);
+            }
             floor = number;
             if (!reported.isEmpty()) {
                 rememberLost();
@@ -108,6 +122,16 @@ public final class Cursor {
             reported.values().removeIf(clock -> clock <= number);
             last = null;
         }
+    }
+
+    private void keepLost(long newFloor) {
+        lost.values().removeIf(one -> newFloor - one.reportedAt() > LOST_NS);
+        reported.forEach((source, clock) -> {
+            long number = lost.containsKey(source) ? lost.get(source).number() : from(source);
+            if (number < clock && number <= newFloor) {
+                lost.put(source, new Lost(number, clock));
+            }
+        });
     }
 
     /** A lost origin may return with messages below the floor. The oldest number gives way. */
@@ -135,9 +159,14 @@ public final class Cursor {
     /** The position, with the cluster, home and flags of {@code node}. */
     public Position position(Position node) {
         Map<String, Long> numbers = new HashMap<>();
+        Map<String, Long> allReported = new HashMap<>(reported);
+        lost.forEach((source, one) -> {
+            numbers.put(source, one.number());
+            allReported.putIfAbsent(source, one.reportedAt());
+        });
         byOrigin.forEach((source, entry) -> numbers.put(source, entry.number));
         // Such an entry says nothing, but would cause a gap once its origin is forgotten.
         numbers.values().removeIf(number -> number == floor);
-        return new Position(node.cluster(), node.home(), floor, numbers, reported, node.flags());
+        return new Position(node.cluster(), node.home(), floor, numbers, allReported, node.flags());
     }
 }

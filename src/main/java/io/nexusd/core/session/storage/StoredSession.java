@@ -103,7 +103,10 @@ final class StoredSession {
     private static Position raised(Position position, Position node) {
         long floor = Math.max(position.floor(), node.floor());
         Map<String, Long> numbers = new HashMap<>(position.numbers());
-        numbers.values().removeIf(number -> number <= floor);
+        // A lost origin may have gone on behind a partition.
+        numbers.entrySet()
+                .removeIf(last -> last.getValue() <= floor
+                        && position.reported().getOrDefault(last.getKey(), 0L) <= last.getValue());
         Position raised = new Position(
                 position.cluster(), position.home(), floor, numbers, position.reported(), position.flags());
         return node.is(Position.Flag.MESHED) ? raised.with(Position.Flag.MESHED) : raised;
