@@ -43,8 +43,9 @@ public final class Recovery {
      * The origins that may have messages after a position.
      *
      * @param isComplete false if the mesh has forgotten one of them
+     * @param isOwnLogNewer whether the whole log of this node follows the position, whatever its numbers
      */
-    public record Surveyed(List<String> origins, boolean isComplete) {
+    public record Surveyed(List<String> origins, boolean isComplete, boolean isOwnLogNewer) {
         public Surveyed {
             origins = List.copyOf(origins);
         }

@@ -135,4 +135,19 @@ class MessageOverlapSimulationTest {
 
         sim.check();
     }
+
+    @Test
+    void shouldReplayWhatARestartedNodeHasNumberedBeforeItsClockCaughtUp() {
+        Simulation sim = new Simulation(1, 2).up();
+        Fault absence = sim.subscriber("t", 0).application().pause();
+        sim.node(0).stepWallClock(ofHours(-1));
+        sim.nodes().forEach(SimNode::kill);
+        sim.node(0).start();
+        sim.publisher(0).publish("t", 1).awaitConfirmed();
+        sim.up(1);
+
+        absence.end();
+
+        sim.checkNothingLost();
+    }
 }

@@ -78,6 +78,20 @@ public final class MeshClock {
         return Math.max(0, nowNs() + offsetThenNs - reading);
     }
 
+    /** Whether this clock has jumped over a reading. */
+    public boolean hasSkipped(long reading) {
+        long offsetThenNs = offsetNs;
+        for (Iterator<Jump> latestFirst = jumps.descendingIterator(); latestFirst.hasNext(); ) {
+            Jump jump = latestFirst.next();
+            long end = jump.atNs() + offsetThenNs;
+            if (reading > end - jump.byNs()) {
+                return reading < end;
+            }
+            offsetThenNs -= jump.byNs();
+        }
+        return false;
+    }
+
     /** The reading of some time ago. A jump since then does not make messages look older. */
     public long ago(long durationNs) {
         long thenNs = nowNs() - durationNs;

@@ -171,6 +171,9 @@ public final class CatchUp {
             outlet.survey(new Survey(position, options.filters()), surveyed -> {
                 if (replay == begun) {
                     state = State.REPLAYING;
+                    if (surveyed.isOwnLogNewer() && !cursor.names(node.home())) {
+                        cursor.rewind(node.home(), 0);
+                    }
                     surveyed.origins().forEach(origin -> lanes.open(origin, cursor.from(origin)));
                     if (!surveyed.isComplete()) {
                         addGap(Loss.UNKNOWN_POSITION);
