@@ -71,6 +71,9 @@ final class LeaseCauses {
                         "repeated job: the only disk that recorded its end was destroyed",
                         hasLostItsRecord(job, last, next, holders))
                 || excuses.apply(
+                        "repeated job: the node of its worker ended before any server could learn of its end",
+                        hadNobodyToTell(last, next))
+                || excuses.apply(
                         "repeated job: of two servers, the one that was killed first returned alone",
                         reach.ofServers().hasReturnedStale(job.sentNs, next.startNs()))
                 || excuses.apply(
@@ -114,6 +117,16 @@ final class LeaseCauses {
                                         .anyMatch(away -> away.keepsDisk()
                                                 && away.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
                                                 && reach.restartNs(away) + Reach.REDIAL_NS >= lost.endNs));
+    }
+
+    /** All servers were down from the end of a run, or before their commit, until the end of the node of its worker. */
+    private boolean hadNobodyToTell(Run last, Run next) {
+        Daemon witness = last.at();
+        return witness.endNs >= last.endNs()
+                && witness.endNs <= next.startNs()
+                && reach.ofServers().daemons().stream()
+                        .allMatch(server -> server.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
+                                || server.startNs + Reach.REDIAL_NS >= witness.endNs);
     }
 
     /** A client needs seconds for each silent node that it tries, and a job waits only for one. */
