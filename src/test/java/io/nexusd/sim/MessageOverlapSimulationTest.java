@@ -150,4 +150,23 @@ class MessageOverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldNotHoldMessagesBackForAReplacedNodeThatAMemberStillExpects() {
+        Simulation sim = new Simulation(1, 4).up(0, 1, 2);
+        Subscriber subscriber = sim.subscriber("t", 0);
+        sim.publisher(1).publish("t", 1).awaitConfirmed();
+        sim.cut(sim.select(1), sim.select(2));
+        sim.node(1).vanish().start();
+        sim.await("the report of the killed node", () -> !subscriber.gaps().isEmpty());
+        sim.cut(sim.select(1), sim.select(3));
+        sim.blockDials(sim.select(3), sim.select(0)).endAfter(Duration.ofMillis(500));
+        sim.node(3).start();
+        sim.run(ofSeconds(2));
+
+        sim.publisher(0).publish("t", 1).awaitConfirmed();
+        sim.run(Duration.ofMillis(100));
+
+        assertThat(subscriber.messages()).hasSize(2);
+    }
 }

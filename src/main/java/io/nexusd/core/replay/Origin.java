@@ -69,6 +69,9 @@ final class Origin {
 
     boolean isGivenUp;
 
+    /** Whether another process has taken its address, so that a member which still reaches it is mistaken. */
+    boolean isReplaced;
+
     /** Whether its log has been kept from its start, because it was late in joining the mesh. */
     boolean isLate;
     /** Whether another member's report of it was acted on since it last had a holder. */

@@ -95,7 +95,10 @@ final class OriginMerge {
                 && !fact.getOlder()) {
             peers.joining().onAnnounced(note, new NodeId(origin.id));
         }
-        if (fact.getWhereabouts() == Whereabouts.REACHABLE && origin.holders.isEmpty() && !origin.isVouchedFor) {
+        if (fact.getWhereabouts() == Whereabouts.REACHABLE
+                && origin.holders.isEmpty()
+                && !origin.isVouchedFor
+                && (!origin.isReplaced || fact.getSealedAt() > 0)) {
             // A publisher may have moved from there to the sender, whose messages must not overtake the earlier ones.
             origin.isVouchedFor = true;
             origin.changedNs = clock.nowNs();

@@ -248,6 +248,7 @@ final class Origins {
         boolean hasFailed = reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED;
         Origin member = obtain(id.value());
         member.isRemoved = hasFailed;
+        member.isReplaced = reason == RemovalReason.REPLACED;
         news.briefings.forget(id);
         if (hasFailed && (member.isSilent || member.isRefused)) {
             news.spread.relay(member, new LinkedHashSet<>());
