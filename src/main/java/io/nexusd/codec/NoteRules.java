@@ -79,6 +79,7 @@ public final class NoteRules {
             case GROUPS -> groups(note.getGroups());
             case REPORT -> outcomes(note.getReport().getOutcomesList());
             case HOLDING -> outcomes(note.getHolding().getOutcomesList());
+            case SUCCEEDED -> outcomes(note.getSucceeded().getInheritedList());
             case COPY -> copy(note.getCopy());
             case VOLUMES -> volumes(note.getVolumes());
             case KEYS -> keys(note.getKeys().getNote(), note.getKeys().getJobs());

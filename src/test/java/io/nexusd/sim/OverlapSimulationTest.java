@@ -325,4 +325,30 @@ class OverlapSimulationTest {
         sim.worker("w", "j", 1);
         sim.checkNothingLost();
     }
+
+    @ParameterizedTest(name = "delayed by {0} s")
+    @ValueSource(ints = {0, 1, 30})
+    void shouldKeepAJobOnceWhoseStandbyHasNotLearnedOfItsSpill(int delay) {
+        Simulation sim = spilling(2);
+        sim.publisher(0).publish("j", 40).awaitConfirmed();
+        sim.slow(sim.select(0), sim.select(1), ofMillis(300));
+        sim.publisher(0)
+                .with(job -> job.dedupId("a").delay(ofSeconds(delay)))
+                .publish("j", 1)
+                .awaitConfirmed();
+        sim.run(ofMillis(100));
+
+        sim.isolate(0);
+        sim.node(0).vanish();
+        sim.run(ofSeconds(1));
+        sim.heal();
+        sim.up(0).run(ofSeconds(8 + delay));
+
+        assertThat(sim.nodes().stream()
+                        .mapToDouble(node -> node.metric("nexusd_jobs_backlog") + node.metric("nexusd_jobs_delayed"))
+                        .sum())
+                .isEqualTo(41);
+        sim.worker("w", "j", 1);
+        sim.checkNothingLost();
+    }
 }

@@ -593,6 +593,7 @@ public final class JobNode {
     public long groupBytes() {
         return groups.bytes()
                 + adoption.twinBytes()
+                + paging.bytes()
                 + pauses.bytes()
                 + pollers.bytes()
                 + leaseCalls.bytes()

@@ -76,7 +76,7 @@ class RemovalTest {
                         "JobChanges.moveDeferred",
                         "Batch.settle",
                         "Intake.dropLate",
-                        "Spill.offer",
+                        "Spill.jobOf",
                         "Spill.take",
                         "Spill.release");
         assertThat(callers(JobStore.class, "transfer", "replace", "stow"))

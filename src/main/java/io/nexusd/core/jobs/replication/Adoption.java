@@ -24,6 +24,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.jobs.KeyParcel;
@@ -58,6 +59,9 @@ public final class Adoption {
 
     /** An owner may have taken over a backlog beside its own, and each may exceed the limit by the margin for small groups. */
     private static final double COPIED_BACKLOGS = 2.25;
+
+    /** It is the latest jobs that enter the spill, or have just left it. */
+    private static final int NAMED_JOBS = 2048;
 
     private final NotePeers peers;
     private final GroupTable groups;
@@ -383,9 +387,25 @@ public final class Adoption {
                     sendTakeovers(from);
                 });
             } else {
-                disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? taken : nothing));
+                Succeeded withJobs = taken.toBuilder()
+                        .addAllInherited(latestInherited(owners))
+                        .build();
+                disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? withJobs : nothing));
             }
         }
+    }
+
+    /** Only jobs that this node neither gives back nor drops on such an answer from another one. */
+    private List<Wire.Outcome> latestInherited(List<NodeId> owners) {
+        List<Job> jobs = store.select(job -> job.isInherited()
+                && store.hasWritten(job)
+                && !job.isLeaving()
+                && job.takenFrom().map(owners::contains).orElse(true));
+        List<JobOutcome> latest = jobs.stream()
+                .skip(Math.max(0, jobs.size() - NAMED_JOBS))
+                .map(job -> new JobOutcome(job.id, JobOutcome.Result.DONE))
+                .toList();
+        return JobCodec.encodeOutcomes(latest, 0).getOutcomesList();
     }
 
     /** Reports takeovers once their jobs are with other nodes. A draining node may be gone when the owners return. */

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.context.JobDisk;
@@ -11,6 +12,7 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Paging;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
@@ -169,6 +171,8 @@ public final class Restoration {
                 (one, other) -> Succeeded.newBuilder()
                         .setThrough(Math.max(one.getThrough(), other.getThrough()))
                         .setOwnThrough(Math.max(one.getOwnThrough(), other.getOwnThrough()))
+                        .addAllInherited(one.getInheritedList())
+                        .addAllInherited(other.getInheritedList())
                         .build(),
                 (taken, silent) -> onAnswers(taken));
     }
@@ -176,8 +180,12 @@ public final class Restoration {
     private void onAnswers(Succeeded taken) {
         isAsking = false;
         wasAnswered = true;
-        paging.setOwnTaken(taken.getOwnThrough());
-        isInDoubt = paging.dropTaken(taken.getThrough());
+        isInDoubt = paging.dropTaken(
+                taken.getThrough(),
+                taken.getOwnThrough(),
+                JobCodec.decodeOutcomes(taken.getInheritedList(), 0).stream()
+                        .map(JobOutcome::job)
+                        .toList());
     }
 
     /** How many processes the data directory has had, this one included. */

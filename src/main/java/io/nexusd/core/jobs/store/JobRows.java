@@ -42,6 +42,7 @@ final class JobRows {
     private long lastOfPredecessors;
     private long last;
     private long delayedCount;
+    private long countOfPredecessors;
     /** What the next delayed row adds to the count besides itself. */
     private long uncounted;
 
@@ -113,7 +114,13 @@ final class JobRows {
 
     void restoreDelayedCount(Row row) {
         delayedCount = RowStates.decode(row.state());
+        countOfPredecessors = delayedCount;
         uncounted = UNCOUNTED;
+    }
+
+    /** How far the earlier processes had got. */
+    SpillPosition start() {
+        return new SpillPosition(lastOfPredecessors, countOfPredecessors);
     }
 
     SpillPosition position() {

@@ -689,6 +689,11 @@ public final class JobStore {
         return spill.hasFound();
     }
 
+    /** Whether this process has written the row of a job. */
+    public boolean hasWritten(Job job) {
+        return job.row > rows.lastOfPredecessors();
+    }
+
     /** Whether a job in memory is from another owner. */
     public boolean hasInherited() {
         return table.inheritedBytes > 0;

@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.model.JobId;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -43,19 +44,20 @@ public final class Paging {
         store.spill().restore(RunId.own(extent.table(), extent.key()), extent.rows());
     }
 
-    /** Adds the rows of one process up to this one to those that {@link #dropTaken} drops. */
-    public void setOwnTaken(long throughRow) {
-        store.spill().setOwnTaken(throughRow);
-    }
-
-    /** Drops the rows of earlier processes up to one, which other nodes have taken over. Returns whether any of their jobs remain. */
-    public boolean dropTaken(long throughRow) {
-        store.spill().setTakenThrough(throughRow);
+    /** Drops the rows of earlier processes that other nodes have taken over. Returns whether any of their jobs remain. */
+    public boolean dropTaken(long throughRow, long ownThroughRow, List<JobId> named) {
+        TakenRows taken = store.spill().takenRows();
+        taken.add(throughRow, ownThroughRow, named);
         List<Job> found = store.select(job -> job.row <= store.rows().lastOfPredecessors());
         found.stream()
-                .filter(job -> store.spill().isTaken(job.row) && job.state != Job.State.LEASED)
+                .filter(job -> (taken.covers(job.row) || taken.names(Table.JOBS, job.row, job.copy()))
+                        && job.state != Job.State.LEASED)
                 .forEach(job -> store.drop(job, Removal.MOVED));
         return store.isRestoring() || found.stream().anyMatch(Job::isOpen);
+    }
+
+    public long bytes() {
+        return store.spill().takenRows().bytes();
     }
 
     /** Whether all jobs that are left on the disk can stay there during a drain. */

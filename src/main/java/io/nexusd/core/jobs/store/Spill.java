@@ -70,6 +70,7 @@ final class Spill {
 
     private final JobDisk disk;
     private final JobRows rows;
+    private final TakenRows takenRows;
     private final JobEffects effects;
     private final ObjLongConsumer<JobCopy> store;
 
@@ -90,12 +91,6 @@ final class Spill {
     private Consumer<SpillPosition> onUncopied = position -> {};
     private long foundJobs;
 
-    /** The rows of earlier processes up to this one belong to other nodes now. */
-    private long takenThrough;
-
-    /** So do those up to this one that the same process has written. */
-    private long ownTakenThrough;
-
     private boolean isReading;
     private boolean isTurnOfVisit;
 
@@ -104,6 +99,7 @@ final class Spill {
         this.replicator = replicator;
         this.disk = disk;
         this.rows = rows;
+        takenRows = new TakenRows(rows);
         this.effects = effects;
         this.store = store;
     }
@@ -183,17 +179,22 @@ final class Spill {
         return foundJobs > 0;
     }
 
-    void setTakenThrough(long row) {
-        takenThrough = Math.max(takenThrough, row);
+    TakenRows takenRows() {
+        return takenRows;
     }
 
-    void setOwnTaken(long row) {
-        ownTakenThrough = Math.max(ownTakenThrough, row);
-    }
-
-    boolean isTaken(long row) {
-        return row <= takenThrough
-                || (row <= ownTakenThrough && JobRows.generationOf(row) == JobRows.generationOf(ownTakenThrough));
+    /** The job of a row. It is empty, and counted, if the row is unreadable or another node has the job. */
+    private Optional<JobCopy> jobOf(Run run, Row row) {
+        if (row.message().isEmpty()) {
+            effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
+            return Optional.empty();
+        }
+        JobCopy job = rows.job(run.key.group(), row.state(), row);
+        if (run.key.isOwn() && takenRows.names(run.key.table(), row.number(), job)) {
+            effects.superseded();
+            return Optional.empty();
+        }
+        return Optional.of(job);
     }
 
     void add(JobCopy job) {
@@ -318,6 +319,9 @@ final class Spill {
     /** To be called about once a second. */
     void tick() {
         runs.values().forEach(run -> run.isPaused = false);
+        if (runs.isEmpty()) {
+            takenRows.forgetNames();
+        }
     }
 
     private void forgetOnceCommitted(Run run) {
@@ -360,15 +364,15 @@ final class Spill {
     private void take(Run run, Row row) {
         run.cursor = row.number();
         uncount(run, row);
-        if (run.isFound() && isTaken(row.number())) {
+        if (run.isFound() && takenRows.covers(row.number())) {
             effects.superseded();
-        } else if (row.message().isEmpty()) {
-            effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
         } else {
-            JobCopy job = rows.job(run.key.group(), row.state(), row);
-            store.accept(job, run.isFound() ? row.number() : 0);
-            noteLoad(run, row.number(), job);
-            return;
+            Optional<JobCopy> job = jobOf(run, row);
+            if (job.isPresent()) {
+                store.accept(job.get(), run.isFound() ? row.number() : 0);
+                noteLoad(run, row.number(), job.get());
+                return;
+            }
         }
         disk.delete(row.table(), row.key(), row.number(), row.number());
     }
@@ -405,7 +409,7 @@ final class Spill {
     /** Reads see committed rows only. So this one follows a commit, and the next one follows that of the rows that are taken. */
     private void show(Visit visit, int pageBytes) {
         Run run = runs.get(visit.key());
-        long afterRow = Math.max(Math.max(visit.afterRow(), run.cursor), run.isFound() ? takenThrough : 0);
+        long afterRow = Math.max(Math.max(visit.afterRow(), run.cursor), run.isFound() ? takenRows.through() : 0);
         isReading = true;
         disk.whenCommitted(earlier -> disk.read(
                 run.key.storedTable(),
@@ -431,13 +435,10 @@ final class Spill {
                 break;
             }
             lastRow = row.number();
-            if (run.isFound() && isTaken(lastRow)) {
+            if (run.isFound() && takenRows.covers(lastRow)) {
                 continue;
             }
-            if (row.message().isEmpty()) {
-                effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
-            }
-            Optional<JobCopy> job = row.message().map(readable -> rows.job(run.key.group(), row.state(), row));
+            Optional<JobCopy> job = jobOf(run, row);
             if (job.isEmpty() || visitor.take(job.get(), lastRow)) {
                 run.uncommitted.remove(lastRow);
                 job.ifPresent(one -> noteLoad(run, row.number(), one));

@@ -186,13 +186,13 @@ class PagingTest extends JobFixture {
         findRows(5);
         JobCopy later = spill(1, GROUP, JobStatus.NEW).get(0);
         assertThat(store.spilled(GROUP)).isEqualTo(6);
-        assertThat(paging.dropTaken(2)).isTrue();
+        assertThat(paging.dropTaken(2, 0, List.of())).isTrue();
         assertThat(load()).hasSize(4).endsWith(later.id());
         assertThat(store.isRestoring()).isFalse();
         assertThat(effects.balance).isEqualTo(4);
         assertThat(disk.rows(Table.JOBS)).hasSize(4);
-        assertThat(paging.dropTaken(4)).isTrue();
-        assertThat(paging.dropTaken(5)).isFalse();
+        assertThat(paging.dropTaken(4, 0, List.of())).isTrue();
+        assertThat(paging.dropTaken(5, 0, List.of())).isFalse();
         assertThat(load()).containsExactly(later.id());
     }
 
@@ -200,7 +200,7 @@ class PagingTest extends JobFixture {
     void shouldKeepARunningJobThatWasTakenOver() {
         findRows(1);
         store.claim(store.get(load().get(0)), SELF, 1, 0);
-        assertThat(paging.dropTaken(1)).isTrue();
+        assertThat(paging.dropTaken(1, 0, List.of())).isTrue();
     }
 
     @Test
@@ -383,5 +383,17 @@ class PagingTest extends JobFixture {
         disk.hangs = false;
         load();
         assertThat(store.queue(GROUP).availableFor(SELF)).isOne();
+    }
+
+    @Test
+    void shouldDropANamedJobOnlyFromTheRowOfAnEarlierProcess() {
+        findRows(2);
+        List<JobId> found = load();
+        JobCopy later = spill(1, GROUP, JobStatus.NEW).get(0);
+        assertThat(paging.dropTaken(0, 0, List.of(found.get(1), later.id()))).isTrue();
+        assertThat(load()).containsExactly(found.get(0), later.id());
+        assertThat(paging.bytes()).isPositive();
+        store.tick();
+        assertThat(paging.bytes()).isZero();
     }
 }
