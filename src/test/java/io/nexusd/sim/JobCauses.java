@@ -147,10 +147,10 @@ final class JobCauses {
                 .count();
     }
 
-    /** Whether the disk of each server was full or failing throughout a drain. */
+    /** Whether the disk of each running server was full or failing throughout a drain. */
     private boolean lacksDisks(Daemon draining) {
         return daemons.stream()
-                .filter(server -> !server.isSidecar)
+                .filter(server -> server.startNs < draining.endNs && server.endNs > draining.stopNs)
                 .allMatch(server -> LongStream.of(draining.stopNs, draining.endNs)
                         .allMatch(
                                 ns -> timeline.any(span -> span.kind == Kind.DISK && span.touches(server.ip), ns, ns)));

@@ -351,4 +351,21 @@ class OverlapSimulationTest {
         sim.worker("w", "j", 1);
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldPassInheritedJobsToAnotherSidecarWhileTheDiskOfTheServerIsFull() {
+        Simulation sim = JobDesk.mesh(1, 4, false).set("jobs.standby", false).declare("w", "j");
+        sim.node(1).set("data.dir", "data");
+        sim.select(2, 3).forEach(node -> node.set("node.role", "sidecar"));
+        sim.up(0, 2).publisher(0).publish("j", 5).awaitConfirmed();
+        sim.node(0).stop();
+        sim.node(1).breakDisk(false);
+        sim.select(1, 3).forEach(SimNode::start);
+        sim.run(ofSeconds(3));
+
+        sim.node(2).stop();
+
+        sim.worker("w", "j", 3);
+        sim.checkNothingLost();
+    }
 }

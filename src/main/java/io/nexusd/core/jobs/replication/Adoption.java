@@ -436,7 +436,7 @@ public final class Adoption {
                 ? other.equals(owner) || standsBySeveralBesides(owner)
                 : !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
         if (peers.isDraining(peers.self())
-                || (isSidecarOfServers() && !peers.placement().isAbove(owner))
+                || (isSidecarOfServers() && !peers.placement().statesRank(owner))
                 || disk.isRefusing()
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
