@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
+import io.nexusd.proto.jobs.JobState;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Stores;
 import java.util.stream.IntStream;
@@ -367,5 +368,41 @@ class OverlapSimulationTest {
 
         sim.worker("w", "j", 3);
         sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldNotMoveAJobThatItsWorkerMayStillClaim() {
+        Simulation sim = JobDesk.mesh(1, 3, false).declare("w", "j");
+        sim.node(2).set("node.role", "sidecar");
+        Worker worker = sim.up().worker("w", "j", 2, 1).takes(ofSeconds(25));
+        sim.run(ofSeconds(1));
+        sim.publisher(0).publish("j", 1);
+        sim.awaitClosely("the start", () -> !worker.started().isEmpty());
+        sim.select(0, 2).forEach(SimNode::vanish);
+        Worker other = sim.worker("other", "j", 1);
+        sim.await("the takeover", () -> ownsJobs(sim.node(1)));
+
+        new JobDesk(sim, 1).act("MoveJobs", JobDesk.all("w").setTo("other"));
+
+        sim.await("the end of the handler", () -> !worker.done().isEmpty());
+        assertThat(other.started()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotReviveADeletedJobThatTwoStandbysHad(int drained) {
+        Simulation sim = JobDesk.mesh(1, 3, false).declare("w", "j").up();
+        sim.publisher(0).publish("j", 3).awaitConfirmed();
+        sim.slow(sim.select(0), sim.select(3 - drained), ofMillis(100));
+        sim.node(drained).drain();
+        sim.run(ofMillis(150));
+        sim.node(0).kill();
+        sim.await("the heir", () -> ownsJobs(sim.node(3 - drained)));
+
+        JobDesk desk = new JobDesk(sim, 3 - drained);
+        desk.act("DeleteJobs", JobDesk.all("w").setState(JobState.STATE_WAITING));
+        sim.run(ofSeconds(10));
+
+        assertThat(desk.group("w").getBacklog()).isZero();
     }
 }

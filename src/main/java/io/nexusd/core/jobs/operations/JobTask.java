@@ -270,6 +270,10 @@ final class JobTask implements RowVisitor {
             List<Job> together = command.getVerb() == Verb.MOVE && first.isInOrder()
                     ? store.keyQueues().sameKey(first)
                     : List.of(first);
+            if (command.getVerb() == Verb.MOVE && together.stream().anyMatch(job -> job.state() == State.UNCERTAIN)) {
+                // Its worker could not claim the successor.
+                break;
+            }
             boolean isKeyBusy = first.isInOrder()
                     && together.stream()
                             .anyMatch(job -> job.mayRun()

@@ -311,11 +311,17 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) && byOwner.get(owner).jobs.containsKey(job);
     }
 
-    /** Removes the copy of a job that this node is about to own, and returns the job. */
-    JobCopy take(NodeId owner, JobCopy job) {
-        if (byOwner.containsKey(owner)) {
-            remove(byOwner.get(owner), job.id());
-        }
+    /** Removes the copies of a job that this node is about to own, and returns the job. An earlier owner that is silent may have left one too. */
+    JobCopy take(NodeId sender, JobCopy job) {
+        byOwner.forEach((owner, kept) -> {
+            if (owner.equals(sender)) {
+                remove(kept, job.id());
+            } else if (!parts.peers().isReachable(owner) && kept.jobs.containsKey(job.id())) {
+                remove(kept, job.id());
+                // If it is alive, it has to begin with a snapshot again.
+                kept.serial = -1;
+            }
+        });
         return job;
     }
 
