@@ -108,7 +108,7 @@ final class Causes {
             return gap.atNs() >= message.sentNs || (gap.isOfLostNode() && message.origin.end != null);
         }
         return gap.atNs() >= message.sentNs
-                && (gap.source().isEmpty() || reach.mayNotKnow(gap.reporter(), message.origin));
+                && (gap.source().isEmpty() || reach.mayNotKnow(gap.reporter(), message.origin, gap.atNs()));
     }
 
     /** The origin ended behind a partition, without a word to the subscription since its first matching message. */
@@ -150,7 +150,7 @@ final class Causes {
         long untoldUntilNs = topics.isEmpty() ? Math.min(source.endNs, gap.atNs()) : gap.atNs();
         boolean mayMatch =
                 hasEndedSilently(source) || topics.stream().anyMatch(topic -> Topic.matches(subscriber.filter, topic));
-        return reach.mayNotKnow(gap.reporter(), source)
+        return reach.mayNotKnow(gap.reporter(), source, gap.atNs())
                 || mayBeReportedAsSilent(source, gap)
                 || (!source.wasKilled() && reach.isApart(source.ip, gap.reporter().ip, source.stopNs, untoldUntilNs))
                 || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs()));

@@ -112,8 +112,8 @@ final class Reach {
     }
 
     /** Whether two daemons ran in each other's reach for a while after some time. */
-    private boolean haveTalked(Daemon one, Daemon other, long afterNs) {
-        long lastNs = Math.min(Math.min(one.stopNs, other.stopNs), sim.world.nowNs()) - REDIAL_NS;
+    private boolean haveTalked(Daemon one, Daemon other, long afterNs, long untilNs) {
+        long lastNs = Math.min(Math.min(one.stopNs, other.stopNs), untilNs) - REDIAL_NS;
         for (long fromNs = Math.max(afterNs, Math.max(one.startNs, other.startNs));
                 fromNs <= lastNs;
                 fromNs += SECOND) {
@@ -124,14 +124,14 @@ final class Reach {
         return false;
     }
 
-    /** Whether what one daemon knew when it stopped may not have reached another one, directly or through others. */
-    boolean mayNotKnow(Daemon reporter, Daemon source) {
+    /** Whether what one daemon knew when it stopped may not have reached another one by some time, directly or through others. */
+    boolean mayNotKnow(Daemon reporter, Daemon source, long atNs) {
         Set<Daemon> informed = new HashSet<>(Set.of(source));
         boolean hasGrown = source.end != null;
         while (hasGrown) {
             hasGrown = informed.addAll(daemons.stream()
-                    .filter(other ->
-                            informed.stream().anyMatch(one -> haveTalked(one, other, source.stopNs - REDIAL_NS)))
+                    .filter(other -> informed.stream()
+                            .anyMatch(one -> haveTalked(one, other, source.stopNs - REDIAL_NS, atNs + REDIAL_NS)))
                     .toList());
         }
         return source.end != null && !informed.contains(reporter);
