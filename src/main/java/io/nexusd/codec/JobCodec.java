@@ -11,6 +11,7 @@ import io.nexusd.model.Packed;
 import io.nexusd.proto.jobs.LeaseState;
 import io.nexusd.proto.notes.Wire;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,5 +150,18 @@ public final class JobCodec {
         return lease.getDurationMs() <= 0
                 ? JobStatus.Lease.NONE
                 : new JobStatus.Lease(lease.getHolder(), lease.getDurationMs());
+    }
+
+    public static List<Wire.Outcome> encodeIds(Collection<JobId> jobs) {
+        return encodeOutcomes(
+                        jobs.stream()
+                                .map(job -> new JobOutcome(job, Result.DONE))
+                                .toList(),
+                        0)
+                .getOutcomesList();
+    }
+
+    public static List<JobId> decodeIds(List<Wire.Outcome> jobs) {
+        return decodeOutcomes(jobs, 0).stream().map(JobOutcome::job).toList();
     }
 }

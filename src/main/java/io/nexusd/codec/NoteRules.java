@@ -85,7 +85,7 @@ public final class NoteRules {
             case KEYS -> keys(note.getKeys().getNote(), note.getKeys().getJobs());
             case LEASES -> leases(note.getLeases().getNote());
             case RETURNED -> nodes(note.getReturned().getOwnersList());
-            case TAKEOVERS -> nodes(note.getTakeovers().getThroughByOwnerMap().keySet());
+            case TAKEOVERS -> takeovers(note.getTakeovers());
             case CENSUS -> require(note.getCensus().getAction() != Wire.Action.UNRECOGNIZED, "the action is unknown");
             case COUNTED -> note.getCounted().getGroupsList().forEach(figures -> group(figures.getGroup()));
             case SOUGHT -> sought(note.getSought());
@@ -134,6 +134,14 @@ public final class NoteRules {
 
     private static void outcomes(List<Wire.Outcome> outcomes) {
         outcomes.forEach(one -> require(one.getResult() != Wire.Result.UNRECOGNIZED, "a result is unknown"));
+    }
+
+    private static void takeovers(Wire.Takeovers note) {
+        nodes(note.getThroughByOwnerMap().keySet());
+        outcomes(note.getHandedList());
+        if (note.getHandedCount() > 0) {
+            node(note.getDrained());
+        }
     }
 
     private static void copy(Wire.Copy copy) {

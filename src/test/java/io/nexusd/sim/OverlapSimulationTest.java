@@ -405,4 +405,20 @@ class OverlapSimulationTest {
 
         assertThat(desk.group("w").getBacklog()).isZero();
     }
+
+    @ParameterizedTest(name = "with disks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepJobsOnceWhoseOwnerIsKilledDuringTheirHandover(boolean hasDisks) {
+        Simulation sim = JobDesk.mesh(1, 3, hasDisks).declare("w", "j").up();
+        sim.publisher(0).publish("j", 10, LARGE_BYTES).awaitConfirmed();
+        sim.slow(sim.select(0), sim.select(1, 2), ofMillis(100));
+        sim.node(0).drain();
+        sim.await("both heirs", () -> ownsJobs(sim.node(1)) && ownsJobs(sim.node(2)));
+
+        sim.node(0).kill();
+        sim.run(ofSeconds(8));
+        sim.up(0).run(ofSeconds(8));
+
+        assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(10);
+    }
 }

@@ -50,7 +50,7 @@ enum PlantedFault {
     SESSION_MOVES_WITHOUT_MESSAGES("core/roaming/Parcels", "state, messages,", "state, List.of(),"),
     DRAIN_DROPS_SESSIONS(
             "core/roaming/Holdings",
-            "transfers.place(suits, waiting.getValue()::poll);",
+            "transfers.place(suits, () -> removeFirst(waiting.getValue()));",
             "leaving.clear(); waiting.getValue().clear();"),
 
     JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(

@@ -96,7 +96,7 @@ public final class JobNode {
     private final Paging paging;
     private final ClockSteps clockSteps;
     private final Replication replication;
-    private final Takeovers takeovers;
+
     private final JobVolumes volumes;
     private final Submitted submitted;
     private final Submitter submitter;
@@ -111,7 +111,7 @@ public final class JobNode {
         post = new JobPost(peers);
         groups = new GroupTable(peers.clock(), disk);
 
-        takeovers = new Takeovers(disk);
+        Takeovers takeovers = new Takeovers(disk);
         replication = new Replication(peers, this::store, this::volumes, takeovers);
 
         store = new JobStore(peers, groups, effects, disk, replication);
@@ -306,7 +306,7 @@ public final class JobNode {
             case RETURNED -> volumes.onReturned(from, note);
             case SUCCEEDED -> restoration.onSucceeded(from, note.getSucceeded());
             case TAKEOVERS -> {
-                takeovers.addAll(note.getTakeovers());
+                adoption.onTakeovers(note.getTakeovers());
                 restoration.onMet();
             }
             case JOB_CONTROL -> operations.onNote(from, note.getJobControl());

@@ -72,12 +72,12 @@ class RemovalTest {
                         "Adoption.giveBack",
                         "Adoption.onCopy",
                         "Paging.dropTaken",
+                        "HandedJobs.onAnnounced",
                         "JobTask.change",
                         "JobChanges.moveDeferred",
                         "Batch.settle",
                         "Intake.dropLate",
                         "Spill.jobOf",
-                        "Spill.take",
                         "Spill.release");
         assertThat(callers(JobStore.class, "transfer", "replace", "stow"))
                 .containsOnly(

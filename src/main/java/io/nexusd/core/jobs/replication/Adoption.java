@@ -24,7 +24,6 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
-import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.jobs.KeyParcel;
@@ -75,6 +74,7 @@ public final class Adoption {
     private final StandbyCopies copies;
     private final ReplicaRows rows;
     private final Vacancies vacancies;
+    private final HandedJobs handed;
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
@@ -104,7 +104,9 @@ public final class Adoption {
         this.attempts = attempts;
         this.takeovers = takeovers;
         copies = new StandbyCopies(parts);
+        store.onInheritedEnded(copies::onEnded);
         rows = new ReplicaRows(parts);
+        handed = new HandedJobs(parts, copies);
         vacancies = new Vacancies(parts, copies, standby);
     }
 
@@ -259,7 +261,7 @@ public final class Adoption {
     }
 
     public long twinBytes() {
-        return copies.twinBytes();
+        return copies.twinBytes() + handed.bytes();
     }
 
     public long copyBytes() {
@@ -306,6 +308,9 @@ public final class Adoption {
 
     public void onDown(NodeId owner, RemovalReason reason) {
         afterMovingUp.remove(owner);
+        if (reason == RemovalReason.LEFT) {
+            handed.onLeft(owner);
+        }
         if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED || peers.isDraining(owner)) {
             adoptCopies(owner);
         } else {
@@ -401,15 +406,15 @@ public final class Adoption {
                 && store.hasWritten(job)
                 && !job.isLeaving()
                 && job.takenFrom().map(owners::contains).orElse(true));
-        List<JobOutcome> latest = jobs.stream()
+        return JobCodec.encodeIds(jobs.stream()
                 .skip(Math.max(0, jobs.size() - NAMED_JOBS))
-                .map(job -> new JobOutcome(job.id, JobOutcome.Result.DONE))
-                .toList();
-        return JobCodec.encodeOutcomes(latest, 0).getOutcomesList();
+                .map(job -> job.id)
+                .toList());
     }
 
     /** Reports takeovers once their jobs are with other nodes. A draining node may be gone when the owners return. */
     public void passOnTakeovers() {
+        handed.advance();
         if (!afterMovingUp.isEmpty() && !store.hasInherited()) {
             afterMovingUp.values().forEach(Runnable::run);
             afterMovingUp.clear();
@@ -420,6 +425,13 @@ public final class Adoption {
                     && (disk.isOn() || !peers.isRanked() || peers.placement().isAbove(node)));
             hasPassedOn = heir.isPresent();
             heir.ifPresent(this::sendTakeovers);
+        }
+    }
+
+    public void onTakeovers(Wire.Takeovers note) {
+        takeovers.addAll(note);
+        if (note.getHandedCount() > 0) {
+            handed.onAnnounced(new NodeId(note.getDrained()), JobCodec.decodeIds(note.getHandedList()));
         }
     }
 
@@ -460,7 +472,7 @@ public final class Adoption {
         } else {
             adopt(taken, parcel.getMayRun(), null);
         }
-        confirm(owner, parcel.getSerial());
+        confirm(owner, parcel.getSerial(), jobs);
     }
 
     /** Another member then stands by for none, and has room for one of them. */
@@ -502,7 +514,7 @@ public final class Adoption {
         }
         adopt(jobs.stream().map(job -> copies.take(owner, job)).toList(), parcel.getMayRun(), null);
         store.ids().adopt(parcel.getIds().getGroup(), ids);
-        whenKept(owner, reply);
+        whenKept(owner, jobs, reply);
     }
 
     /** While all standbys decline the jobs of this node, those of an owner with a disk would lose their second copy here. */
@@ -561,19 +573,24 @@ public final class Adoption {
             return;
         }
         adopt(copies.take(owner), true, null);
-        confirm(owner, serial);
+        confirm(owner, serial, List.of());
     }
 
-    private void confirm(NodeId owner, long serial) {
-        whenKept(owner, isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes));
+    private void confirm(NodeId owner, long serial, List<JobCopy> jobs) {
+        whenKept(owner, jobs, isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes));
     }
 
     /** After a failed commit the owner keeps its jobs, at the risk that they run twice. */
-    private void whenKept(NodeId owner, Consumer<Boolean> reply) {
+    private void whenKept(NodeId owner, List<JobCopy> jobs, Consumer<Boolean> reply) {
+        List<JobId> ofDrain =
+                peers.isDraining(owner) ? jobs.stream().map(JobCopy::id).toList() : List.of();
         store.durability()
-                .await(
-                        peers.isDraining(owner) ? Durability.Scope.HANDOVER : Durability.Scope.ADDITIONS,
-                        outcome -> reply.accept(outcome.isCommitted()));
+                .await(peers.isDraining(owner) ? Durability.Scope.HANDOVER : Durability.Scope.ADDITIONS, outcome -> {
+                    if (outcome.isCommitted() && !ofDrain.isEmpty()) {
+                        handed.onKept(owner, ofDrain);
+                    }
+                    reply.accept(outcome.isCommitted());
+                });
     }
 
     private void answer(NodeId owner, long serial, boolean isTaken, long bytesOnDisk) {

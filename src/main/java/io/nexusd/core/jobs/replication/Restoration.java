@@ -12,7 +12,6 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Paging;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
@@ -181,11 +180,7 @@ public final class Restoration {
         isAsking = false;
         wasAnswered = true;
         isInDoubt = paging.dropTaken(
-                taken.getThrough(),
-                taken.getOwnThrough(),
-                JobCodec.decodeOutcomes(taken.getInheritedList(), 0).stream()
-                        .map(JobOutcome::job)
-                        .toList());
+                taken.getThrough(), taken.getOwnThrough(), JobCodec.decodeIds(taken.getInheritedList()));
     }
 
     /** How many processes the data directory has had, this one included. */

@@ -170,6 +170,12 @@ final class StandbyCopies {
         return true;
     }
 
+    void remove(NodeId owner, JobId job) {
+        if (byOwner.containsKey(owner)) {
+            remove(byOwner.get(owner), job);
+        }
+    }
+
     private void remove(Kept kept, JobId job) {
         uncount(kept.jobs.remove(job));
         kept.twins.onCopyRemoved(job);
@@ -311,18 +317,15 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) && byOwner.get(owner).jobs.containsKey(job);
     }
 
-    /** Removes the copies of a job that this node is about to own, and returns the job. An earlier owner that is silent may have left one too. */
-    JobCopy take(NodeId sender, JobCopy job) {
-        byOwner.forEach((owner, kept) -> {
-            if (owner.equals(sender)) {
-                remove(kept, job.id());
-            } else if (!parts.peers().isReachable(owner) && kept.jobs.containsKey(job.id())) {
-                remove(kept, job.id());
-                // If it is alive, it has to begin with a snapshot again.
-                kept.serial = -1;
-            }
-        });
+    /** Removes the copy of a job that this node is about to own, and returns the job. */
+    JobCopy take(NodeId owner, JobCopy job) {
+        remove(owner, job.id());
         return job;
+    }
+
+    /** An inherited job has ended here. It may have come by way of another standby, and left a copy that a takeover would revive. */
+    void onEnded(JobId job) {
+        byOwner.values().forEach(kept -> remove(kept, job));
     }
 
     /** Removes and returns the copies of an owner. */

@@ -50,6 +50,7 @@ public final class JobStore {
 
     private final List<Job> loading = new ArrayList<>();
     private Consumer<Job> onFound = job -> {};
+    private Consumer<JobId> onInheritedEnded = job -> {};
     private long chargedBytes;
     private long stowingBytes;
     private boolean hasLoadedDoubts;
@@ -184,6 +185,17 @@ public final class JobStore {
         onFound = action;
     }
 
+    /** Sets what gets each inherited job that is done here, or that an operator deletes or replaces. */
+    public void onInheritedEnded(Consumer<JobId> action) {
+        onInheritedEnded = action;
+    }
+
+    private void noteEnd(Job job) {
+        if (job.isInherited) {
+            onInheritedEnded.accept(job.id);
+        }
+    }
+
     /** Adds a job that is in the ledger already. It is {@code held} in a state unless that is null or it has failed. */
     private Job insert(JobCopy copy, Transition transition, State held, long row) {
         Job known = get(copy.id());
@@ -289,6 +301,7 @@ public final class JobStore {
     /** Removes a detached job that its worker has done. */
     public void completeDetached(Job job) {
         countEnd(job, true);
+        noteEnd(job);
         effects.delivered(job.copy());
         transfer(job);
     }
@@ -355,6 +368,7 @@ public final class JobStore {
     /** Removes a job that a worker has done, or has turned into a dead letter. */
     public void complete(Job job, boolean isDone) {
         countEnd(job, isDone);
+        noteEnd(job);
         drop(job, isDone ? Removal.DONE : Removal.MOVED);
     }
 
@@ -392,6 +406,7 @@ public final class JobStore {
     public void drop(Job job, Removal reason) {
         if (reason == Removal.DELETED) {
             holdKey(job);
+            noteEnd(job);
         }
         if (job.state != State.LEASED) {
             effects.dropped(reason, job.copy());
@@ -404,6 +419,7 @@ public final class JobStore {
     public void replace(List<Job> replaced, boolean haveSuccessors, Consumer<Durability.Outcome> proceed) {
         for (Job job : replaced) {
             holdKey(job);
+            noteEnd(job);
             settle(job, false);
             close(job, Transition.REMOVE);
             replicator.onAdded(new Replica.Replaced(job.id));

@@ -1,0 +1,93 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.codec.JobCodec;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.store.Job;
+import io.nexusd.core.jobs.store.JobParts;
+import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.JobId;
+import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Capability;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Finishes a handover whose sender is killed before it has told its standby. The heir does that in its place, so that the last jobs do not get two
+ * owners. Does no I/O. Not thread-safe.
+ */
+final class HandedJobs {
+    /** More than the window of a handover holds. */
+    private static final int MAX_JOBS = 4096;
+
+    private static final int JOB_BYTES = 48;
+
+    private final NotePeers peers;
+    private final JobStore store;
+    private final StandbyCopies copies;
+    private final Map<NodeId, Deque<JobId>> bySender = new LinkedHashMap<>();
+
+    HandedJobs(JobParts parts, StandbyCopies copies) {
+        peers = parts.peers();
+        store = parts.store();
+        this.copies = copies;
+    }
+
+    /** Disk and standby of this node have these jobs of a draining one, which never takes them back. */
+    void onKept(NodeId sender, List<JobId> jobs) {
+        Deque<JobId> latest = bySender.computeIfAbsent(sender, first -> new ArrayDeque<>());
+        latest.addAll(jobs);
+        while (latest.size() > MAX_JOBS) {
+            latest.remove();
+        }
+    }
+
+    void onLeft(NodeId sender) {
+        bySender.remove(sender);
+    }
+
+    /** Names the jobs of the senders that are out of reach, which precedes their takeover. */
+    void advance() {
+        if (!bySender.isEmpty()) {
+            bySender.keySet().stream()
+                    .filter(sender -> !peers.isReachable(sender))
+                    .toList()
+                    .forEach(this::announce);
+        }
+    }
+
+    private void announce(NodeId sender) {
+        Wire.Takeovers.Builder note = Wire.Takeovers.newBuilder()
+                .setDrained(sender.value())
+                .addAllHanded(JobCodec.encodeIds(bySender.remove(sender)));
+        peers.waves()
+                .tell(
+                        Capability.JOB_LEASES,
+                        Wire.Note.newBuilder().setTakeovers(note).build());
+    }
+
+    /** Removes the replicas of jobs that an heir has named, or the jobs that they have become. */
+    void onAnnounced(NodeId sender, List<JobId> jobs) {
+        for (JobId id : jobs) {
+            copies.remove(sender, id);
+            Job job = store.get(id);
+            if (job != null
+                    && job.takenFrom().equals(Optional.of(sender))
+                    && job.state() != Job.State.LEASED
+                    && !job.isLeaving()) {
+                store.drop(job, Removal.MOVED);
+            }
+        }
+    }
+
+    long bytes() {
+        return bySender.isEmpty()
+                ? 0
+                : JOB_BYTES * bySender.values().stream().mapToLong(Deque::size).sum();
+    }
+}
