@@ -117,7 +117,9 @@ final class Reach {
         for (long fromNs = Math.max(afterNs, Math.max(one.startNs, other.startNs));
                 fromNs <= lastNs;
                 fromNs += SECOND) {
-            if (!timeline.any(span -> span.separates(one.ip, other.ip), fromNs - REDIAL_NS, fromNs + REDIAL_NS)) {
+            if (!timeline.any(span -> span.separates(one.ip, other.ip), fromNs - REDIAL_NS, fromNs + REDIAL_NS)
+                    && !isJoining(one, other, fromNs + REDIAL_NS)
+                    && !isJoining(other, one, fromNs + REDIAL_NS)) {
                 return true;
             }
         }

@@ -8,6 +8,7 @@ import io.nexusd.sim.Seeds;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -57,6 +58,27 @@ class FullMeshTest {
                                     .toList())
                     .containsOnly(2);
         }
+        mesh.check();
+    }
+
+    @Test
+    void shouldMergeJobsWhoseTakerHasEndedDuringThePartition() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode origin = mesh.server("a");
+        MeshNode taker = mesh.server("b");
+        mesh.server("c");
+        origin.publish(5);
+        mesh.isolate(origin);
+        mesh.pass(SECOND);
+        assertThat(taker.node.open()).isEqualTo(5);
+        mesh.kill(taker);
+        mesh.pass(SECOND);
+
+        mesh.connect(origin);
+        mesh.pass(SECOND);
+
+        assertThat(mesh.open()).isEqualTo(5);
         mesh.check();
     }
 }

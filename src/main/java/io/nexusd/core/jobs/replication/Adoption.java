@@ -115,6 +115,7 @@ public final class Adoption {
         if (!peers.isMember(owner)) {
             return;
         }
+        mergeAtOrigin(owner, jobs);
         long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes();
         List<Job> returned = returnedBy(owner, jobs);
         long freed =
@@ -142,6 +143,22 @@ public final class Adoption {
             peers.send(owner, Note.newBuilder().setCopied(copied));
         } else {
             storeAndAnswer(owner, note, copied);
+        }
+    }
+
+    /** A node that had taken these jobs during a partition has ended, so it cannot give them back to their origin. */
+    private void mergeAtOrigin(NodeId owner, List<JobCopy> replicas) {
+        if (store.hasInherited() && !presumedDead.isEmpty()) {
+            handover.sendBack(
+                    owner,
+                    replicas.stream()
+                            .map(replica -> store.get(replica.id()))
+                            .filter(job -> job != null
+                                    && job.id.source().equals(owner.value())
+                                    && job.takenFrom()
+                                            .filter(taker -> !peers.isMember(taker))
+                                            .isPresent())
+                            .toList());
         }
     }
 
@@ -221,6 +238,11 @@ public final class Adoption {
     /** A node up to release 0.4 takes a sidecar for a member like any other. */
     private boolean isSidecarOfServers() {
         return peers.placement().isSidecar(peers.self()) && peers.placement().isOutranked();
+    }
+
+    /** A node that knows ranks does so only when no server takes its jobs. */
+    private boolean mayTurnToSidecar(NodeId owner) {
+        return peers.placement().isAbove(owner) || (peers.placement().statesRank(owner) && peers.isDraining(owner));
     }
 
     /** The replicas of an id. */
@@ -448,11 +470,13 @@ public final class Adoption {
                 ? other.equals(owner) || standsBySeveralBesides(owner)
                 : !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
         if (peers.isDraining(peers.self())
-                || (isSidecarOfServers() && !peers.placement().statesRank(owner))
+                || (isSidecarOfServers() && !mayTurnToSidecar(owner))
                 || disk.isRefusing()
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
-                || (parcel.getSurplus() && !room.takesSurplus(jobs))
+                || (parcel.getSurplus()
+                        && !room.takesSurplus(jobs)
+                        && jobs.stream().anyMatch(job -> store.get(job.id()) == null))
                 || (parcel.getToDisk() && (!hasDiskFor(jobs) || areSaferAt(owner)))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
             answer(owner, parcel.getSerial(), false, 0);

@@ -242,7 +242,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     /** Merges jobs with those of their former owner after a partition. Ordered ones meet at their holder instead. */
     void sendBack(NodeId owner, List<Job> jobs) {
-        if (peers.has(owner, Capability.JOB_LEASES) && !peers.placement().isBelow(owner)) {
+        if (!jobs.isEmpty()
+                && peers.has(owner, Capability.JOB_LEASES)
+                && !peers.placement().isBelow(owner)) {
             returning.computeIfAbsent(owner, first -> new ArrayList<>()).addAll(jobs);
         }
     }
@@ -257,6 +259,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         }
         List<Job> resting = jobs.stream()
                 .filter(job -> job.isOpen() && !job.isInOrder() && !job.mayRun() && !job.isLeaving())
+                .distinct()
                 .toList();
         resting.forEach(store::send);
         divide(resting, parcel -> transfer.send(owner, new Parcel(Optional.empty(), parcel, List.of())));
