@@ -421,4 +421,19 @@ class OverlapSimulationTest {
 
         assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(10);
     }
+
+    @Test
+    void shouldKeepAJobOnTheFullDiskOfItsStandbyWhenItLeavesTheSpill() {
+        Simulation sim = spilling(2);
+        sim.publisher(0).with(job -> job.delay(ofSeconds(20))).publish("j", 20).awaitConfirmed();
+        sim.node(1).breakDisk(false);
+        sim.run(ofSeconds(25));
+
+        sim.node(0).loseDisk();
+        sim.node(1).vanish();
+        sim.heal();
+
+        sim.up().worker("w", "j", 0);
+        sim.checkNothingLost();
+    }
 }

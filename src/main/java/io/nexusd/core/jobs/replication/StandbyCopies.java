@@ -157,6 +157,8 @@ final class StandbyCopies {
                 kept.stored.setSnapshot(note.getSerial());
             }
             for (Wire.LoadedRow row : note.getLoadedList()) {
+                Optional.ofNullable(kept.jobs.get(jobs.get(row.getJobIndex()).id()))
+                        .ifPresent(kept.stored::putLoaded);
                 RunId run = new RunId(
                         Table.withId(row.getTable()).orElseThrow(),
                         jobs.get(row.getJobIndex()).group(),

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.model.Bytes;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** The rows of the copies that a standby has in memory for one owner. Does no I/O. Not thread-safe. */
 public final class StoredCopies {
@@ -23,6 +25,9 @@ public final class StoredCopies {
 
     /** The memory of an entry of {@link #numbers}. */
     static final int ENTRY_BYTES = 64;
+
+    /** A quarter of what is still free on a disk that counts as full. */
+    private static final int MAX_RESERVE_BYTES = 8 * 1024 * 1024;
 
     /** The rows of ids up to one, and when the last of their ids ends. */
     private record Expiry(long row, long atNs) {}
@@ -33,6 +38,10 @@ public final class StoredCopies {
     private final StoredReplicas.Builder head;
     private final Map<JobId, Long> numbers = new HashMap<>();
     private final Deque<Expiry> expiries = new ArrayDeque<>();
+    /** The sizes of the jobs that were stored on the full disk. */
+    private final Map<JobId, Integer> inReserve = new HashMap<>();
+
+    private long reserveBytes;
     private long lastRow;
     /** Null if no id was written since the last tick. */
     private Expiry latest;
@@ -59,7 +68,21 @@ public final class StoredCopies {
         }
     }
 
+    /** Stores a job that has left the spill of its owner even on a full disk, since the replica of its spilled row is about to be deleted. */
+    void putLoaded(JobCopy job) {
+        int bytes = Job.bytes(job.message());
+        if (!numbers.containsKey(job.id()) && !disk.isFailing() && reserveBytes + bytes <= MAX_RESERVE_BYTES) {
+            reserveBytes += bytes;
+            inReserve.put(job.id(), bytes);
+            numbers.put(job.id(), ++lastRow);
+            put(job);
+        }
+    }
+
     void remove(JobId job) {
+        if (reserveBytes > 0) {
+            reserveBytes -= Objects.requireNonNullElse(inReserve.remove(job), 0);
+        }
         Long row = numbers.remove(job);
         if (row != null) {
             disk.delete(Table.JOB_REPLICAS, key, row, row);
@@ -85,6 +108,8 @@ public final class StoredCopies {
     void catchUp(Collection<JobCopy> jobs, IdTable ids, long nowNs) {
         if (isBehind && disk.takesReplicas()) {
             isBehind = false;
+            inReserve.clear();
+            reserveBytes = 0;
             jobs.stream().filter(job -> !numbers.containsKey(job.id())).forEach(this::put);
             disk.delete(Table.JOB_REPLICAS, key + IDS, 0, lastRow);
             ids.groups().forEach(group -> putIds(group, ids.of(group), nowNs));
@@ -123,7 +148,7 @@ public final class StoredCopies {
     }
 
     long bytes() {
-        return (long) ENTRY_BYTES * numbers.size();
+        return (long) ENTRY_BYTES * (numbers.size() + inReserve.size());
     }
 
     /** To be called about once a second. */
