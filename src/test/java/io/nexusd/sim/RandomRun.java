@@ -7,6 +7,7 @@ import io.nexusd.core.memory.Heap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -267,7 +268,7 @@ final class RandomRun {
         switch (step) {
             case START -> start();
             case DRAIN ->
-                any(node -> node.isUp() && !node.isDraining()).ifPresent(node -> restartSometimes(node.drain()));
+                any(node -> node.isUp() && !node.isDraining()).ifPresent(node -> restartSometimes(drain(node)));
             case KILL -> any(SimNode::isUp).ifPresent(node -> restartSometimes(node.kill()));
             case VANISH -> any(SimNode::isUp).ifPresent(node -> restartSometimes(node.vanish()));
             case PAUSE -> any(node -> node.isUp() && !node.isPaused()).ifPresent(node -> limit(node.pause()));
@@ -399,10 +400,23 @@ final class RandomRun {
         sim.nodes().stream().filter(SimNode::isUp).forEach(node -> restartLater(node.vanish()));
     }
 
+    /** Ids and keys move in the first milliseconds. */
+    private SimNode drain(SimNode node) {
+        sim.after(Duration.ofNanos(random.nextInt(2_000_000)), model::repeatIds);
+        return node.drain();
+    }
+
+    /** Sometimes it begins at a log that a subscriber has yet to read, which may then move several times. */
     private void rollOut() {
-        for (SimNode node : sim.select(anyOrder()).stream().limit(3).toList()) {
+        List<String> first = random.nextInt(3) == 0
+                ? awaitMissedMessages().stream().map(origin -> origin.ip).toList()
+                : List.of();
+        for (SimNode node : sim.select(anyOrder()).stream()
+                .sorted(Comparator.comparing(any -> !first.contains(any.ip())))
+                .limit(3)
+                .toList()) {
             if (node.isUp() && !node.isPaused()) {
-                Daemon old = node.drain().daemon();
+                Daemon old = drain(node).daemon();
                 sim.await("the exit of " + old, () -> old.end != null);
                 if (!node.isUp()) {
                     node.start();
@@ -413,7 +427,7 @@ final class RandomRun {
     }
 
     private UnaryOperator<SimNode> anyEnd() {
-        return List.<UnaryOperator<SimNode>>of(SimNode::kill, SimNode::vanish, SimNode::drain)
+        return List.<UnaryOperator<SimNode>>of(SimNode::kill, SimNode::vanish, this::drain)
                 .get(random.nextInt(3));
     }
 
