@@ -436,4 +436,19 @@ class OverlapSimulationTest {
         sim.up().worker("w", "j", 0);
         sim.checkNothingLost();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotTakeAParcelThatHasWaitedThroughAFreeze(int frozen) {
+        Simulation sim = JobDesk.mesh(1, 3, true).declare("w", "j").up();
+        sim.publisher(0).publish("j", 10, LARGE_BYTES / 8).awaitConfirmed();
+        Fault freeze = sim.node(frozen).pause();
+        sim.node(0).stop();
+        sim.run(ofSeconds(5));
+
+        freeze.end();
+        sim.up(0).run(ofSeconds(10));
+
+        assertThat(new JobDesk(sim, 2).group("w").getBacklog()).isEqualTo(10);
+    }
 }

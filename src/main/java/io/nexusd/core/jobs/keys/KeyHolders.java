@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.keys;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
+import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
@@ -38,10 +39,6 @@ import java.util.stream.Stream;
  */
 public final class KeyHolders {
     private static final long FIRST_PAUSE_NS = 10_000_000L;
-    /** More than two ticks. */
-    private static final long FROZEN_NS = 2_500_000_000L;
-    /** The time in which members that have removed this node meet it again. */
-    private static final long THAW_NS = 1_000_000_000L;
 
     private static final int MAX_DOUBLINGS = 6;
     private static final int CLAIM_BYTES = 700;
@@ -87,7 +84,7 @@ public final class KeyHolders {
     /** The claims for which something may have to be done. */
     private final Set<KeyClaim> unsettled = new LinkedHashSet<>();
 
-    private long activeNs;
+    private final Freezes freezes;
     private Optional<NodeId> standby = Optional.empty();
     private boolean isAnnouncementDue;
 
@@ -102,6 +99,7 @@ public final class KeyHolders {
         effects = parts.effects();
         this.rules = rules;
         this.keys = keys;
+        freezes = new Freezes(peers.clock());
         this.replication = replication;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
 
@@ -127,7 +125,9 @@ public final class KeyHolders {
     }
 
     public KeyClaim claim(String group) {
-        activeNs = claims.isEmpty() ? peers.clock().nowNs() : activeNs;
+        if (claims.isEmpty()) {
+            freezes.onActive();
+        }
         return claims.computeIfAbsent(
                 group, name -> new KeyClaim(name, peers.clock().nowNs()));
     }
@@ -319,19 +319,14 @@ public final class KeyHolders {
 
     /** To be called before a job is granted. After a freeze the standby may have gone on, so each claim is checked again. */
     public void onActive() {
-        if (claims.isEmpty()) {
-            return;
-        }
-        long nowNs = peers.clock().nowNs();
-        if (nowNs - activeNs > FROZEN_NS && peers.joining().hasMet()) {
+        if (!claims.isEmpty() && freezes.onActive() && peers.joining().hasMet()) {
             for (KeyClaim claim : claims.values()) {
                 claim.isReady = false;
-                claim.nextInquiryNs = nowNs + THAW_NS;
+                claim.nextInquiryNs = peers.clock().nowNs() + Freezes.THAW_NS;
                 store.keyQueues().setHeld(claim.group, false);
             }
             attendAll();
         }
-        activeNs = nowNs;
     }
 
     /** Takes a group back from a holder without a standby, if its jobs have two copies here. Returns whether this node is the holder. */

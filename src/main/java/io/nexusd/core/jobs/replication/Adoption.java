@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Standby;
+import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;
@@ -75,6 +76,7 @@ public final class Adoption {
     private final ReplicaRows rows;
     private final Vacancies vacancies;
     private final HandedJobs handed;
+    private final Freezes freezes;
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
@@ -106,6 +108,7 @@ public final class Adoption {
         copies = new StandbyCopies(parts);
         store.onInheritedEnded(copies::onEnded);
         rows = new ReplicaRows(parts);
+        freezes = new Freezes(peers.clock());
         handed = new HandedJobs(parts, copies);
         vacancies = new Vacancies(parts, copies, standby);
     }
@@ -266,6 +269,7 @@ public final class Adoption {
     public void tick(long backlogBytes) {
         copies.expireIds(peers.clock().nowNs());
         vacancies.tick(backlogBytes);
+        freezes.onActive();
     }
 
     /** Whether this node has lately had no room for the replicas of an owner. */
@@ -472,6 +476,7 @@ public final class Adoption {
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !mayTurnToSidecar(owner))
                 || disk.isRefusing()
+                || mayBeRecalled(owner)
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
                 || (parcel.getSurplus()
@@ -507,6 +512,11 @@ public final class Adoption {
                 > 1;
     }
 
+    /** The sender of a parcel that has waited has probably turned to another heir. Without a disk, it may have had no other place for the jobs. */
+    private boolean mayBeRecalled(NodeId sender) {
+        return disk.isOn() && peers.placement().hasDisk(sender) && freezes.isThawing();
+    }
+
     /** If two nodes took the same job from each other, both would remove it. */
     private boolean isSendingAny(List<JobCopy> jobs) {
         return jobs.stream().map(job -> store.get(job.id())).anyMatch(known -> known != null && known.isLeaving());
@@ -530,6 +540,7 @@ public final class Adoption {
                                 .count();
         if (!peers.isMember(owner)
                 || disk.isFailing()
+                || mayBeRecalled(owner)
                 || isSendingAny(jobs)
                 || (parcel.getToDisk() && !disk.isOn())
                 || !makeRoom(bytes, roomBytes, any -> true)) {
