@@ -276,8 +276,9 @@ class OverlapSimulationTest {
         assertThat(worker.done()).isEqualTo(publisher.publications());
     }
 
-    @Test
-    void shouldNotAwaitAReplacedDiskUnderAnEarlierProcess() {
+    @ParameterizedTest(name = "the standby restarts too: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldNotAwaitAReplacedDiskUnderAnEarlierProcess(boolean restarts) {
         Simulation sim = spilling(2);
         sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 15).awaitConfirmed();
         sim.nodes().forEach(SimNode::vanish);
@@ -285,11 +286,13 @@ class OverlapSimulationTest {
         sim.nodes().forEach(SimNode::start);
         sim.await("their meeting", () -> sim.node(1).isStarted() && sim.node(1).members() == 1);
         sim.run(ofMillis(300));
-        sim.node(1).vanish();
         sim.node(0).loseDisk();
+        if (restarts) {
+            sim.node(1).vanish().start();
+        }
         sim.heal();
 
-        sim.up().worker("w", "j", 1);
+        sim.up(0).worker("w", "j", 1);
 
         sim.checkNothingLost();
     }

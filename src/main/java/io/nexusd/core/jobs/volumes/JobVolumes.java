@@ -359,11 +359,11 @@ public final class JobVolumes implements Replication.Volumes {
                 .toList();
     }
 
-    /** The last processes of the volumes that this node has not met since its start, and goes on without. */
+    /** The processes of the volumes that this node goes on without, except one whose end it has seen and whose directory may return. */
     public Stream<String> dismissed() {
         return volumes.all().stream()
-                .filter(volume -> volume.isCleared && !volume.wasSeen)
-                .flatMap(Volume::processes);
+                .filter(volume -> volume.isCleared)
+                .flatMap(volume -> volume.processes().skip(volume.wasSeen && !volume.row.getReplaced() ? 1 : 0));
     }
 
     /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk. */
