@@ -454,4 +454,29 @@ class OverlapSimulationTest {
 
         assertThat(new JobDesk(sim, 2).group("w").getBacklog()).isEqualTo(10);
     }
+
+    @Test
+    void shouldHoldTheKeyOfARunningJobThatIsDeletedBeforeItsRowIsLoaded() {
+        Simulation sim = JobDesk.mesh(1, 3, true).declare("w", "j").up();
+        Worker first = sim.worker("w", "j", 2).takes(ofSeconds(25));
+        Publisher publisher =
+                sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 1).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        sim.nodes().forEach(SimNode::vanish);
+        sim.select(0, 1).forEach(SimNode::start);
+        sim.run(ofSeconds(1));
+
+        new JobDesk(sim, 0)
+                .act(
+                        "DeleteJobs",
+                        JobDesk.all("w")
+                                .setAll(false)
+                                .addIds(publisher.confirmed().get(0).receipt.messageId()));
+
+        Worker second = sim.worker("w", "j", 0);
+        sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 1).awaitConfirmed();
+        sim.await("the end of the handler", () -> !first.done().isEmpty());
+        assertThat(second.started()).isEmpty();
+        sim.await("the next job", () -> !second.done().isEmpty());
+    }
 }

@@ -427,6 +427,9 @@ final class JobTask implements RowVisitor {
         }
         if (deletes) {
             changes.onDeleted(job);
+            if (isOnDisk) {
+                store.holdKey(job);
+            }
         } else if (command.getVerb() != Verb.MOVE) {
             changes.add(successor.orElseThrow(), isOnDisk);
         } else if (store.get(successor.orElseThrow().id()) == null) {

@@ -436,9 +436,19 @@ public final class JobStore {
     /** The handler of a job that an operator removes is not interrupted. */
     private void holdKey(Job job) {
         if (job.isInOrder() && job.state == State.LEASED) {
-            table.keyQueues.hold(job, clock.nowNs() + job.holdMs * 1_000_000L);
+            table.keyQueues.hold(job.copy(), job.node, clock.nowNs() + job.holdMs * 1_000_000L);
         } else if (job.isInOrder() && job.state == State.DETACHED) {
-            table.keyQueues.hold(job, job.dueNs);
+            table.keyQueues.hold(job.copy(), null, job.dueNs);
+        } else if (job.state == State.UNCERTAIN) {
+            holdKey(job.copy());
+        }
+    }
+
+    /** The same for a job whose lease an earlier owner or process has recorded. */
+    public void holdKey(JobCopy job) {
+        if (job.status().hasLease() && OrderKey.of(job.message()) != null) {
+            table.keyQueues.hold(
+                    job, null, job.status().inherited(clock.nowNs()).atNs());
         }
     }
 

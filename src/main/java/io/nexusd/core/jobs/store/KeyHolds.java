@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
@@ -36,11 +37,13 @@ final class KeyHolds {
         return new UUID(MARK, hash);
     }
 
-    void add(String name, Job job, long untilNs) {
-        boolean isGranted = job.state == Job.State.LEASED;
-        int attempt = job.status.deliveries() + (isGranted ? 1 : 0);
-        IdTable.Entry hold = new IdTable.Entry(name, digest(job.order.key()), job.id.number(), attempt, untilNs);
-        known.put(hold.high(), new Hold(hold, isGranted ? job.node() : null));
+    /** Holds the key of a job that this node has granted to a node, or with null of one whose status has its lease. */
+    void add(JobCopy job, NodeId node, long untilNs) {
+        String name = SharedFilter.nameOf(job.group()).intern();
+        int attempt = job.deliveries() + (node == null ? 0 : 1);
+        IdTable.Entry hold = new IdTable.Entry(
+                name, digest(OrderKey.of(job.message()).key()), job.id().number(), attempt, untilNs);
+        known.put(hold.high(), new Hold(hold, node));
         ids.put(hold);
         ids.store(name, List.of(hold));
     }

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.store;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.store.Job.State;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import java.util.ArrayDeque;
@@ -132,8 +133,8 @@ public final class KeyQueues {
     }
 
     /** Keeps the key of a running job blocked after its removal, until its handler reports or a time has come. */
-    void hold(Job job, long untilNs) {
-        holds.add(job.keyQueue.group.name, job, untilNs);
+    void hold(JobCopy job, NodeId node, long untilNs) {
+        holds.add(job, node, untilNs);
     }
 
     /** An attempt at a job that this node does not have has ended. The reporter is the node of a streaming worker, or null for a poll. */
