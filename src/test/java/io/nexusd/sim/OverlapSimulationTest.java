@@ -479,4 +479,22 @@ class OverlapSimulationTest {
         assertThat(second.started()).isEmpty();
         sim.await("the next job", () -> !second.done().isEmpty());
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldRememberAnIdWhoseStandbyReturnsBeforeItsHolderCountsAsDead(int restarted) {
+        Simulation sim = JobDesk.mesh(1, 3, true).declare("w", "j").up();
+        sim.publisher(0).with(job -> job.dedupId("a")).publish("j", 1).awaitConfirmed();
+        sim.run(ofSeconds(2));
+        sim.node(0).kill();
+        sim.node(restarted).kill().start();
+        sim.run(ofSeconds(7));
+
+        Publisher again =
+                sim.publisher(3 - restarted).with(job -> job.dedupId("a")).publish("j", 1);
+        sim.run(ofSeconds(8));
+        sim.up(0);
+
+        assertThat(again.awaitConfirmed().confirmed().get(0).isDuplicate()).isTrue();
+    }
 }

@@ -63,6 +63,9 @@ public final class KeyHolders {
         /** Whether this node has taken over the replicas of a holder. */
         boolean wereAdopted(NodeId holder);
 
+        /** Whether this node has stored replicas of a holder, and leaves them alone because that may have run later. */
+        boolean areWithheld(NodeId holder);
+
         /** The processes whose data directories are not waited for. */
         List<String> dismissed();
 
@@ -199,7 +202,10 @@ public final class KeyHolders {
                 .setHasKeys(hasKeys(claim))
                 .addAllSpilled(claim.spilled)
                 .setKnewHolder(claim.wasMember && (disk.isOn() || !peers.isRanked() || keys.wereAdopted(claim.node)))
-                .addAllProcesses(claim.node == null || isRunning(claim.node.value()) ? List.of() : processes)
+                .addAllProcesses(
+                        claim.node == null || isRunning(claim.node.value()) || keys.areWithheld(claim.node)
+                                ? List.of()
+                                : processes)
                 .addAllProcesses(keys.dismissed());
         Stream.concat(Stream.ofNullable(claim.node).filter(peers::isMember), keys.replicated().stream())
                 .forEach(source -> state.addSources(source.value()));

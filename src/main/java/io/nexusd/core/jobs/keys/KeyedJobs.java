@@ -127,6 +127,11 @@ public final class KeyedJobs {
         }
 
         @Override
+        public boolean areWithheld(NodeId holder) {
+            return volumes.withholdsKeysOf(holder);
+        }
+
+        @Override
         public List<String> dismissed() {
             return volumes.dismissed().toList();
         }

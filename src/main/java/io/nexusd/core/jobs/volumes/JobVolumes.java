@@ -373,6 +373,15 @@ public final class JobVolumes implements Replication.Volumes {
                 .map(replicas -> new NodeId(replicas.getOwner()));
     }
 
+    /** Whether this node has ids or ordered jobs of an owner on its disk and has not met its volume since. */
+    public boolean withholdsKeysOf(NodeId owner) {
+        return found.all().stream()
+                .anyMatch(replicas -> replicas.getHasKeys()
+                        && replicas.getOwner().equals(owner.value())
+                        && volumes.get(replicas.getVolume()) != null
+                        && !volumes.get(replicas.getVolume()).wasSeen);
+    }
+
     private boolean isDue(StoredReplicas replicas) {
         Volume volume = volumes.get(replicas.getVolume());
         return volume != null && volume.isCleared && !peers.isDraining(peers.self());

@@ -70,6 +70,11 @@ class KeyHoldersTest extends JobFixture {
         }
 
         @Override
+        public boolean areWithheld(NodeId holder) {
+            return false;
+        }
+
+        @Override
         public List<String> dismissed() {
             return List.of();
         }
