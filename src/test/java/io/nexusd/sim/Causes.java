@@ -145,7 +145,7 @@ final class Causes {
             return false;
         }
         List<String> topics =
-                sim.ledger.from(source).map(message -> message.topic).toList();
+                sim.ledger.sentTo(source).map(message -> message.topic).toList();
         // The heir of a log tells of the drain as soon as it is in reach. An origin without a log has none.
         long untoldUntilNs = topics.isEmpty() ? Math.min(source.endNs, gap.atNs()) : gap.atNs();
         boolean mayMatch =

@@ -84,6 +84,12 @@ final class Ledger {
         return byText.values().stream();
     }
 
+    /** The publishes that a daemon has answered, and those whose publisher has exited while it waited for that daemon. */
+    Stream<Publication> sentTo(Daemon daemon) {
+        return all().filter(message -> daemon.equals(
+                message.origin == null ? message.publisher.application().daemon() : message.origin));
+    }
+
     /** The publishes that a daemon has answered. */
     Stream<Publication> from(Daemon origin) {
         return all().filter(message -> message.origin == origin);
