@@ -497,4 +497,18 @@ class OverlapSimulationTest {
 
         assertThat(again.awaitConfirmed().confirmed().get(0).isDuplicate()).isTrue();
     }
+
+    @Test
+    void shouldNotRunAfterAFreezeWhatItsStandbyHasDone() {
+        Simulation sim = new Simulation(1, 2).declare("w", "j").up();
+        sim.publisher(0).with(job -> job.delay(ofSeconds(2))).publish("j", 3).awaitConfirmed();
+        GrpcSubscription local = sim.node(0).client().subscribe(JobDesk.worker("w", "j"));
+        Worker other = sim.worker("w", "j", 1);
+
+        sim.node(0).pause().last(ofSeconds(15));
+        sim.run(ofSeconds(5));
+
+        assertThat(other.done()).hasSize(3);
+        assertThat(local.messages()).isEmpty();
+    }
 }

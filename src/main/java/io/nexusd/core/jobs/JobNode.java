@@ -3,6 +3,7 @@ package io.nexusd.core.jobs;
 import io.nexusd.bus.Jobs;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobPost;
@@ -102,6 +103,7 @@ public final class JobNode {
     private final Submitter submitter;
     private final LateJobs late;
     private final JobPost post;
+    private final Freezes freezes;
     private JobRules rules;
     private boolean mayWorkersDiffer;
     private long roomBytes = Long.MAX_VALUE;
@@ -109,6 +111,7 @@ public final class JobNode {
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
         this.peers = peers;
         post = new JobPost(peers);
+        freezes = new Freezes(peers.clock());
         groups = new GroupTable(peers.clock(), disk);
 
         Takeovers takeovers = new Takeovers(disk);
@@ -263,7 +266,7 @@ public final class JobNode {
     }
 
     public void onNote(NodeId from, Note note) {
-        keyed.holders().onActive();
+        onActive();
         onNote(from, note, post.jobsIn(note));
     }
 
@@ -456,12 +459,21 @@ public final class JobNode {
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
-        keyed.holders().onActive();
+        onActive();
         boolean waits;
         do {
             waits = step();
         } while (post.hasLocal() || store.keyQueues().hasChanged());
         return waits || !store.changed().isEmpty();
+    }
+
+    /** Notices a freeze before any job is granted or taken. To be called for a tick that is left out, too. */
+    public void onActive() {
+        if (freezes.onActive()) {
+            keyed.holders().onFrozen();
+        }
+        grants.setThawing(freezes.isThawing());
+        adoption.setThawing(freezes.isThawing());
     }
 
     /** Whether this node knows which jobs of a run other nodes have taken while it was away. */

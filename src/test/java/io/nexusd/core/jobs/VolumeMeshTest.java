@@ -254,6 +254,7 @@ class VolumeMeshTest {
         assertThat(third.node.volumes().away()).containsExactly("a");
         mesh.restart(standby);
         mesh.skip(11 * MINUTE);
+        mesh.pass(SECOND);
         assertEachRunsOnce(third);
     }
 

@@ -31,7 +31,6 @@ public final class Freezes {
 
     /** Whether the notes that arrive may have waited through a freeze. */
     public boolean isThawing() {
-        onActive();
         return thawedNs - activeNs > 0;
     }
 }

@@ -78,6 +78,9 @@ public final class Grants {
 
     private final ClaimWaits claims;
 
+    /** After a freeze, the standby may have run the jobs. None is granted until the members have had the time to say so. */
+    private boolean isThawing;
+
     private long lastInquiry;
     /** The last inquiry that went to many nodes at once. Unlike a direct note, it can be lost. */
     private long sharedInquiry;
@@ -128,6 +131,15 @@ public final class Grants {
             if (!isTurnOfOthers(queue)) {
                 offer(queue, peers.self(), 0);
             }
+        }
+    }
+
+    public void setThawing(boolean lasts) {
+        boolean wasThawing = isThawing;
+        isThawing = lasts
+                && (wasThawing || (!store.isEmpty() && store.replicator().node().isPresent()));
+        if (wasThawing && !isThawing) {
+            store.changed().addAll(store.queues());
         }
     }
 
@@ -188,6 +200,7 @@ public final class Grants {
             return !isDueHere && offers(queue).asked.isEmpty() && !queue.isDueBy(nowNs + DUE_SOON_NS);
         });
         return isUncertain
+                || isThawing
                 || (!claims.isEmpty() && !store.isEmpty())
                 || !store.changed().isEmpty();
     }
@@ -219,7 +232,10 @@ public final class Grants {
     }
 
     boolean isServed(NodeId node) {
-        return !isStopped && !inquiries.containsKey(node) && (node.equals(peers.self()) || peers.isMember(node));
+        return !isStopped
+                && !isThawing
+                && !inquiries.containsKey(node)
+                && (node.equals(peers.self()) || peers.isMember(node));
     }
 
     public void onPull(NodeId from, Pull pull) {
@@ -261,7 +277,7 @@ public final class Grants {
     /** Answers a poll. Its leases are safe before its worker has the jobs, because no node would tell the next owner of them. */
     public void onTake(NodeId from, LeaseNote request) {
         GroupQueue queue = store.queue(request.getGroups(0));
-        boolean isServed = queue != null && !isStopped && !pauses.holds(queue.group);
+        boolean isServed = queue != null && !isStopped && !isThawing && !pauses.holds(queue.group);
         JobStatus.Lease lease = JobCodec.decodeLease(request.getTake().getLease());
         List<JobCopy> jobs = isServed
                 ? next(

@@ -87,7 +87,6 @@ public final class KeyHolders {
     /** The claims for which something may have to be done. */
     private final Set<KeyClaim> unsettled = new LinkedHashSet<>();
 
-    private final Freezes freezes;
     private Optional<NodeId> standby = Optional.empty();
     private boolean isAnnouncementDue;
 
@@ -102,7 +101,7 @@ public final class KeyHolders {
         effects = parts.effects();
         this.rules = rules;
         this.keys = keys;
-        freezes = new Freezes(peers.clock());
+
         this.replication = replication;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
 
@@ -128,9 +127,7 @@ public final class KeyHolders {
     }
 
     public KeyClaim claim(String group) {
-        if (claims.isEmpty()) {
-            freezes.onActive();
-        }
+
         return claims.computeIfAbsent(
                 group, name -> new KeyClaim(name, peers.clock().nowNs()));
     }
@@ -323,9 +320,9 @@ public final class KeyHolders {
                 .toList();
     }
 
-    /** To be called before a job is granted. After a freeze the standby may have gone on, so each claim is checked again. */
-    public void onActive() {
-        if (!claims.isEmpty() && freezes.onActive() && peers.joining().hasMet()) {
+    /** After a freeze the standby may have gone on, so each claim is checked again. */
+    public void onFrozen() {
+        if (peers.joining().hasMet()) {
             for (KeyClaim claim : claims.values()) {
                 claim.isReady = false;
                 claim.nextInquiryNs = peers.clock().nowNs() + Freezes.THAW_NS;

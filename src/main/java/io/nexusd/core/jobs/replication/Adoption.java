@@ -4,7 +4,6 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Standby;
-import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;
@@ -76,7 +75,6 @@ public final class Adoption {
     private final ReplicaRows rows;
     private final Vacancies vacancies;
     private final HandedJobs handed;
-    private final Freezes freezes;
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
@@ -84,6 +82,7 @@ public final class Adoption {
     /** The answers on which returning owners delete their rows. They wait until the jobs are on a disk again. */
     private final Map<NodeId, Runnable> afterMovingUp = new HashMap<>();
 
+    private boolean isThawing;
     private boolean hasPassedOn;
     /** The size of the jobs of draining nodes that went to the disk alone. These nodes divide their jobs by it. */
     private long spilledBytes;
@@ -108,7 +107,7 @@ public final class Adoption {
         copies = new StandbyCopies(parts);
         store.onInheritedEnded(copies::onEnded);
         rows = new ReplicaRows(parts);
-        freezes = new Freezes(peers.clock());
+
         handed = new HandedJobs(parts, copies);
         vacancies = new Vacancies(parts, copies, standby);
     }
@@ -269,7 +268,6 @@ public final class Adoption {
     public void tick(long backlogBytes) {
         copies.expireIds(peers.clock().nowNs());
         vacancies.tick(backlogBytes);
-        freezes.onActive();
     }
 
     /** Whether this node has lately had no room for the replicas of an owner. */
@@ -512,9 +510,13 @@ public final class Adoption {
                 > 1;
     }
 
+    public void setThawing(boolean lasts) {
+        isThawing = lasts;
+    }
+
     /** The sender of a parcel that has waited has probably turned to another heir. Without a disk, it may have had no other place for the jobs. */
     private boolean mayBeRecalled(NodeId sender) {
-        return disk.isOn() && peers.placement().hasDisk(sender) && freezes.isThawing();
+        return disk.isOn() && peers.placement().hasDisk(sender) && isThawing;
     }
 
     /** If two nodes took the same job from each other, both would remove it. */

@@ -461,7 +461,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         skippedTicks = !hasInput && node.isIdle() && skippedTicks < MAX_SKIPPED_TICKS ? skippedTicks + 1 : 0;
         hasInput = false;
         if (skippedTicks > 0) {
-            node.keyed().holders().onActive();
+            node.onActive();
             return;
         }
         followWallClock();

@@ -229,12 +229,9 @@ class KeyHoldersTest extends JobFixture {
     void shouldCheckItsClaimASecondAfterAFreeze() {
         becomeHolder();
         Job job = admit(ordered("k"));
-        pass(2500);
-        holders.onActive();
+
         assertThat(claim.isReady()).isTrue();
-        pass(2501);
-        holders.claim("w");
-        holders.onActive();
+        holders.onFrozen();
         store.advanceKeys();
         assertThat(job.state()).isEqualTo(State.BLOCKED);
         assertThat(holders.advance()).isTrue();

@@ -1,0 +1,27 @@
+package io.nexusd.core.jobs.context;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.core.cluster.MeshClock;
+import org.junit.jupiter.api.Test;
+
+class FreezesTest {
+    private long nowNs = 7_000_000_000L;
+    private final Freezes freezes = new Freezes(new MeshClock(() -> nowNs, 0));
+
+    private boolean wasFrozenAfter(long ms) {
+        nowNs += ms * 1_000_000;
+        return freezes.onActive();
+    }
+
+    @Test
+    void shouldThawForASecondAfterMoreThanTwoTicksWithoutActivity() {
+        assertThat(wasFrozenAfter(2500)).isFalse();
+        assertThat(freezes.isThawing()).isFalse();
+        assertThat(wasFrozenAfter(2501)).isTrue();
+        assertThat(wasFrozenAfter(999)).isFalse();
+        assertThat(freezes.isThawing()).isTrue();
+        assertThat(wasFrozenAfter(1)).isFalse();
+        assertThat(freezes.isThawing()).isFalse();
+    }
+}
