@@ -110,7 +110,7 @@ final class LeaseCauses {
     /** A disk with the job was away from the run until the end of a daemon whose disk was destroyed, or a sidecar had to submit it again. */
     private boolean hasLostItsRecord(Publication job, Run last, Run next, List<Daemon> holders) {
         return reach.daemons().stream()
-                .filter(lost -> lost.diskLostNs <= next.startNs() && lost.endNs >= last.startNs())
+                .filter(lost -> lost.diskLostNs <= next.startNs() && lost.endNs + Reach.IN_TRANSIT_NS >= last.startNs())
                 .anyMatch(lost ->
                         (job.answeredNs > lost.endNs && !reach.ofServers().hasSuccessor(lost))
                                 || holders.stream()
