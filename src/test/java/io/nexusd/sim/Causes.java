@@ -229,8 +229,9 @@ final class Causes {
                 || (span.touches(late.origin.ip)
                         && (span.silences() || (span.kind == Kind.SLOW && late.origin.wasKilled())));
         boolean precedesLink = daemons.stream()
-                .anyMatch(daemon ->
-                        subscriber.machines.contains(daemon.ip) && reach.isJoining(daemon, late.origin, late.sentNs));
+                .anyMatch(daemon -> subscriber.machines.contains(daemon.ip)
+                        && (reach.isJoining(daemon, late.origin, late.sentNs)
+                                || reach.isJoining(late.origin, daemon, late.answeredNs)));
         return late.origin != early.origin
                 && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
     }
