@@ -169,4 +169,21 @@ class MessageOverlapSimulationTest {
 
         assertThat(subscriber.messages()).hasSize(2);
     }
+
+    @Test
+    void shouldBeginASubscriptionAtItsTimeInTheLogOfAStrangerWhoseClockIsBehind() {
+        Simulation sim = new Simulation(1, 2).up();
+        sim.node(1).stepWallClock(ofSeconds(-3));
+        sim.isolate(1);
+        sim.node(1).kill().start();
+        Publisher publisher = sim.publisher(1).publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        Subscriber subscriber = sim.subscriber("t", 0);
+        publisher.publish("t", 1).awaitConfirmed();
+
+        sim.run(ofSeconds(5));
+
+        sim.checkNothingLost();
+        assertThat(subscriber.messages()).hasSize(1);
+    }
 }

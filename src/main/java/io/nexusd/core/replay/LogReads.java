@@ -186,6 +186,7 @@ final class LogReads {
                 .setOrigin(read.origin())
                 .addAllFilters(read.filters())
                 .setAfter(read.after())
+                .setAgeNs(read.isFromStart() ? clock.sinceNs(read.after()) : 0)
                 .setMaxBytes(read.maxBytes())
                 .build();
     }

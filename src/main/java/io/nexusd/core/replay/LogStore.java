@@ -79,7 +79,10 @@ final class LogStore {
     }
 
     void onFetch(NodeId from, Fetch asked) {
+        boolean hasAge =
+                asked.getAgeNs() > 0 && asked.getOrigin().equals(peers.self().value());
         Fetch fetch = asked.toBuilder()
+                .setAfter(hasAge ? Math.min(asked.getAfter(), clock.ago(asked.getAgeNs())) : asked.getAfter())
                 .setMaxBytes(Math.min(MAX_PAGE_BYTES, asked.getMaxBytes()))
                 .build();
         Request request = new Request(from, fetch, clock.nowNs() + INTEREST_WAIT_NS);

@@ -223,18 +223,23 @@ public final class CatchUp {
     }
 
     private void read(String origin, long after, long awayNs, Consumer<Found> reply) {
-        outlet.read(new Read(origin, options.filters(), after, outlet.pageBytes(lanes.size()), awayNs), found -> {
-            if (found.progress() == Progress.LIVE && found.through() < after - SKEW_NS && !cursor.names(origin)) {
-                // The mesh has restarted with an earlier clock, so the whole log is newer than the position.
-                cursor.rewind(origin, 0);
-                lanes.open(origin, 0);
-                onProgress.run();
-            } else if (found.progress() == Progress.LIVE && found.through() < after) {
-                // A position from the future would hide every message.
-                cursor.rewind(origin, found.through());
-            }
-            reply.accept(found);
-        });
+        boolean isFromStart = after == begunAt && cursor.floor() == begunAt && !cursor.names(origin);
+        outlet.read(
+                new Read(origin, options.filters(), after, outlet.pageBytes(lanes.size()), awayNs, isFromStart),
+                found -> {
+                    if (found.progress() == Progress.LIVE
+                            && found.through() < after - SKEW_NS
+                            && !cursor.names(origin)) {
+                        // The mesh has restarted with an earlier clock, so the whole log is newer than the position.
+                        cursor.rewind(origin, 0);
+                        lanes.open(origin, 0);
+                        onProgress.run();
+                    } else if (found.progress() == Progress.LIVE && found.through() < after) {
+                        // A position from the future would hide every message.
+                        cursor.rewind(origin, found.through());
+                    }
+                    reply.accept(found);
+                });
     }
 
     private void onFound(String origin, long after, Found found, boolean isNewLoss) {
