@@ -5,6 +5,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.Seeds;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -80,5 +81,22 @@ class FullMeshTest {
 
         assertThat(mesh.open()).isEqualTo(5);
         mesh.check();
+    }
+
+    @Test
+    void shouldOfferNoSurplusToASidecar() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        mesh.roomBytes = mesh.rules.backlogBytes * 12 / 5;
+        List.of("a", "b", "c").forEach(name -> mesh.server(name).jobBytes = JOB_BYTES);
+        mesh.nodes.forEach(node -> node.publish(BACKLOG_JOBS - 2));
+        MeshNode sidecar = mesh.sidecar("s");
+
+        mesh.kill(mesh.nodes.get(0));
+        mesh.pass(15 * SECOND);
+
+        assertThat(sidecar.received.stream().filter(note -> note.hasHanded()).count())
+                .isZero();
     }
 }

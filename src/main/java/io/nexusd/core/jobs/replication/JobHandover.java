@@ -156,6 +156,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (isSpreading && grants.isCertain()) {
             transfer.place(
                     member -> (replication.standby().hasDeclined(member) || isCrowded)
+                            && !peers.placement().isBelow(member)
                             && !full.contains(member)
                             && peers.has(member, Capability.JOB_LEASES),
                     () -> transfer.isBusy() ? null : lastParcel());
