@@ -33,7 +33,6 @@ import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Copy;
 import io.nexusd.proto.notes.Wire.Handed;
 import io.nexusd.proto.notes.Wire.Note;
-import io.nexusd.proto.notes.Wire.Succeeded;
 import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -59,9 +58,6 @@ public final class Adoption {
     /** An owner may have taken over a backlog beside its own, and each may exceed the limit by the margin for small groups. */
     private static final double COPIED_BACKLOGS = 2.25;
 
-    /** It is the latest jobs that enter the spill, or have just left it. */
-    private static final int NAMED_JOBS = 2048;
-
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobStore store;
@@ -75,15 +71,13 @@ public final class Adoption {
     private final ReplicaRows rows;
     private final Vacancies vacancies;
     private final HandedJobs handed;
+    private final TakeoverReports reports;
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
 
-    /** The answers on which returning owners delete their rows. They wait until the jobs are on a disk again. */
-    private final Map<NodeId, Runnable> afterMovingUp = new HashMap<>();
-
     private boolean isThawing;
-    private boolean hasPassedOn;
+
     /** The size of the jobs of draining nodes that went to the disk alone. These nodes divide their jobs by it. */
     private long spilledBytes;
 
@@ -107,6 +101,7 @@ public final class Adoption {
         copies = new StandbyCopies(parts);
         store.onInheritedEnded(copies::onEnded);
         rows = new ReplicaRows(parts);
+        reports = new TakeoverReports(parts, takeovers);
 
         handed = new HandedJobs(parts, copies);
         vacancies = new Vacancies(parts, copies, standby);
@@ -226,15 +221,7 @@ public final class Adoption {
         ids.groups().forEach(group -> store.ids().adopt(group, ids.of(group)));
         takeovers.add(owner, head.getThrough());
         takeovers.inherit(owner, head.getTakeoversMap());
-        announceTakeovers();
-    }
-
-    /** An owner may have returned meanwhile, and asks again on this note. */
-    private void announceTakeovers() {
-        peers.members(Capability.VOLUMES).stream()
-                .filter(peers.placement()::hasDisk)
-                .forEach(member ->
-                        peers.send(member, Note.newBuilder().setTakeovers(Wire.Takeovers.getDefaultInstance())));
+        reports.announce();
     }
 
     /** A node up to release 0.4 takes a sidecar for a member like any other. */
@@ -331,7 +318,7 @@ public final class Adoption {
     }
 
     public void onDown(NodeId owner, RemovalReason reason) {
-        afterMovingUp.remove(owner);
+        reports.onDown(owner);
         if (reason == RemovalReason.LEFT) {
             handed.onLeft(owner);
         }
@@ -381,7 +368,7 @@ public final class Adoption {
         jobs.stream().map(JobCopy::id).filter(twins::isSpilled).map(store::get).forEach(store::keep);
         twins.byRun().forEach(rows::removeTaken);
         if (takeovers.inherit(owner, earlier)) {
-            announceTakeovers();
+            reports.announce();
         }
         ids.forEach(table -> table.groups().forEach(group -> store.ids().adopt(group, table.of(group))));
         takeovers.add(owner, through);
@@ -392,64 +379,19 @@ public final class Adoption {
         List<NodeId> owners = NodeId.all(question.getReturned().getOwnersList());
         owners.stream().filter(this::standsBy).forEach(grants.claims()::onLost);
         owners.forEach(this::adoptCopies);
-        Succeeded taken = takeovers.takenFrom(owners);
-        Succeeded nothing = Succeeded.getDefaultInstance();
-        Consumer<Succeeded> answer = stated -> peers.waves()
-                .answer(
-                        from,
-                        question,
-                        Note.newBuilder()
-                                .setSucceeded(stated.toBuilder()
-                                        .setId(question.getReturned().getId())));
-        if (taken.equals(nothing)) {
-            answer.accept(nothing);
-        } else {
+        if (reports.answer(from, question, owners)) {
             owners.forEach(presumedDead::remove);
             owners.stream()
                     .flatMap(owner -> Stream.of(owner, Takeovers.ownRowsOf(owner)))
                     .flatMap(owner -> takeovers.takerOf(owner).stream())
                     .filter(taker -> !taker.equals(from))
                     .forEach(presumedDead::remove);
-            if (peers.placement().isAbove(from)) {
-                afterMovingUp.put(from, () -> {
-                    answer.accept(taken);
-                    sendTakeovers(from);
-                });
-            } else {
-                Succeeded withJobs = taken.toBuilder()
-                        .addAllInherited(latestInherited(owners))
-                        .build();
-                disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? withJobs : nothing));
-            }
         }
     }
 
-    /** Only jobs that this node neither gives back nor drops on such an answer from another one. */
-    private List<Wire.Outcome> latestInherited(List<NodeId> owners) {
-        List<Job> jobs = store.select(job -> job.isInherited()
-                && store.hasWritten(job)
-                && !job.isLeaving()
-                && job.takenFrom().map(owners::contains).orElse(true));
-        return JobCodec.encodeIds(jobs.stream()
-                .skip(Math.max(0, jobs.size() - NAMED_JOBS))
-                .map(job -> job.id)
-                .toList());
-    }
-
-    /** Reports takeovers once their jobs are with other nodes. A draining node may be gone when the owners return. */
     public void passOnTakeovers() {
         handed.advance();
-        if (!afterMovingUp.isEmpty() && !store.hasInherited()) {
-            afterMovingUp.values().forEach(Runnable::run);
-            afterMovingUp.clear();
-        }
-        if (!hasPassedOn && peers.isDraining(peers.self()) && store.isEmpty() && !takeovers.isEmpty()) {
-            // Without a disk among the heirs, the rows of the owners remain the only stored copies.
-            Optional<NodeId> heir = peers.standby(node -> peers.has(node, Capability.STORAGE)
-                    && (disk.isOn() || !peers.isRanked() || peers.placement().isAbove(node)));
-            hasPassedOn = heir.isPresent();
-            heir.ifPresent(this::sendTakeovers);
-        }
+        reports.advance();
     }
 
     public void onTakeovers(Wire.Takeovers note) {
@@ -457,10 +399,6 @@ public final class Adoption {
         if (note.getHandedCount() > 0) {
             handed.onAnnounced(new NodeId(note.getDrained()), JobCodec.decodeIds(note.getHandedList()));
         }
-    }
-
-    private void sendTakeovers(NodeId to) {
-        peers.send(to, Note.newBuilder().setTakeovers(takeovers.all()));
     }
 
     /** Takes jobs of a draining owner if they fit into {@code roomBytes}, if need be in the place of second copies. */

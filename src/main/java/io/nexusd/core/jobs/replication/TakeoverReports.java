@@ -1,0 +1,111 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.codec.JobCodec;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.store.Job;
+import io.nexusd.core.jobs.store.JobParts;
+import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Capability;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Succeeded;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Tells owners that return with their disks which jobs were taken over from them. Does no I/O. Not thread-safe. */
+final class TakeoverReports {
+    /** It is the latest jobs that enter the spill, or have just left it. */
+    private static final int NAMED_JOBS = 2048;
+
+    private final NotePeers peers;
+    private final JobStore store;
+    private final JobDisk disk;
+    private final Takeovers takeovers;
+
+    /** The answers on which returning owners delete their rows. They wait until the jobs are on a disk again. */
+    private final Map<NodeId, Runnable> afterMovingUp = new HashMap<>();
+
+    private boolean hasPassedOn;
+
+    TakeoverReports(JobParts parts, Takeovers takeovers) {
+        peers = parts.peers();
+        store = parts.store();
+        disk = parts.disk();
+        this.takeovers = takeovers;
+    }
+
+    /** Answers the question about some ended processes, and returns whether anything was taken from them. */
+    boolean answer(NodeId from, Note question, List<NodeId> owners) {
+        Succeeded taken = takeovers.takenFrom(owners);
+        Succeeded nothing = Succeeded.getDefaultInstance();
+        Consumer<Succeeded> answer = stated -> peers.waves()
+                .answer(
+                        from,
+                        question,
+                        Note.newBuilder()
+                                .setSucceeded(stated.toBuilder()
+                                        .setId(question.getReturned().getId())));
+        if (taken.equals(nothing)) {
+            answer.accept(nothing);
+        } else if (peers.placement().isAbove(from)) {
+            afterMovingUp.put(from, () -> {
+                answer.accept(taken);
+                sendTakeovers(from);
+            });
+        } else {
+            Succeeded withJobs =
+                    taken.toBuilder().addAllInherited(latestInherited(owners)).build();
+            disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? withJobs : nothing));
+        }
+        return !taken.equals(nothing);
+    }
+
+    /** Only jobs that this node neither gives back nor drops on such an answer from another one. */
+    private List<Wire.Outcome> latestInherited(List<NodeId> owners) {
+        List<Job> jobs = store.select(job -> job.isInherited()
+                && store.hasWritten(job)
+                && !job.isLeaving()
+                && job.takenFrom().map(owners::contains).orElse(true));
+        return JobCodec.encodeIds(jobs.stream()
+                .skip(Math.max(0, jobs.size() - NAMED_JOBS))
+                .map(job -> job.id)
+                .toList());
+    }
+
+    /** An owner may have returned meanwhile, and asks again on this note. */
+    void announce() {
+        peers.members(Capability.VOLUMES).stream()
+                .filter(peers.placement()::hasDisk)
+                .forEach(member ->
+                        peers.send(member, Note.newBuilder().setTakeovers(Wire.Takeovers.getDefaultInstance())));
+    }
+
+    void onDown(NodeId owner) {
+        afterMovingUp.remove(owner);
+    }
+
+    /** Reports takeovers once their jobs are with other nodes. A draining node may be gone when the owners return. */
+    void advance() {
+
+        if (!afterMovingUp.isEmpty() && !store.hasInherited()) {
+            afterMovingUp.values().forEach(Runnable::run);
+            afterMovingUp.clear();
+        }
+        if (!hasPassedOn && peers.isDraining(peers.self()) && store.isEmpty() && !takeovers.isEmpty()) {
+            // Without a disk among the heirs, the rows of the owners remain the only stored copies.
+            Optional<NodeId> heir = peers.standby(node -> peers.has(node, Capability.STORAGE)
+                    && (disk.isOn() || !peers.isRanked() || peers.placement().isAbove(node)));
+            hasPassedOn = heir.isPresent();
+            heir.ifPresent(this::sendTakeovers);
+        }
+    }
+
+    private void sendTakeovers(NodeId to) {
+        peers.send(to, Note.newBuilder().setTakeovers(takeovers.all()));
+    }
+}
