@@ -21,6 +21,7 @@ import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -456,12 +457,21 @@ public final class KeyHolders {
     public String problem(KeyClaim claim) {
         String subject = "the deduplication ids and ordered jobs of the group '" + claim.group + "' ";
         if (!claim.awaited.isEmpty()) {
-            return subject + "are in the data directory of " + String.join(" or ", claim.awaited)
+            return subject + "are in the data directory of " + String.join(" or ", absent(claim))
                     + "; start all nodes, or lower jobs.holder-wait-ms to go on without them";
         }
         return subject + "are out of reach"
                 + (claim.node == null ? "" : " (their holder is " + peers.name(claim.node) + ")")
                 + "; publish again later, and check that all nodes reach each other";
+    }
+
+    /** A standby that withholds its replicas is awaited too, but there is no use in naming it. */
+    private List<String> absent(KeyClaim claim) {
+        List<String> names = new ArrayList<>(claim.awaited);
+        Stream.concat(Stream.of(peers.self()), electorate(claim).stream())
+                .map(peers::name)
+                .forEach(names::remove);
+        return names.isEmpty() ? claim.awaited : names;
     }
 
     /** To be called about once a second. */
