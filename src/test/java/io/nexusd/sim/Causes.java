@@ -236,9 +236,10 @@ final class Causes {
                 && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
     }
 
-    /** A partition has left a second copy of a session, which lacks what preceded the SUBACK or the end of a server. */
+    /** A partition has left a second copy of a session, which lacks what preceded the SUBACK or the end of a server, or has left the log since. */
     boolean explainMerge(Receiver device, Publication late, long arrivalNs) {
         return (late.sentNs < device.sinceNs
+                        || arrivalNs - late.sentNs >= 2 * LINGER_NS
                         || !servers.ended(late.sentNs, arrivalNs).isEmpty())
                 && (sim.hasDisks() || sim.nodes().stream().anyMatch(SimNode::isSidecar))
                 && timeline.any(
