@@ -186,4 +186,19 @@ class MessageOverlapSimulationTest {
         sim.checkNothingLost();
         assertThat(subscriber.messages()).hasSize(1);
     }
+
+    @Test
+    void shouldAskTheLastNodeThatAnswersANewOneForASession() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+
+        MqttDevice before = sim.up(0, 1).mqtt(0);
+        before.connect("device");
+        before.disconnect();
+        sim.slow(sim.select(0), sim.select(1, 2), Duration.ofMillis(300));
+        sim.blockDials(sim.select(0), sim.select(2)).endAfter(ofSeconds(1));
+        sim.node(2).start();
+        sim.await("its listener", sim.node(2)::isStarted);
+
+        assertThat(sim.mqtt(2).connect("device").isSessionPresent()).isTrue();
+    }
 }

@@ -135,7 +135,12 @@ public final class Joining {
      */
     public boolean isSettled(boolean expectsPeers) {
         if (!isSettled && hasDialed) {
-            isSettled = isOverdue() || (hasMet && announced.isEmpty() && !awaitsGreeting() && !peers.isAnyArriving());
+            isSettled = isOverdue()
+                    || (hasMet
+                            && announced.isEmpty()
+                            && !awaitsGreeting()
+                            && !peers.isAnyArriving()
+                            && !peers.hasLinkToNewcomer());
         }
         return isSettled || (hasDialed && !expectsPeers && !hasMet && !peers.hasLinks());
     }

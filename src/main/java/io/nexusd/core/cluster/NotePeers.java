@@ -273,6 +273,11 @@ public final class NotePeers {
         return find(id).flatMap(peer -> peer.refusedNs);
     }
 
+    /** Whether a node has answered a dial, and is about to become a member. */
+    boolean hasLinkToNewcomer() {
+        return !names.keySet().containsAll(linked);
+    }
+
     boolean hasLinks() {
         return !linked.isEmpty();
     }
