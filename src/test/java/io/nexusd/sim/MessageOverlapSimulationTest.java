@@ -201,4 +201,26 @@ class MessageOverlapSimulationTest {
 
         assertThat(sim.mqtt(2).connect("device").isSessionPresent()).isTrue();
     }
+
+    @Test
+    void shouldKeepTheLogOfADrainingSidecarForAKilledServerThatReturns() {
+        Simulation sim = new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(0).set("data.dir", "data");
+        sim.node(1).set("node.role", "sidecar");
+        MqttDevice before = sim.up().mqtt(0);
+        before.connect("device");
+        before.subscribe("t");
+        sim.node(0).kill();
+        sim.run(ofSeconds(7));
+        sim.node(1).client().publish("t", "during the outage");
+
+        sim.node(1).drain();
+        sim.run(ofSeconds(3));
+        sim.node(0).start();
+        sim.run(ofSeconds(8));
+
+        MqttDevice after = sim.mqtt(0);
+        after.connect("device");
+        sim.await("the message", () -> after.texts().contains("during the outage"));
+    }
 }

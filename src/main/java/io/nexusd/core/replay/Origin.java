@@ -58,6 +58,7 @@ final class Origin {
     /** What it has published while it cannot send to this node; otherwise null. */
     TopicCover blocked;
 
+    boolean hasDisk;
     boolean isOlder;
     /** Whether it fell silent on an open connection, so that it may have published on topics that it could not announce. */
     boolean isSilent;

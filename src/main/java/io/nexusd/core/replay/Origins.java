@@ -221,6 +221,7 @@ final class Origins {
         Origin origin = obtain(peer.id().value());
         origin.isOlder = !peer.has(Capability.REPLAY);
         origin.isRefused = false;
+        origin.hasDisk = peer.hasDisk();
         hold(origin, peer.id());
         if (origin.sealedAt > 0) {
             peers.onDraining(peer.id());
@@ -408,6 +409,15 @@ final class Origins {
                         && !origin.isRefused
                         && origin.sealedAt == 0
                         && !origin.isGivenUp
+                        && clock.nowNs() - origin.changedNs < withinNs);
+    }
+
+    /** Whether a node with a data directory has failed within this time, whose sessions will read the logs when it returns. */
+    boolean mayStoredSessionsReturn(long withinNs) {
+        return origins.values().stream()
+                .anyMatch(origin -> origin.hasDisk
+                        && origin.isRemoved
+                        && !origin.isReplaced
                         && clock.nowNs() - origin.changedNs < withinNs);
     }
 

@@ -401,7 +401,8 @@ public final class ReplayNode {
                 && !handover.isPlaced()
                 && (origins.expectsPeers()
                         || !peers.placement().heirs(any -> true, false).isEmpty()
-                        || (unplacedMessages() > 0 && mayBeMissed()));
+                        || (unplacedMessages() > 0
+                                && (mayBeMissed() || origins.mayStoredSessionsReturn(limits.logAgeNs()))));
     }
 
     /** Whether nodes that this one does not reach may lack its messages. */
