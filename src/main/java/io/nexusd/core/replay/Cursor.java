@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /** The {@link Position} of a subscription while it receives messages. Not thread-safe. */
 public final class Cursor {
-    private static final int MAX_STATED = 8;
+    private static final int MAX_STATED = 64;
+    private static final int MAX_LOST = 8;
     private static final long LOST_NS = TimeUnit.DAYS.toNanos(1);
 
     private record Lost(long number, long reportedAt) {}
@@ -18,15 +19,18 @@ public final class Cursor {
     /** Changes with each message, without a new entry in the map. */
     private static final class Last {
         private long number;
+
+        /** The number when the floor was last raised. */
+        private long settled;
     }
 
     private final Map<String, Last> byOrigin = new HashMap<>();
     private final Map<String, Long> reported;
-    /** The numbers with which it began, and those of lost origins. They outlive the floor, because those messages may still be on their way to this node. */
+    /** The numbers with which it began, and those of lost and late origins. They outlive the floor, because those messages may still be on their way to this node. */
     private final Map<String, Long> stated;
 
     /** The lost origins that the floor has passed. They stay in the position, because the next node may be on their side of a partition. */
-    private final Map<String, Lost> lost = new BoundedMap<>(MAX_STATED);
+    private final Map<String, Lost> lost = new BoundedMap<>(MAX_LOST);
 
     private final long start;
     private long floor;
@@ -115,9 +119,7 @@ public final class Cursor {
                 keepLost(number);
             }
             floor = number;
-            if (!reported.isEmpty()) {
-                rememberLost();
-            }
+            byOrigin.forEach(this::remember);
             byOrigin.values().removeIf(entry -> entry.number <= number);
             reported.values().removeIf(clock -> clock <= number);
             last = null;
@@ -134,17 +136,15 @@ public final class Cursor {
         });
     }
 
-    /** A lost origin may return with messages below the floor. The oldest number gives way. */
-    private void rememberLost() {
-        for (String source : reported.keySet()) {
-            Last entry = byOrigin.get(source);
-            if (entry != null
-                    && entry.number <= floor
-                    && stated.put(source, entry.number) == null
-                    && stated.size() > MAX_STATED) {
-                stated.values().remove(Collections.min(stated.values()));
-            }
+    /** An origin that is lost, or has just delivered such old messages, may be read from below the floor. The oldest number gives way. */
+    private void remember(String source, Last entry) {
+        if (entry.number <= floor
+                && (entry.number != entry.settled || reported.containsKey(source))
+                && stated.put(source, entry.number) == null
+                && stated.size() > MAX_STATED) {
+            stated.values().remove(Collections.min(stated.values()));
         }
+        entry.settled = entry.number;
     }
 
     /** Whether the subscription is new enough for an interruption. */
