@@ -51,7 +51,7 @@ enum PlantedFault {
     DRAIN_DROPS_SESSIONS(
             "core/roaming/Holdings",
             "transfers.place(suits, () -> removeFirst(waiting.getValue()));",
-            "leaving.clear(); waiting.getValue().clear();"),
+            "leaving.clear(); waiting.getValue().clear(); transfers.place(suits, () -> removeFirst(waiting.getValue()));"),
 
     JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(
             "core/jobs/store/Durability",
