@@ -223,4 +223,22 @@ class MessageOverlapSimulationTest {
         after.connect("device");
         sim.await("the message", () -> after.texts().contains("during the outage"));
     }
+
+    @Test
+    void shouldBalanceTheLedgerWhenAStoredNameLeavesDuringACatchUp() {
+        Simulation sim = new Simulation(1, 2).set("data.dir", "data").up();
+        NamedSubscriber name = new NamedSubscriber(sim);
+        name.start(0);
+        name.application().pause();
+        Publisher publisher =
+                sim.publisher(1).publish(NamedSubscriber.TOPIC, 100, 64 * 1024).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        sim.isolate(1).last(ofSeconds(6));
+        sim.awaitMesh().run(ofSeconds(1));
+
+        name.start(1);
+
+        name.await(publisher.publications());
+        sim.node(0).awaitBalance();
+    }
 }

@@ -48,15 +48,12 @@ public final class HeldSubscription {
     private final Optional<Position> broughtPosition;
     private final SessionRegistry registry;
     private final Bus bus;
-    private final Meters meters;
 
-    public HeldSubscription(
-            Session session, Optional<Position> broughtPosition, SessionRegistry registry, Bus bus, Meters meters) {
+    public HeldSubscription(Session session, Optional<Position> broughtPosition, SessionRegistry registry, Bus bus) {
         this.session = session;
         this.broughtPosition = broughtPosition;
         this.registry = registry;
         this.bus = bus;
-        this.meters = meters;
     }
 
     /**
@@ -163,7 +160,7 @@ public final class HeldSubscription {
 
         List<QueuedMessage> messages = session.mailbox().takeAll(!isResuming(), this::isRepeated, System.nanoTime());
         Optional<Position> position = position();
-        meters.dropped(Meters.Dropped.SUPERSEDED, messages.size());
+
         registry.remove(session, Meters.Dropped.SUPERSEDED);
         return new Remainder(messages, position);
     }

@@ -489,12 +489,14 @@ public final class Mailbox {
     }
 
     /**
-     * Removes the messages of an acknowledged subscription in the order of their delivery, the live ones only if asked to.
+     * Removes the messages of an acknowledged subscription in the order of their delivery, the live ones only if asked to. They count as superseded
+     * once the mailbox is closed.
      *
      * @param isRepeated whether a queued message is one that the subscription has had on another node
      */
     public List<QueuedMessage> takeAll(boolean withLive, Predicate<QueuedMessage> isRepeated, long nowNs) {
         List<QueuedMessage> messages = new ArrayList<>(acknowledged.drain());
+        int countedAtClose = 0;
         backlog.next(Integer.MAX_VALUE, nowNs).stream()
                 .filter(QueuedMessage.class::isInstance)
                 .forEach(event -> messages.add((QueuedMessage) event));
@@ -505,12 +507,14 @@ public final class Mailbox {
         } else if (journal.isOn()) {
             // Their logs may have ended with a restart.
             messages.addAll(catchUp.waiting());
+            countedAtClose = catchUp.size();
             for (QueuedMessage message : queue.drain()) {
                 if (!isRepeated.test(message) || !catchUp.supersede(message)) {
                     messages.add(message);
                 }
             }
         }
+        meters.dropped(Meters.Dropped.SUPERSEDED, messages.size() - countedAtClose);
         return messages;
     }
 

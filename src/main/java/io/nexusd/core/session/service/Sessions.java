@@ -188,7 +188,7 @@ public final class Sessions {
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
         Session session = lifecycle.createHeld(caller, id, options);
         session.mailbox().discardFirst(sink::mayDiscard);
-        HeldSubscription held = new HeldSubscription(session, moved.position(), registry, bus, meters);
+        HeldSubscription held = new HeldSubscription(session, moved.position(), registry, bus);
         if (journal.isOn()) {
             held.keepIn(journal, sink, moved.messages());
         } else {
