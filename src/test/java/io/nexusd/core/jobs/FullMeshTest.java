@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Servers come and go while their backlogs are nearly full. */
+/** Servers without disks come and go while their backlogs are nearly full. */
 class FullMeshTest {
     private static final int JOB_BYTES = 130 * 1024;
     private static final int BACKLOG_JOBS = 24;
@@ -98,22 +98,5 @@ class FullMeshTest {
 
         assertThat(sidecar.received.stream().filter(note -> note.hasHanded()).count())
                 .isZero();
-    }
-
-    @Test
-    void shouldLeaveStoredJobsWithADrainingNodeThatHasNoRoomForTheirReplicas() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
-        MeshNode draining = mesh.withDisk("a");
-        MeshNode heir = mesh.withDisk("b");
-        draining.publish(5);
-        mesh.roomBytes = 0;
-        heir.publish(1);
-
-        mesh.beginDrain(draining);
-        mesh.pass(SECOND);
-
-        assertThat(draining.node.open()).isEqualTo(5);
-        assertThat(heir.replicas()).isEqualTo(5);
     }
 }

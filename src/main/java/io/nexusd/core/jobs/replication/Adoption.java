@@ -69,7 +69,6 @@ public final class Adoption {
     private final JobHandover handover;
     private final StandbyCopies copies;
     private final ReplicaRows rows;
-    private final Standby standby;
     private final Vacancies vacancies;
     private final HandedJobs handed;
     private final TakeoverReports reports;
@@ -91,7 +90,6 @@ public final class Adoption {
             JobHandover handover,
             Standby standby) {
         this.handover = handover;
-        this.standby = standby;
         peers = parts.peers();
         groups = parts.groups();
         store = parts.store();
@@ -498,7 +496,7 @@ public final class Adoption {
     private boolean areSaferAt(NodeId owner) {
         return peers.isDraining(owner)
                 && peers.placement().hasDisk(owner)
-                && (store.replicator().canStore() || standby.hasDeclined(owner))
+                && store.replicator().canStore()
                 && !store.replicator().canCopy();
     }
 
