@@ -65,7 +65,7 @@ public final class Sessions {
 
     private final Vertx vertx;
     private final Bus bus;
-    private final Meters meters;
+
     private final SessionRules rules;
     private final Supplier<Settings> settings;
     private final SubscriptionIds ids;
@@ -97,7 +97,7 @@ public final class Sessions {
             FlushListener flushListener) {
         this.vertx = vertx;
         this.bus = bus;
-        this.meters = meters;
+
         this.rules = rules;
         this.settings = rules.settings();
         ids = new SubscriptionIds(random);
