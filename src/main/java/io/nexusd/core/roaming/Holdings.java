@@ -13,7 +13,9 @@ import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,8 +56,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
     /** A parcel comes again if its confirmation was lost. */
     private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
-    /** The sessions of a draining node that wait for an heir, by what that needs and by key. */
-    private final Map<Capability, Map<String, Parcel>> orphans = new EnumMap<>(Capability.class);
+    /** The sessions of a draining node that wait for an heir, by what that needs and by key. A partition can leave several copies. */
+    private final Map<Capability, Map<String, Deque<Parcel>>> orphans = new EnumMap<>(Capability.class);
     /** The subscriptions that have the streams of held names. */
     private final Map<String, String> holders = new HashMap<>();
 
@@ -271,7 +273,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
             leaving.put(parcel.epoch().getKey(), Optional.empty());
             lastOrphan = parcel;
             orphans.computeIfAbsent(SessionEpochs.capability(parcel.epoch()), needed -> new LinkedHashMap<>())
-                    .put(parcel.epoch().getKey(), parcel);
+                    .computeIfAbsent(parcel.epoch().getKey(), first -> new ArrayDeque<>(1))
+                    .add(parcel);
         } else {
             leaving.remove(parcel.epoch().getKey());
             adopt(parcel);
@@ -287,28 +290,36 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     /** Sends a session that waits for an heir to the node at which its client asks, whatever the rank of that. */
     void offerOrphan(Title wanted, NodeId seeker) {
-        Map<String, Parcel> waiting = orphans.getOrDefault(SessionEpochs.capability(wanted), Map.of());
-        Parcel parcel = waiting.get(wanted.getKey());
-        if (parcel != null
-                && parcel.epoch().getOwner().equals(wanted.getOwner())
-                && peers.isReachable(seeker)
-                && !peers.isDraining(seeker)) {
-            transfers.send(seeker, waiting.remove(wanted.getKey()));
+        Map<String, Deque<Parcel>> waiting = orphans.getOrDefault(SessionEpochs.capability(wanted), Map.of());
+        Deque<Parcel> copies = waiting.get(wanted.getKey());
+        if (copies != null && peers.isReachable(seeker) && !peers.isDraining(seeker)) {
+            Predicate<Parcel> isWanted = copy -> copy.epoch().getOwner().equals(wanted.getOwner());
+            copies.stream().filter(isWanted).forEach(copy -> transfers.send(seeker, copy));
+            copies.removeIf(isWanted);
+            if (copies.isEmpty()) {
+                waiting.remove(wanted.getKey());
+            }
         }
     }
 
     /** Null if there is none. */
-    private static Parcel removeFirst(Map<String, Parcel> parcels) {
-        return parcels.isEmpty()
-                ? null
-                : parcels.remove(parcels.keySet().iterator().next());
+    private static Parcel removeFirst(Map<String, Deque<Parcel>> parcels) {
+        if (parcels.isEmpty()) {
+            return null;
+        }
+        Deque<Parcel> copies = parcels.values().iterator().next();
+        Parcel first = copies.remove();
+        if (copies.isEmpty()) {
+            parcels.remove(first.epoch().getKey());
+        }
+        return first;
     }
 
     /** Continues the transfers; returns whether they last. */
     boolean advance() {
         transfers.advance();
         boolean mayPlace = false;
-        for (Map.Entry<Capability, Map<String, Parcel>> waiting : orphans.entrySet()) {
+        for (Map.Entry<Capability, Map<String, Deque<Parcel>>> waiting : orphans.entrySet()) {
             Predicate<NodeId> suits = member -> peers.has(member, waiting.getKey());
             if (!waiting.getValue().isEmpty()) {
                 transfers.place(suits, () -> removeFirst(waiting.getValue()));

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RivalEpochsTest extends JobFixture {
     private static final Title OWN = epoch(5);
@@ -187,5 +189,21 @@ class RivalEpochsTest extends JobFixture {
         assertThat(endings.newest(1)).containsExactly(all.get(3));
         endings.unpin(all.get(0));
         assertThat(endings.newest(1)).containsExactly(all.get(0));
+    }
+
+    @ParameterizedTest(name = "its client asks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldHandOverEachCopyOfASession(boolean isSought) {
+        peers.onDraining(peers.self());
+        holdings.onReturned(parcel());
+        holdings.onReturned(new Parcel(epoch(6), Bytes.EMPTY, List.of()));
+
+        if (isSought) {
+            holdings.offerOrphan(epoch(7), peer);
+        }
+        holdings.advance();
+
+        assertThat(Stream.of(peer, third).flatMap(heir -> sentTo(heir).stream()).filter(note -> note.hasPiece()))
+                .hasSize(2);
     }
 }
