@@ -159,7 +159,7 @@ public final class JobNode {
         });
         grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
         handover = new JobHandover(parts, replication, grants);
-        adoption = new Adoption(parts, room, grants, attempts, takeovers, handover, replication.standby());
+        adoption = new Adoption(parts, room, grants, attempts, takeovers, handover, replication);
         leaseOwner = new LeaseOwner(parts, attempts, grants, post, adoption::hasCopy);
         leaseCalls = new LeaseCalls(peers, workers, leases, post);
         pollers = new Pollers(peers, members, leaseCalls, post);

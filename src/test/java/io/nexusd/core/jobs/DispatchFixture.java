@@ -32,8 +32,7 @@ public abstract class DispatchFixture extends JobFixture {
     protected final Replication replication =
             new Replication(peers, () -> store, FakeVolumes::new, new Takeovers(disk));
     protected final JobHandover handover = new JobHandover(parts, replication, grants);
-    protected final Adoption adoption =
-            new Adoption(parts, room, grants, attempts, takeovers, handover, replication.standby());
+    protected final Adoption adoption = new Adoption(parts, room, grants, attempts, takeovers, handover, replication);
 
     protected Job leasedTo(NodeId node) {
         Job job = admit(job());

@@ -40,4 +40,9 @@ public final class FakeVolumes implements Replication.Volumes {
                 + (wereResent ? " resent to " : " to ")
                 + storedAt.map(NodeId::value).orElse("none")));
     }
+
+    @Override
+    public boolean keepsVolume(NodeId member) {
+        return stores(member);
+    }
 }

@@ -4,6 +4,7 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.model.JobHeaders;
 import io.nexusd.sim.Seeds;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -11,9 +12,10 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Servers without disks come and go while their backlogs are nearly full. */
+/** Servers come and go while their backlogs are nearly full. */
 class FullMeshTest {
     private static final int JOB_BYTES = 130 * 1024;
     private static final int BACKLOG_JOBS = 24;
@@ -98,5 +100,31 @@ class FullMeshTest {
 
         assertThat(sidecar.received.stream().filter(note -> note.hasHanded()).count())
                 .isZero();
+    }
+
+    @ParameterizedTest(name = "ordered: {0}, the heir loses its disk: {1}")
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void shouldKeepTwoDisksWhenADrainingNodeHasNoRoomForReplicas(boolean isOrdered, boolean isLost) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode draining = mesh.withDisk("a");
+        MeshNode heir = mesh.withDisk("b");
+        List<String> jobs = isOrdered ? draining.publish(5, JobHeaders.ORDER_KEY, "k") : draining.publish(5);
+        draining.disk.full.add("");
+        mesh.beginDrain(draining);
+        mesh.pass(3 * SECOND);
+        mesh.kill(draining);
+        draining.disk.full.clear();
+        mesh.pass(SECOND);
+
+        if (isLost) {
+            mesh.kill(heir);
+            mesh.withDisk("b");
+        }
+        MeshNode returned = mesh.restart(draining);
+        mesh.pass(70 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(5);
+        assertThat(returned.work()).containsExactlyInAnyOrderElementsOf(jobs);
     }
 }

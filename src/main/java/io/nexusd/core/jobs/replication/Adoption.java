@@ -3,13 +3,11 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;
 import io.nexusd.core.jobs.dispatch.Grants;
 import io.nexusd.core.jobs.groups.GroupTable;
-import io.nexusd.core.jobs.store.Durability;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
@@ -71,6 +69,7 @@ public final class Adoption {
     private final ReplicaRows rows;
     private final Vacancies vacancies;
     private final HandedJobs handed;
+    private final ParcelAnswers answers;
     private final TakeoverReports reports;
 
     /** The origins whose jobs were taken over without their consent. */
@@ -88,7 +87,7 @@ public final class Adoption {
             Attempts attempts,
             Takeovers takeovers,
             JobHandover handover,
-            Standby standby) {
+            Replication replication) {
         this.handover = handover;
         peers = parts.peers();
         groups = parts.groups();
@@ -104,7 +103,8 @@ public final class Adoption {
         reports = new TakeoverReports(parts, takeovers);
 
         handed = new HandedJobs(parts, copies);
-        vacancies = new Vacancies(parts, copies, standby);
+        answers = new ParcelAnswers(parts, replication, copies, handed);
+        vacancies = new Vacancies(parts, copies, replication.standby());
     }
 
     /** Applies changes of copies, which may take {@code roomBytes} more. */
@@ -255,6 +255,7 @@ public final class Adoption {
     public void tick(long backlogBytes) {
         copies.expireIds(peers.clock().nowNs());
         vacancies.tick(backlogBytes);
+        answers.tick();
     }
 
     /** Whether this node has lately had no room for the replicas of an owner. */
@@ -272,7 +273,7 @@ public final class Adoption {
     }
 
     public long twinBytes() {
-        return copies.twinBytes() + handed.bytes();
+        return copies.twinBytes() + handed.bytes() + answers.bytes();
     }
 
     public long copyBytes() {
@@ -489,7 +490,7 @@ public final class Adoption {
         }
         adopt(jobs.stream().map(job -> copies.take(owner, job)).toList(), parcel.getMayRun(), null);
         store.ids().adopt(parcel.getIds().getGroup(), ids);
-        whenKept(owner, jobs, reply);
+        answers.whenKept(owner, jobs, reply);
     }
 
     /** While all standbys decline the jobs of this node, those of an owner with a disk would lose their second copy here. */
@@ -552,20 +553,7 @@ public final class Adoption {
     }
 
     private void confirm(NodeId owner, long serial, List<JobCopy> jobs) {
-        whenKept(owner, jobs, isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes));
-    }
-
-    /** After a failed commit the owner keeps its jobs, at the risk that they run twice. */
-    private void whenKept(NodeId owner, List<JobCopy> jobs, Consumer<Boolean> reply) {
-        List<JobId> ofDrain =
-                peers.isDraining(owner) ? jobs.stream().map(JobCopy::id).toList() : List.of();
-        store.durability()
-                .await(peers.isDraining(owner) ? Durability.Scope.HANDOVER : Durability.Scope.ADDITIONS, outcome -> {
-                    if (outcome.isCommitted() && !ofDrain.isEmpty()) {
-                        handed.onKept(owner, ofDrain);
-                    }
-                    reply.accept(outcome.isCommitted());
-                });
+        answers.whenKept(owner, jobs, isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes));
     }
 
     private void answer(NodeId owner, long serial, boolean isTaken, long bytesOnDisk) {

@@ -25,7 +25,7 @@ final class HandedJobs {
     /** More than the window of a handover holds. */
     private static final int MAX_JOBS = 4096;
 
-    private static final int JOB_BYTES = 48;
+    static final int JOB_BYTES = 48;
 
     private final NotePeers peers;
     private final JobStore store;

@@ -57,6 +57,9 @@ public final class Replication implements Replicator, Standby.Source {
         /** Whether a member stores the replicas of this node. */
         boolean stores(NodeId member);
 
+        /** Whether a member has a volume that it is not retiring. */
+        boolean keepsVolume(NodeId member);
+
         /** All such members. */
         Set<NodeId> members();
 
@@ -238,6 +241,11 @@ public final class Replication implements Replicator, Standby.Source {
         return false;
     }
 
+    /** Whether the next process of a member will find its data directory. */
+    boolean returnsWithDisk(NodeId member) {
+        return isEnabled && volumes.get().keepsVolume(member);
+    }
+
     public void onVerdict(NodeId from, Wire.Verdict verdict) {
         if (verdict.getVacancy() != Wire.Verdict.Vacancy.NO_VACANCY) {
             standby.onVacancy(from, verdict.getVacancy() == Wire.Verdict.Vacancy.IN_EXCHANGE);
@@ -386,7 +394,7 @@ public final class Replication implements Replicator, Standby.Source {
         List<Replica.Spilled> rows = new ArrayList<>(0);
         Map<String, Map<UUID, IdTable.Entry>> entries = new LinkedHashMap<>();
         boolean isPartial = hasOptions && !keepsOptions();
-        List<JobOutcome> replaced = new ArrayList<>(0);
+        List<JobId> replaced = new ArrayList<>(0);
         boolean followsJob = false;
         // A job that has returned from the disk must not overtake the removal of its earlier copy.
         for (int room = Standby.NOTE_BYTES; changes.isEmpty() && !unsent.isEmpty(); unsent.remove()) {
@@ -422,7 +430,7 @@ public final class Replication implements Replicator, Standby.Source {
                 room -= bytes;
                 rows.add(row);
             } else if (unsent.peek() instanceof Replica.Replaced old) {
-                replaced.add(new JobOutcome(old.job(), Result.DONE));
+                replaced.add(old.job());
             }
         }
         long through = queued - unsent.size();
@@ -440,7 +448,7 @@ public final class Replication implements Replicator, Standby.Source {
                 .setStoredThrough(isPartial ? 0 : coverage.storedThrough(through, queued))
                 .addAllIds(encoded);
         if (!replaced.isEmpty()) {
-            copy.addAllReplaced(JobCodec.encodeOutcomes(replaced, 0).getOutcomesList());
+            copy.addAllReplaced(JobCodec.encodeIds(replaced));
         }
         coverage.addLoaded(copies, copy, unsent.isEmpty());
         coverage.addTakeovers(copy, unsent.isEmpty(), isPartial);

@@ -143,7 +143,7 @@ final class StandbyCopies {
             kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
             uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
         }
-        JobCodec.decodeOutcomes(note.getReplacedList(), nowNs).forEach(old -> remove(kept, old.job()));
+        JobCodec.decodeIds(note.getReplacedList()).forEach(old -> remove(kept, old));
         if (note.getComplete()) {
             kept.wasComplete = true;
             removeUnconfirmed(kept);

@@ -48,7 +48,7 @@ public final class Paging {
     public boolean dropTaken(long throughRow, long ownThroughRow, List<JobId> named) {
         TakenRows taken = store.spill().takenRows();
         taken.add(throughRow, ownThroughRow, named);
-        List<Job> found = store.select(job -> job.row <= store.rows().lastOfPredecessors());
+        List<Job> found = store.select(job -> !store.hasWritten(job));
         found.stream()
                 .filter(job -> (taken.covers(job.row) || taken.names(Table.JOBS, job.row, job.copy()))
                         && job.state != Job.State.LEASED)

@@ -124,6 +124,11 @@ public final class JobVolumes implements Replication.Volumes {
     }
 
     @Override
+    public boolean keepsVolume(NodeId member) {
+        return volumes.of(member).filter(volume -> !volume.hello.getRetiring()).isPresent();
+    }
+
+    @Override
     public Set<NodeId> members() {
         return greetings.keySet();
     }
