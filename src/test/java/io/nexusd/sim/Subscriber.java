@@ -72,10 +72,11 @@ public final class Subscriber extends Receiver {
         sim.world.journal().add(name(), event + " at " + host.lastSender());
     }
 
-    /** Whether a machine was off or frozen since the last interruption. */
+    /** Whether it has dialed a machine that was off or frozen since the last interruption. */
     private boolean hasMetSilence() {
         Reach reach = new Reach(sim);
         return sim.daemons.values().stream()
+                .filter(daemon -> host.hasDialed(daemon.ip, interruptedNs))
                 .anyMatch(daemon -> (daemon.end == Timeline.Kind.VANISH && reach.restartNs(daemon) > interruptedNs)
                         || sim.timeline.any(
                                 span -> span.kind == Timeline.Kind.PAUSE && span.touches(daemon.ip),

@@ -27,6 +27,10 @@ public final class Host implements Executor {
     long socketWrites;
     long wakeUps;
     long dials;
+
+    /** By machine, when it was last dialed. */
+    final Map<String, Long> dialedNs = new HashMap<>();
+
     long taskCostNs;
     final InetAddress address;
     final long bootNs;
@@ -167,5 +171,9 @@ public final class Host implements Executor {
     /** The number of connections that it has tried to open. */
     public long dials() {
         return dials;
+    }
+
+    public boolean hasDialed(String ip, long sinceNs) {
+        return dialedNs.getOrDefault(ip, -1L) >= sinceNs;
     }
 }

@@ -238,6 +238,7 @@ final class SocketChannel extends AbstractChannel implements DuplexChannel {
             }
             InetSocketAddress remote = (InetSocketAddress) to;
             host.dials++;
+            host.dialedNs.put(remote.getAddress().getHostAddress(), host.world.nowNs());
             socket = new Socket(
                     host,
                     new InetSocketAddress(host.address, host.world.network().freePort()),
