@@ -167,7 +167,7 @@ class StoredSessionsSimulationTest {
         first.send(MqttDevice.session("d", ofHours(1)).build());
         sim.run(ofMillis(50));
 
-        resumed(sim, 0, "d");
+        connected(sim, 0, "d");
 
         assertThat(first.packets(CONNACK))
                 .map(packet -> ((MqttConnAckMessage) packet).variableHeader().connectReturnCode())
@@ -524,5 +524,20 @@ class StoredSessionsSimulationTest {
         assertThat(device.texts()).hasSizeGreaterThan(40);
         // The row of the node may be due.
         assertThat(sim.node(0).disk().commits() - commits).isLessThanOrEqualTo(1);
+    }
+
+    @ParameterizedTest(name = "on node {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldSayThatASessionIsNewUntilItsClientWasTold(int next) {
+        Simulation sim = slow(mesh(1, 2)).up();
+        sim.run(ofSeconds(1));
+        MqttDevice impatient = sim.mqtt(0);
+        impatient.send(MqttDevice.session("a", Duration.ofHours(1)).build());
+        sim.run(SLOW_COMMIT.dividedBy(2));
+        impatient.kill();
+        sim.run(ofSeconds(1));
+
+        assertThat(sim.mqtt(next).connect("a").isSessionPresent()).isFalse();
+        assertThat(sim.mqtt(1 - next).connect("a").isSessionPresent()).isTrue();
     }
 }

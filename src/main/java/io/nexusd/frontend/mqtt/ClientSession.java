@@ -57,6 +57,7 @@ final class ClientSession {
 
     private boolean isProtected = true;
     private boolean isOutdated;
+    private boolean isUnannounced;
     private boolean hasEnded;
 
     /** Creates a session whose client is away. */
@@ -290,6 +291,15 @@ final class ClientSession {
 
     void setSpareMs(long ms) {
         spareMs = ms;
+    }
+
+    /** Whether it is empty, and its client has got no CONNACK for it. The client would take it for an earlier one, and never subscribe. */
+    boolean isUnannounced() {
+        return isUnannounced && filters.all().isEmpty() && unreleased.isEmpty();
+    }
+
+    void setUnannounced(boolean isSo) {
+        isUnannounced = isSo;
     }
 
     boolean hasEnded() {

@@ -143,10 +143,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
         node.meters().accepted.increment();
         node.meters().connections.incrementAndGet();
         granted.journal().onHeadChanged();
-        if (replacesStored || granted.journal().isOn()) {
-            wire.holdUntil(node.sessions().store().committed());
+        boolean isContinued = isPresent && !granted.isUnannounced();
+        boolean awaitsCommit = replacesStored || granted.journal().isOn();
+        granted.setUnannounced(awaitsCommit && !isContinued);
+        if (awaitsCommit) {
+            wire.holdUntil(node.sessions().store().committed().onSuccess(v -> {
+                if (!isClosed()) {
+                    granted.setUnannounced(false);
+                }
+            }));
         }
-        writer.connAck(isPresent);
+        writer.connAck(isContinued);
         granted.onConnected(this, caller);
         proceed();
         if (wire.isGone()) {

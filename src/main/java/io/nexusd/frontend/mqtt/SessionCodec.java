@@ -35,6 +35,7 @@ final class SessionCodec {
                 .setClientId(session.name())
                 .setShownId(session.clientId())
                 .setSpareMs(session.spareMs())
+                .setUnannounced(connection == null && session.isUnannounced())
                 .addAllUnsubscribed(session.filters().unsubscribed())
                 .setAwayMs(connection == null ? (nowNs - session.sinceNs()) / NS_PER_MS : 0)
                 .setCaller(StoredCallers.toStored(session.caller()))
@@ -139,6 +140,7 @@ final class SessionCodec {
         long spareMs = spareMs(in, services.node().settings().mqtt().maxSessionExpiryS());
         long forgivenMs = Math.min(spareMs, journal.downtimeMs());
         session.setSpareMs(spareMs - forgivenMs);
+        session.setUnannounced(in.getUnannounced());
         session.filters().unsubscribed().addAll(in.getUnsubscribedList());
         session.await(
                 nowNs + (journal.downtimeMs() - in.getAwayMs()) * NS_PER_MS,
