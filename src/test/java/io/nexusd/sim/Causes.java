@@ -257,7 +257,10 @@ final class Causes {
         return daemons.stream()
                 .filter(daemon -> daemon.held.logs().contains(origin))
                 .filter(daemon -> daemon.wasKilled()
-                        || (daemon.end != null && (reach.hasDrainedAlone(daemon) || reach.hasLostItsHeir(daemon))))
+                        || (daemon.end != null
+                                && (reach.hasDrainedAlone(daemon)
+                                        || reach.hasLostItsHeir(daemon)
+                                        || reach.wasAloneAfterDeliveries(daemon))))
                 .toList();
     }
 

@@ -98,9 +98,7 @@ final class JobCauses {
                                         && span.fromNs <= daemon.startNs,
                                 daemon.endNs - SECOND,
                                 daemon.endNs)
-                        // Logs and sessions leave after the last deliveries, which may take two thirds of the time.
-                        || (daemon.endNs - daemon.stopNs > DRAIN_NS - SECOND
-                                && reach.isAloneFrom(daemon.stopNs + DRAIN_NS * 6 / 10, daemon))
+                        || reach.wasAloneAfterDeliveries(daemon)
                         || timeline.any(span -> span.kind == Kind.SLOW, daemon.stopNs + DRAIN_NS / 2, daemon.endNs)
                         || reach.hasLostItsHeir(daemon));
     }
