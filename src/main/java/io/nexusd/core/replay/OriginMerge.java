@@ -43,7 +43,7 @@ final class OriginMerge {
         for (Fact fact : status.getFactsList()) {
             if (origins.isFull() && origins.get(fact.getOrigin()) == null) {
                 origins.onForgotten(clock.next());
-            } else if (!fact.getOrigin().equals(origins.own().id)) {
+            } else if (!fact.getOrigin().equals(origins.own().id) && !origins.hasDrainedLongAgo(fact.getOrigin())) {
                 merge(from, fact, note);
             }
         }

@@ -42,6 +42,9 @@ final class Origins {
     /** An origin may return from behind a partition with a log of which the subscriptions have read a part. */
     private final Map<String, Absence> forgotten = new BoundedMap<>(MAX_FORGOTTEN);
 
+    /** The forgotten origins that have drained. A member that was away for long still takes them for running. */
+    private final Set<String> drained = BoundedMap.newSet(MAX_FORGOTTEN);
+
     private final OriginNews news;
     private final Origin own;
     private long forgottenThrough;
@@ -88,6 +91,10 @@ final class Origins {
 
     void onForgotten(long through) {
         forgottenThrough = Math.max(forgottenThrough, through);
+    }
+
+    boolean hasDrainedLongAgo(String id) {
+        return !origins.containsKey(id) && drained.contains(id);
     }
 
     Origin obtain(String id) {
@@ -316,7 +323,9 @@ final class Origins {
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
                 origins.remove(origin.id);
-                if (origin.sealedAt == 0 && !origin.topics.isEmpty()) {
+                if (origin.sealedAt > 0) {
+                    drained.add(origin.id);
+                } else if (!origin.topics.isEmpty()) {
                     forgotten.put(origin.id, new Absence(origin.received, origin.absentSince));
                 }
                 onForgotten(origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
