@@ -172,8 +172,12 @@ public final class Roaming {
         UNDECIDED
     }
 
-    /** The outcome of the claim with this id, and the epoch if it is granted. */
-    public record Decided(long id, Outcome outcome, Title epoch) {}
+    /**
+     * The outcome of the claim with this id, and the epoch if it is granted.
+     *
+     * @param mayMerge whether a node that is out of reach may have stored a copy of the session
+     */
+    public record Decided(long id, Outcome outcome, Title epoch, boolean mayMerge) {}
 
     /** The reasons to give up a session. */
     public enum Cause {

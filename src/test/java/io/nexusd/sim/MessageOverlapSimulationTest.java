@@ -241,4 +241,47 @@ class MessageOverlapSimulationTest {
         name.await(publisher.publications());
         sim.node(0).awaitBalance();
     }
+
+    @Test
+    void shouldReportNoGapWhenAReturningNodeNamesAnOriginThatDrainedLongAgo() {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("t", 0);
+        sim.publisher(1).publish("t", 1).awaitConfirmed().application().close();
+        Fault freeze = sim.node(2).pause();
+        sim.run(ofSeconds(10));
+        sim.node(1).stop();
+        sim.run(ofSeconds(700));
+
+        List<SubscriptionEvent> ofTheFreeze = subscriber.gaps();
+
+        freeze.end();
+        sim.run(Checker.LAST_NOTICE);
+
+        assertThat(subscriber.gaps()).isEqualTo(ofTheFreeze);
+    }
+
+    @Test
+    void shouldNotRepeatMessagesWhenASessionInMemoryAbsorbsThatOfASidecar() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(2).set("node.role", "sidecar");
+        sim.up().run(ofSeconds(2));
+        Fault cut = sim.isolate(0);
+        sim.run(Checker.SETTLE);
+        MqttDevice first = sim.mqtt(2);
+        first.connect("d");
+        first.subscribe("t");
+        first.disconnect();
+        sim.run(ofSeconds(1));
+        MqttDevice second = sim.mqtt(0);
+        second.connect("d");
+        second.subscribe("t");
+        sim.run(ofSeconds(1));
+        sim.publisher(1).publish("t", 3).awaitConfirmed();
+        sim.cut(sim.select(0), sim.select(2)).endAfter(Checker.SETTLE);
+
+        cut.end();
+        sim.run(ofSeconds(30));
+
+        assertThat(second.texts()).hasSize(3);
+    }
 }

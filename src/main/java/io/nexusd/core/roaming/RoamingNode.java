@@ -194,6 +194,9 @@ public final class RoamingNode {
     /** When this node last did not lack a server. */
     private long servedNs;
 
+    /** Whether it has had a member that stores sessions, on its disk or at a keeper. */
+    private boolean hasMetStore;
+
     private long ticks;
     /** Null without a disk. */
     private FormerMembers former;
@@ -467,6 +470,7 @@ public final class RoamingNode {
     /** A member was added. If it is no neighbour, the epochs are spread unless it has only just joined the mesh of this node. */
     public void onUp(NodeIdentity peer) {
         wills.onUp(peer.id());
+        hasMetStore |= peer.hasDisk() || peers.placement().isSidecar(peer.id());
         long nowNs = peers.clock().nowNs();
         boolean isNewcomer = peers.clock().next() - peer.startedAtMs() * 1_000_000 < YOUNG_NS;
         if (peers.isOnDemand(peer.id()) && epochsDueNs.isEmpty() && (!isNewcomer || nowNs - startedNs < YOUNG_NS)) {
@@ -663,7 +667,7 @@ public final class RoamingNode {
                 silentSinceNs.keySet().forEach(node -> peers.send(node, RivalEpochs.note(List.of(epoch))));
             }
         }
-        frontend.onDecided(new Decided(search.claim.id(), outcome, epoch));
+        frontend.onDecided(new Decided(search.claim.id(), outcome, epoch, hasMetStore));
         return true;
     }
 

@@ -112,7 +112,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     private void onDecided(Connection connection, Roaming.Decided decided) {
         switch (decided.outcome()) {
-            case GRANTED -> grant(connection, decided.epoch());
+            case GRANTED -> grant(connection, decided.epoch(), decided.mayMerge());
             case FOREIGN -> {
                 String text = "the client id '"
                         + SafeText.excerpt(connection.request().clientId())
@@ -134,7 +134,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         }
     }
 
-    private void grant(Connection connection, Title epoch) {
+    private void grant(Connection connection, Title epoch, boolean mayMerge) {
         ConnectRequest request = connection.request();
         ClientSession known = held.get(epoch.getKey());
         SessionStore store = node.sessions().store();
@@ -167,7 +167,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         } else if (connection.isClosed()) {
             release(epoch, Optional.empty());
         } else {
-            Journal journal = outlasts ? store.open(epoch.getKey()) : Journal.NONE;
+            Journal journal = outlasts ? held.newJournal(epoch.getKey(), mayMerge) : Journal.NONE;
             held.add(epoch, new ClientSession(services, epoch, request.clientId(), connection.caller(), journal));
         }
         if (!connection.isClosed()) {

@@ -276,17 +276,25 @@ public final class HeldSessions<S> {
         }
     }
 
+    /** Begins the journal of a session. One that {@code mayMerge} with a stored copy notes its messages even if it stays in memory. */
+    public Journal newJournal(String key, boolean mayMerge) {
+        Journal journal = store.open(key);
+        if (!journal.isOn() && mayMerge) {
+            journal = Journal.unstored();
+            unstored.put(key, journal);
+            charge();
+        }
+        return journal;
+    }
+
     private void open(String key) {
         arrivals.take(key).ifPresent(arrival -> open(arrival.parcel(), arrival.atNs()));
     }
 
     private void open(Parcel parcel, long arrivedNs) {
         try {
-            Journal journal = store.open(parcel.epoch().getKey());
-            if (!journal.isOn() && !parcel.passed().isEmpty()) {
-                journal = Journal.unstored();
-                unstored.put(parcel.epoch().getKey(), journal);
-            }
+            Journal journal =
+                    newJournal(parcel.epoch().getKey(), !parcel.passed().isEmpty());
             journal.addPassed(parcel.passed());
             add(parcel.epoch(), kind.open(parcel, arrivedNs, journal));
         } catch (IllegalArgumentException e) {
