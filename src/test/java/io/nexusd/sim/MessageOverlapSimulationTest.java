@@ -284,4 +284,29 @@ class MessageOverlapSimulationTest {
 
         assertThat(second.texts()).hasSize(3);
     }
+
+    @Test
+    void shouldHandALogOverAgainWhenItsHeirIsKilledDuringTheDrain() {
+        Simulation sim = new Simulation(1, 4).declare("w", "j");
+        sim.node(0).set("data.dir", "data");
+        sim.node(3).set("data.dir", "data");
+        sim.node(2).set("node.role", "sidecar");
+        sim.up().subscriber("t", 3);
+        sim.isolate(3).endAfter(ofSeconds(20));
+        sim.run(ofSeconds(7));
+        // The job finds no other disk, so the drain takes all its time.
+        sim.publisher(0).publish("t", 3).publish("j", 1).awaitConfirmed();
+        Daemon origin = sim.node(0).drain().daemon();
+        sim.await(
+                "the handover",
+                () -> Contents.of(sim, sim.node(1).daemon()).logs().contains(origin));
+        sim.run(ofSeconds(1));
+
+        sim.node(1).kill();
+
+        sim.await("the exit", () -> origin.end != null);
+        sim.node(0).start();
+        sim.worker("w", "j", 3);
+        sim.checkNothingLost();
+    }
 }

@@ -45,6 +45,9 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private final Deque<Parcel> unsent = new ArrayDeque<>();
     private final List<Parcel> unplaced = new ArrayList<>();
 
+    /** By heir, the parcels that it has taken, until it drains and so passes them on itself. */
+    private final Map<NodeId, List<Parcel>> placed = new LinkedHashMap<>();
+
     LogHandover(
             NotePeers peers, Origins origins, LogStore logs, Attachment attachment, Supplier<ReplayLimits> ownLimits) {
         this.ownLimits = ownLimits;
@@ -69,10 +72,25 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     /** Sends what the windows allow; returns whether a parcel is on its way. */
     boolean advance() {
         transfer.advance();
+        if (!placed.isEmpty()) {
+            recallFromSilent();
+        }
         if (!unsent.isEmpty()) {
             transfer.place(unsent::poll);
         }
         return transfer.isBusy();
+    }
+
+    /** An heir may be killed while this node still has the logs. */
+    private void recallFromSilent() {
+        placed.keySet().removeIf(peers::isDraining);
+        for (NodeId heir : List.copyOf(placed.keySet())) {
+            if (!peers.isReachable(heir)
+                    && !peers.placement().heirs(this::suits, false).isEmpty()) {
+                unplaced.addAll(placed.get(heir));
+                unsent.addAll(placed.remove(heir));
+            }
+        }
     }
 
     boolean isPlaced() {
@@ -137,6 +155,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     @Override
     public void onPlaced(Parcel parcel, NodeId receiver) {
         unplaced.remove(parcel);
+        placed.computeIfAbsent(receiver, first -> new ArrayList<>()).add(parcel);
     }
 
     @Override
