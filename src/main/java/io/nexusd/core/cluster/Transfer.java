@@ -60,6 +60,9 @@ public final class Transfer<P> {
         void onPlaced(P parcel, NodeId receiver);
 
         void onReturned(P parcel);
+
+        /** A lost receiver may have taken a parcel. {@link #onReturned} follows. */
+        default void onUnanswered(P parcel, NodeId receiver) {}
     }
 
     /** One attempt to move a parcel. */
@@ -226,6 +229,7 @@ public final class Transfer<P> {
             }
             if (!peers.isMember(entry.getKey()) || cargo.isLost(entry.getKey(), nowNs - lane.progressNs)) {
                 failedNs.put(entry.getKey(), nowNs);
+                lane.shipments.values().forEach(sent -> cargo.onUnanswered(sent.parcel, entry.getKey()));
                 lane.rewind();
                 lane.waiting.forEach(cargo::onReturned);
                 return true;

@@ -127,4 +127,28 @@ class FullMeshTest {
         assertThat(mesh.open()).isEqualTo(5);
         assertThat(returned.work()).containsExactlyInAnyOrderElementsOf(jobs);
     }
+
+    @Test
+    void shouldKeepOneOwnerWhenAnHeirIsKilledBeforeItsAnswer() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode draining = mesh.withDisk("a");
+        MeshNode heir = mesh.withDisk("b");
+        MeshNode standby = mesh.withDisk("c");
+        MeshNode next = mesh.withDisk("d");
+        draining.publish(5);
+        heir.disk.hangs = true;
+        mesh.beginDrain(draining);
+        MeshNode busy = mesh.sidecar("s");
+        busy.worker(GROUP, 1);
+        assertThat(busy.running()).hasSize(1);
+        standby.disk.full.add(GROUP);
+
+        mesh.kill(heir);
+        mesh.pass(SECOND);
+
+        assertThat(next.node.open()).isEqualTo(5);
+        assertThat(standby.figures().getWaiting()).isEqualTo(4);
+        assertThat(next.work()).hasSize(4).doesNotHaveDuplicates().doesNotContainAnyElementsOf(busy.running());
+    }
 }

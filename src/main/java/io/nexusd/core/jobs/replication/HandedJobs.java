@@ -11,6 +11,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,14 +58,14 @@ final class HandedJobs {
             bySender.keySet().stream()
                     .filter(sender -> !peers.isReachable(sender))
                     .toList()
-                    .forEach(this::announce);
+                    .forEach(sender -> announce(peers, sender, bySender.remove(sender)));
         }
     }
 
-    private void announce(NodeId sender) {
-        Wire.Takeovers.Builder note = Wire.Takeovers.newBuilder()
-                .setDrained(sender.value())
-                .addAllHanded(JobCodec.encodeIds(bySender.remove(sender)));
+    /** Tells the standbys of a node that these of its jobs have another owner. */
+    static void announce(NotePeers peers, NodeId former, Collection<JobId> jobs) {
+        Wire.Takeovers.Builder note =
+                Wire.Takeovers.newBuilder().setDrained(former.value()).addAllHanded(JobCodec.encodeIds(jobs));
         peers.waves()
                 .tell(
                         Capability.JOB_LEASES,

@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OwnedIds;
+import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.NodeId;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Moves jobs and ids to other owners. Ids and ordered jobs go to the holder of their group. The other jobs leave in a drain: those that wait as
@@ -79,6 +81,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     /** By their former owner, the jobs that wait for a link to it. */
     private final Map<NodeId, List<Job>> returning = new HashMap<>();
+
+    /** The jobs of a drain that a silent heir may have started or replicated, with that heir. */
+    private final Map<JobId, NodeId> unanswered = new HashMap<>();
 
     private long retryNs;
     private boolean hasInquired;
@@ -348,7 +353,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         List<Job> jobs = parcel.open();
         int bytes = jobs.stream().mapToInt(Job::noteBytes).sum() + parcel.ids().size() * IdTable.ENCODED_BYTES;
         boolean mayRun = jobs.stream()
-                .anyMatch(job -> job.mayRun() || (hasInquired && job.takenFrom().isPresent()));
+                .anyMatch(job -> job.mayRun()
+                        || unanswered.containsKey(job.id)
+                        || (hasInquired && job.takenFrom().isPresent()));
         Wire.Jobs encoded = JobCodec.encodeForOwner(
                 jobs.stream().map(Job::copy).toList(), peers.clock().nowNs());
         List<Note> notes = parcel.holder().isPresent()
@@ -402,8 +409,29 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         effects.forwarded(receiver, (int)
                 jobs.stream().filter(job -> job.state() != State.LEASED).count());
         jobs.forEach(store::transfer);
+        if (!unanswered.isEmpty()) {
+            withdrawFromSilent(jobs, receiver);
+        }
         parcel.ids().forEach(store.ids()::remove);
         end(parcel);
+    }
+
+    private void withdrawFromSilent(List<Job> placed, NodeId receiver) {
+        Map<NodeId, List<JobId>> byHeir = placed.stream()
+                .map(job -> job.id)
+                .filter(unanswered::containsKey)
+                .collect(Collectors.groupingBy(unanswered::remove));
+        byHeir.remove(receiver);
+        if (!peers.placement().isSidecar(peers.self())) {
+            byHeir.forEach((heir, jobs) -> HandedJobs.announce(peers, heir, jobs));
+        }
+    }
+
+    @Override
+    public void onUnanswered(Parcel parcel, NodeId receiver) {
+        if (peers.isDraining(peers.self())) {
+            parcel.open().forEach(job -> unanswered.put(job.id, receiver));
+        }
     }
 
     @Override
