@@ -310,6 +310,7 @@ public final class JobNode {
             case SUCCEEDED -> restoration.onSucceeded(from, note.getSucceeded());
             case TAKEOVERS -> {
                 adoption.onTakeovers(note.getTakeovers());
+                volumes.onTakeover(from);
                 restoration.onMet();
             }
             case JOB_CONTROL -> operations.onNote(from, note.getJobControl());

@@ -151,4 +151,27 @@ class FullMeshTest {
         assertThat(standby.figures().getWaiting()).isEqualTo(4);
         assertThat(next.work()).hasSize(4).doesNotHaveDuplicates().doesNotContainAnyElementsOf(busy.running());
     }
+
+    @Test
+    void shouldAwaitTheReplicasOfAMissingNodeThatHasDoneItsJobs() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode first = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        MeshNode standby = mesh.withDisk("c");
+        first.publish(5);
+        mesh.kill(first);
+        mesh.pass(5 * SECOND);
+        assertThat(taker.work()).hasSize(5);
+        mesh.kill(taker, standby);
+
+        MeshNode returned = mesh.restart(first);
+        returned.worker(GROUP, 5);
+        mesh.pass(4 * SECOND);
+        mesh.restart(standby);
+        mesh.pass(8 * SECOND);
+
+        assertThat(returned.running()).isEmpty();
+        assertThat(mesh.open()).isZero();
+    }
 }

@@ -45,6 +45,9 @@ public final class JobVolumes implements Replication.Volumes {
     private static final long FORGOTTEN_NS = TimeUnit.DAYS.toNanos(30);
     private static final int VOLUME_BYTES = 1024;
 
+    /** From the start of a node until it has adopted the stored replicas of a missing volume. */
+    private static final long ADOPTION_NS = 4 * NotePeers.PATIENCE_NS;
+
     private final NotePeers peers;
     private final JobStore store;
     private final Replication replication;
@@ -268,6 +271,12 @@ public final class JobVolumes implements Replication.Volumes {
         }
         Volume volume = volumes.of(from).orElseThrow();
         volume.hello = hello;
+        if (isFirst
+                && hello.getSightingsList().stream()
+                        .anyMatch(seen -> seen.getFoundCount() > 0
+                                && volumes.missingAhead().anyMatch(ahead -> ahead.id.equals(seen.getVolume())))) {
+            volume.adoptsUntilNs = peers.clock().nowNs() + ADOPTION_NS;
+        }
         if (volume.row.getStranded() != hello.getStranding()) {
             volume.row.setStranded(hello.getStranding());
             volumes.store(volume);
@@ -282,6 +291,7 @@ public final class JobVolumes implements Replication.Volumes {
     /** Whether this node has just started, and has not met a volume that was in use. Meeting sidecars is enough to join the mesh. */
     public boolean expectsServers() {
         return volumes.awaitsSeveral()
+                || volumes.awaitsAdoption()
                 || volumes.missing()
                         .anyMatch(volume -> peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS);
     }
@@ -494,6 +504,12 @@ public final class JobVolumes implements Replication.Volumes {
             volumes.own.setWorkers(present);
             volumes.storeOwn();
         }
+    }
+
+    /** A member has announced a takeover. */
+    public void onTakeover(NodeId from) {
+        volumes.of(from)
+                .ifPresent(volume -> volume.adoptsUntilNs = peers.clock().nowNs());
     }
 
     /** A member asks what was taken from its earlier processes. */

@@ -30,6 +30,9 @@ final class Volume {
 
     boolean isCounting;
     long awaySinceNs;
+    /** Until then its node may be about to adopt the replicas of a volume that has run later than this node. */
+    long adoptsUntilNs;
+
     /** The last row of its last process that another node has taken over. */
     long adoptedThrough;
 
@@ -48,6 +51,7 @@ final class Volume {
         id = row.getLast().getVolume();
         this.row = row.toBuilder();
         awaySinceNs = nowNs;
+        adoptsUntilNs = nowNs;
     }
 
     boolean isPresent() {

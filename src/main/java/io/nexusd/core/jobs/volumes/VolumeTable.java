@@ -227,6 +227,19 @@ final class VolumeTable {
         return all().stream().filter(volume -> volume.wasRunning && !volume.wasSeen && !volume.row.getReplaced());
     }
 
+    /** Those of them that have run later than this one, and may have taken its jobs over. */
+    Stream<Volume> missingAhead() {
+        return missing().filter(volume -> volume.row.getAhead());
+    }
+
+    /** Whether a member is about to learn from its replicas what such a volume has taken. */
+    boolean awaitsAdoption() {
+        return missingAhead().findAny().isPresent()
+                && all().stream()
+                        .anyMatch(volume -> volume.isPresent()
+                                && volume.adoptsUntilNs - peers.clock().nowNs() > 0);
+    }
+
     /** Whether more volumes are missing than may be lost. They have probably run the jobs of this one. */
     boolean awaitsSeveral() {
         return missing().filter(volume -> !volume.isCleared).count() > 1;
