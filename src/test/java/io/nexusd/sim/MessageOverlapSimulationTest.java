@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -308,5 +309,24 @@ class MessageOverlapSimulationTest {
         sim.node(0).start();
         sim.worker("w", "j", 3);
         sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldAwaitANewOriginThatTheNextNodeOfASubscriberHasNotMet() {
+        Simulation sim = new Simulation(1, 3).up(0, 1);
+        Subscriber subscriber = sim.subscriber("t", 1, 0);
+        sim.slow(sim.select(0), sim.select(1, 2), ofMillis(600)).endAfter(ofSeconds(8));
+        sim.node(2)
+                .set("peers.static", SimNode.addresses(sim.select(1), SimNode.MESH_PORT))
+                .start();
+        sim.run(ofMillis(100));
+        sim.publisher(2).publish("t", 1);
+        sim.await("the message", () -> !subscriber.received.isEmpty());
+
+        sim.node(1).kill();
+        sim.run(Checker.SETTLE);
+
+        sim.checkNothingLost();
+        assertThat(subscriber.gaps()).isEmpty();
     }
 }

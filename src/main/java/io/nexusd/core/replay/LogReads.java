@@ -29,6 +29,8 @@ final class LogReads {
     /** The unanswered fetches from one origin. They bound what its holder queues for this node. */
     private static final int WINDOW = 16;
 
+    private static final long JOINING_NS = 3 * NotePeers.PATIENCE_NS;
+
     private static final class Pending {
         private final Read read;
         private final Consumer<Found> reply;
@@ -145,7 +147,10 @@ final class LogReads {
             // A node that has not joined its mesh knows no other origin yet.
             boolean mayBeFound = peers.joining().isMissingItsMesh()
                     && read.awayNs() <= limits.get().floorLagNs();
-            return Optional.of(mayBeFound ? Found.nothing(Progress.AWAY, 0) : Found.lost(Loss.NODE_LOST, clock.next()));
+            return Optional.of(
+                    mayBeFound || mayBeJoining(read)
+                            ? Found.nothing(Progress.AWAY, 0)
+                            : Found.lost(Loss.NODE_LOST, clock.next()));
         }
         if (origin.holders.contains(peers.self())) {
             return Optional.of(found(read, logs.read(fetch(read), true)));
@@ -172,6 +177,12 @@ final class LogReads {
                 origin.isGivenUp && !isExpected
                         ? Found.lost(Loss.NODE_LOST, clock.next(), origin.lostAt - NotePeers.PATIENCE_NS)
                         : unreachable(read.awayNs()));
+    }
+
+    /** Whether an unknown origin has run so recently that it may have met other members, and not yet this one. */
+    private boolean mayBeJoining(Read read) {
+        return read.after() > peers.joining().joinedAt()
+                && Math.max(clock.sinceNs(read.after()), read.awayNs()) < JOINING_NS;
     }
 
     private Found unreachable(long awayNs) {
