@@ -23,7 +23,7 @@ final class Reach {
     private static final int ROUND_TRIPS = 10;
 
     /** {@code discovery.peer-timeout-ms}, which counts from the last heartbeat before a freeze. */
-    private static final long FROZEN_NS = 4 * SECOND;
+    static final long FROZEN_NS = 4 * SECOND;
 
     private final Simulation sim;
     private final Timeline timeline;

@@ -120,6 +120,14 @@ final class Timeline {
                 .sum();
     }
 
+    /** What slow links add to a round trip between two machines at present. */
+    long roundTripNs(String one, String other) {
+        return spans.stream()
+                .filter(span -> span.isOpen() && span.isBetween(one, other))
+                .mapToLong(span -> span.roundTripNs)
+                .sum();
+    }
+
     boolean hasSilentEnd() {
         return spans.stream()
                 .anyMatch(
