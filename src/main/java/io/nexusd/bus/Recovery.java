@@ -55,7 +55,7 @@ public final class Recovery {
      * A request for the matching messages of an origin with numbers above {@code after}.
      *
      * @param awayNs for how long the log has been out of reach; 0 while the subscription holds back other messages for it
-     * @param isFromStart whether {@code after} is the clock of this node when the subscription began
+     * @param isFromStart whether {@code after} is the clock of the mesh when the subscription began, which the origin may not have shared
      */
     public record Read(
             String origin, List<String> filters, long after, int maxBytes, long awayNs, boolean isFromStart) {

@@ -329,4 +329,24 @@ class MessageOverlapSimulationTest {
         sim.checkNothingLost();
         assertThat(subscriber.gaps()).isEmpty();
     }
+
+    @ParameterizedTest(name = "it has moved: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldReadTheLogOfAStrangerWhoseClockPrecedesAnOldSubscription(boolean hasMoved) {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("t", 0, 2);
+        sim.run(ofSeconds(80));
+        if (hasMoved) {
+            sim.node(0).stop();
+        }
+        sim.node(1).stepWallClock(ofHours(-1));
+        sim.node(1).stop();
+        sim.isolate(1);
+        sim.node(1).start();
+
+        sim.publisher(1).publish("t", 2).awaitConfirmed();
+
+        sim.checkNothingLost();
+        assertThat(subscriber.messages()).hasSize(2);
+    }
 }

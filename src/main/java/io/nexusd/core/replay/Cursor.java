@@ -81,6 +81,11 @@ public final class Cursor {
         return byOrigin.containsKey(source);
     }
 
+    /** Whether a number is the reading of the clock with which it began here, and it has no number of the origin itself. */
+    public boolean isStart(String source, long number) {
+        return number == start && !names(source) && !stated.containsKey(source);
+    }
+
     /** The number after which the subscription needs the messages of an origin. */
     public long from(String source) {
         Last known = byOrigin.get(source);

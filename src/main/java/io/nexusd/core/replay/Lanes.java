@@ -43,6 +43,9 @@ public final class Lanes {
         /** Whether the position moves to the end of the lane, because the log could not answer the same question again. */
         private boolean skips;
 
+        /** Whether this node has just met the origin, whose clock may have differed until then. */
+        private boolean isOfStranger;
+
         private long awaySinceNs;
         private long askedNs;
 
@@ -85,9 +88,21 @@ public final class Lanes {
         }
     }
 
+    public void markStranger(String origin) {
+        lanes.get(origin).isOfStranger = true;
+    }
+
+    public boolean isStranger(String origin) {
+        return lanes.get(origin).isOfStranger;
+    }
+
     /** Reads every lane from its start again. */
     public void restart() {
-        lanes.replaceAll((origin, lane) -> new Lane(origin, lane.start));
+        lanes.replaceAll((origin, lane) -> {
+            Lane again = new Lane(origin, lane.start);
+            again.isOfStranger = lane.isOfStranger;
+            return again;
+        });
     }
 
     public void clear() {

@@ -204,6 +204,9 @@ public final class CatchUp {
                 ? mayBePassedOver && TopicCover.overlaps(event.topics(), options.filters())
                 : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
             lanes.open(event.origin(), cursor.from(event));
+            if (event.absentSince() == 0 && !state.lacksSurvey()) {
+                lanes.markStranger(event.origin());
+            }
         }
     }
 
@@ -223,7 +226,7 @@ public final class CatchUp {
     }
 
     private void read(String origin, long after, long awayNs, Consumer<Found> reply) {
-        boolean isFromStart = after == begunAt && cursor.floor() == begunAt && !cursor.names(origin);
+        boolean isFromStart = cursor.isStart(origin, after) && (cursor.floor() == begunAt || lanes.isStranger(origin));
         outlet.read(
                 new Read(origin, options.filters(), after, outlet.pageBytes(lanes.size()), awayNs, isFromStart),
                 found -> {
