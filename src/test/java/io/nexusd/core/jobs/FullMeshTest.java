@@ -174,4 +174,24 @@ class FullMeshTest {
         assertThat(returned.running()).isEmpty();
         assertThat(mesh.open()).isZero();
     }
+
+    @Test
+    void shouldAwaitTheStandbyOfAHolderWhoseDiskWasReplaced() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode holder = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        MeshNode third = mesh.withDisk("c");
+        String first = holder.publish(1, JobHeaders.ORDER_KEY, "k").get(0);
+        mesh.kill(holder, standby);
+        mesh.withDisk("a");
+        third.worker(GROUP, 1);
+
+        third.submit("j/later", JobHeaders.ORDER_KEY, "k");
+        mesh.pass(2 * SECOND);
+        mesh.restart(standby);
+        mesh.pass(10 * SECOND);
+
+        assertThat(third.running()).containsExactly(first);
+    }
 }

@@ -433,8 +433,9 @@ public final class KeyHolders {
                 && !hasKeys(claim)
                 && !others.getHasKeys()
                 && directories.stream()
-                        .noneMatch(process ->
-                                isRunning(process) || others.getProcessesList().contains(process));
+                        .noneMatch(process -> isRunning(process)
+                                || (others.getProcessesList().contains(process)
+                                        && !keys.dismissed().contains(process)));
         boolean waits = (lacksBoth || !others.getKnewHolder())
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
         // Among several used directories, names may have been swapped.
