@@ -540,4 +540,17 @@ class StoredSessionsSimulationTest {
         assertThat(sim.mqtt(next).connect("a").isSessionPresent()).isFalse();
         assertThat(sim.mqtt(1 - next).connect("a").isSessionPresent()).isTrue();
     }
+
+    @Test
+    void shouldReportNoLossIfTheDiskRecoversDuringTheDrain() {
+        Simulation sim = mesh(1, 2).up();
+        connected(sim, 0, "d").subscribe("t/#");
+        sim.node(1).kill();
+        sim.node(0).breakDisk(true).endAfter(ofSeconds(7));
+
+        sim.node(0).stop();
+
+        assertThat(sim.world.journal().lines()).noneMatch(line -> line.text().contains("what=sessions"));
+        resumed(sim.up(), 0, "d");
+    }
 }

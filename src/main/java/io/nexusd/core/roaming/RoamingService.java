@@ -357,6 +357,12 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         node.tick();
         kept.tick();
         journal.standby().reconsider();
+        if (hasDisk
+                && !isStored
+                && committing == 0
+                && notes.peers().isDraining(notes.peers().self())) { // The disk may have recovered.
+            whenStored(() -> {});
+        }
         memory.set(node.willBytes() + journal.heldBytes());
         if (node.uncopiedNames() > 2 * warnedUncopiedNames) {
             warnedUncopiedNames = node.uncopiedNames();
