@@ -194,4 +194,25 @@ class FullMeshTest {
 
         assertThat(third.running()).containsExactly(first);
     }
+
+    @Test
+    void shouldDropOldReplicasWhoseOwnerIsTakenOverAfterTheRestart() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode former = mesh.withDisk("b");
+        MeshNode standby = mesh.withDisk("c");
+        owner.publish(5);
+        mesh.kill(former);
+        mesh.pass(SECOND);
+        mesh.nodes.remove(owner);
+        mesh.restart(former);
+
+        mesh.kill(owner);
+        mesh.withDisk("a");
+        mesh.pass(10 * SECOND);
+
+        assertThat(standby.node.open()).isEqualTo(5);
+        assertThat(mesh.open()).isEqualTo(5);
+    }
 }

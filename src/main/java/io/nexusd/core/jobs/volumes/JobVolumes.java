@@ -173,7 +173,6 @@ public final class JobVolumes implements Replication.Volumes {
                                     .map(head ->
                                             head.toBuilder().clearTakeovers().build())
                                     .toList())
-                            .setAdoptedThrough(takeovers.through(List.of(new NodeId(seen.getProcess()))))
                             .build())
                     .toList();
             greetings.put(
@@ -213,6 +212,10 @@ public final class JobVolumes implements Replication.Volumes {
                 && (replication.isStored()
                         || (store.isEmpty() && store.ids().table().names().isEmpty()));
         VolumeHello hello = greetings.get(member).toBuilder()
+                .clearSightings()
+                .addAllSightings(greetings.get(member).getSightingsList().stream()
+                        .map(this::withTakeover)
+                        .toList())
                 .setVolume(ownId())
                 .setKnowsYou(volume.isPresent())
                 .setTakenThrough(volume.filter(known -> known.lastTakenHint > known.confirmedHint)
@@ -228,6 +231,12 @@ public final class JobVolumes implements Replication.Volumes {
             peers.send(
                     member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));
         }
+    }
+
+    private Sighting withTakeover(Sighting seen) {
+        return seen.toBuilder()
+                .setAdoptedThrough(takeovers.through(List.of(new NodeId(seen.getProcess()))))
+                .build();
     }
 
     /** Whether a member besides one could store replicas. */
@@ -264,6 +273,7 @@ public final class JobVolumes implements Replication.Volumes {
 
     private void onHello(NodeId from, VolumeHello hello) {
         boolean isFirst = volumes.of(from).isEmpty();
+        hello.getSightingsList().forEach(volumes::noteTakeover);
         if (isFirst) {
             volumes.compare(hello.getSightingsList());
             hello.getSightingsList().forEach(seen -> seen.getFoundList().forEach(found::yieldTo));

@@ -103,14 +103,25 @@ final class VolumeTable {
                 .orElse(0);
         for (Sighting seen : sightings) {
             Volume volume = get(seen.getVolume());
-            if (volume != null && !volume.wasSeen && !volume.isCleared) {
-                volume.adoptedThrough = Math.max(volume.adoptedThrough, seen.getAdoptedThrough());
-                if (ownEnd != 0 && (seen.getEndedAt() == 0 || seen.getEndedAt() - ownEnd > TOGETHER_NS)) {
-                    volume.row.setAhead(true);
-                    store(volume);
-                }
+            if (isUnmet(volume)
+                    && ownEnd != 0
+                    && (seen.getEndedAt() == 0 || seen.getEndedAt() - ownEnd > TOGETHER_NS)) {
+                volume.row.setAhead(true);
+                store(volume);
             }
         }
+    }
+
+    /** Takes how far a member has adopted the jobs of a volume, which makes older replicas on this one obsolete. */
+    void noteTakeover(Sighting seen) {
+        Volume volume = get(seen.getVolume());
+        if (isUnmet(volume)) {
+            volume.adoptedThrough = Math.max(volume.adoptedThrough, seen.getAdoptedThrough());
+        }
+    }
+
+    private static boolean isUnmet(Volume volume) {
+        return volume != null && !volume.wasSeen && !volume.isCleared;
     }
 
     /** A member has named its volume for the first time. */
