@@ -80,7 +80,7 @@ public final class Standby {
     /** Null while there is none. */
     private NodeId node;
 
-    /** Null before the first. */
+    /** Null unless a former standby keeps it. */
     private Part longest;
 
     private long serial;
@@ -284,6 +284,7 @@ public final class Standby {
     public void releaseFormer() {
         if (!areFormerReleased) {
             areFormerReleased = true;
+            longest = null;
             former.forEach(member -> peers.send(member, source.releaseNote()));
         }
     }

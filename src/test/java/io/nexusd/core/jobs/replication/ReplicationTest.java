@@ -374,4 +374,33 @@ class ReplicationTest extends JobFixture {
 
         assertThat(confirmed).containsExactly(Kept.ON_DISK);
     }
+
+    @Test
+    void shouldKeepDeclinedReplicasThatAreFewerThanReleasedOnes() {
+        add(job());
+        replication.onVerdict(
+                peer,
+                Wire.Verdict.newBuilder()
+                        .setSerial(notes(peer).get(0).getSerial())
+                        .setKeptJobs(5)
+                        .build());
+        NodeId other = server("b");
+        replication.onVerdict(
+                other,
+                Wire.Verdict.newBuilder()
+                        .setSerial(notes(other).get(0).getSerial())
+                        .setAccepted(true)
+                        .build());
+        add(job());
+
+        replication.onVerdict(
+                other,
+                Wire.Verdict.newBuilder()
+                        .setSerial(notes(other).get(0).getSerial())
+                        .setKeptJobs(1)
+                        .build());
+
+        assertThat(sentTo(peer)).anyMatch(Note::getDiscard);
+        assertThat(sentTo(other)).noneMatch(Note::getDiscard);
+    }
 }
