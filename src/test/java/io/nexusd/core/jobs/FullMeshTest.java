@@ -5,6 +5,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.JobHeaders;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.sim.Seeds;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -214,5 +215,28 @@ class FullMeshTest {
 
         assertThat(standby.node.open()).isEqualTo(5);
         assertThat(mesh.open()).isEqualTo(5);
+    }
+
+    @Test
+    void shouldKeepOneOwnerOfAJobThatLeftTheSpillWithoutAReplica() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        owner.publish(10);
+        standby.node.onNote(owner.id, Note.newBuilder().setDiscard(true).build());
+        standby.isFrozen = true;
+        assertThat(owner.work()).hasSize(8);
+        mesh.pass(SECOND);
+        mesh.kill(owner);
+        standby.thaw();
+        standby.worker(GROUP, 0);
+        mesh.pass(2 * SECOND);
+
+        mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(2);
     }
 }

@@ -50,7 +50,8 @@ final class TakeoverReports {
                         Note.newBuilder()
                                 .setSucceeded(stated.toBuilder()
                                         .setId(question.getReturned().getId())));
-        if (taken.equals(nothing)) {
+        // A node with a disk may have loaded spilled jobs, whatever else it has taken.
+        if (taken.equals(nothing) && !(disk.isOn() && store.hasInherited())) {
             answer.accept(nothing);
         } else if (peers.placement().isAbove(from)) {
             afterMovingUp.put(from, () -> {
