@@ -349,4 +349,20 @@ class MessageOverlapSimulationTest {
         sim.checkNothingLost();
         assertThat(subscriber.messages()).hasSize(2);
     }
+
+    @Test
+    void shouldNotAwaitOneSilentHeirOfALogAfterTheOther() {
+        Simulation sim = new Simulation(1, 4)
+                .set("discovery.beacon-interval-ms", 10_000)
+                .set("discovery.peer-timeout-ms", 60_000);
+        sim.select(0, 3).forEach(node -> node.set("node.zone", "a"));
+        sim.select(1, 2).forEach(node -> node.set("node.zone", "b"));
+        sim.up().publisher(0).publish("t", 1).awaitConfirmed();
+        Daemon origin = sim.node(0).daemon();
+        sim.cut(sim.select(0), sim.select(1, 2));
+
+        sim.node(0).stop();
+
+        assertThat(Contents.of(sim, sim.node(3).daemon()).logs()).contains(origin);
+    }
 }

@@ -243,4 +243,10 @@ public final class Transfer<P> {
     public boolean isBusy() {
         return lanes.values().stream().anyMatch(lane -> !lane.shipments.isEmpty() || !lane.waiting.isEmpty());
     }
+
+    /** Whether parcels are on their way, and no receiver has confirmed anything lately. */
+    public boolean isStalled() {
+        return isBusy()
+                && lanes.values().stream().allMatch(lane -> peers.clock().nowNs() - lane.progressNs > STALLED_NS);
+    }
 }

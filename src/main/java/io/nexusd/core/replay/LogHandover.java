@@ -75,6 +75,13 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         if (!placed.isEmpty()) {
             recallFromSilent();
         }
+        if (unsent.isEmpty()
+                && !unplaced.isEmpty()
+                && transfer
+                        .isStalled()) { // A second heir does no harm, and a drain has no time to await several silent
+                                        // ones in turn.
+            unsent.addAll(unplaced);
+        }
         if (!unsent.isEmpty()) {
             transfer.place(unsent::poll);
         }
@@ -154,13 +161,17 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     @Override
     public void onPlaced(Parcel parcel, NodeId receiver) {
-        unplaced.remove(parcel);
-        placed.computeIfAbsent(receiver, first -> new ArrayList<>()).add(parcel);
+        unsent.remove(parcel);
+        if (unplaced.remove(parcel)) {
+            placed.computeIfAbsent(receiver, first -> new ArrayList<>()).add(parcel);
+        }
     }
 
     @Override
     public void onReturned(Parcel parcel) {
-        unsent.add(parcel);
+        if (unplaced.contains(parcel) && !unsent.contains(parcel)) {
+            unsent.add(parcel);
+        }
     }
 
     void onTaken(NodeId from, long attempt) {
