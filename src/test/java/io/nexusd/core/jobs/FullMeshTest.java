@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers come and go while their backlogs are nearly full. */
 class FullMeshTest {
@@ -238,5 +239,25 @@ class FullMeshTest {
         mesh.pass(10 * SECOND);
 
         assertThat(mesh.open()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {BACKLOG_JOBS * 3 / 4, BACKLOG_JOBS, 2 * BACKLOG_JOBS})
+    void shouldKeepOneOwnerOfFullBacklogsOnDisksAfterAPartition(int jobsEach) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        mesh.roomBytes = mesh.rules.backlogBytes * 12 / 5;
+        List.of("a", "b").forEach(name -> mesh.withDisk(name).jobBytes = JOB_BYTES);
+        mesh.nodes.forEach(node -> node.publish(jobsEach));
+        mesh.isolate(mesh.nodes.get(0));
+        mesh.pass(SECOND);
+
+        mesh.connect(mesh.nodes.get(0));
+        mesh.pass(25 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(2L * jobsEach);
+        assertThat(mesh.nodes.stream().mapToLong(MeshNode::replicas).sum()).isEqualTo(2L * jobsEach);
+        assertThat(mesh.nodes.get(0).work()).hasSize(2 * jobsEach).doesNotHaveDuplicates();
     }
 }

@@ -1,8 +1,12 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.jobs.groups.GroupTable;
+import io.nexusd.model.JobOptions;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Spills the latest jobs beyond the limit. After a takeover a node has two backlogs in memory, for which no standby may have room. The heap
@@ -33,17 +37,36 @@ final class Shedding {
             return;
         }
         // The latest jobs go, since a standby that declines keeps the earliest.
-        Deque<Job> resting = new ArrayDeque<>(store.select(job -> isResting(job) || job.state == Job.State.UNCERTAIN));
+        Deque<Job> resting = candidates();
         excess = new ArrayDeque<>();
         // New jobs beyond the limit spill when they are confirmed.
         long passing = store.select(job -> job.state == Job.State.UNCONFIRMED).stream()
                 .mapToLong(job -> Job.bytes(job.message))
                 .sum();
         for (long bytes = store.bytes() - passing;
-                bytes > room.limit() && !resting.isEmpty();
+                bytes > room.limit()
+                        && !resting.isEmpty()
+                        && !(hasRunningOrigin(resting.getLast()) && bytes <= room.limit() + room.margin());
                 excess.add(resting.removeLast())) {
             bytes -= Job.bytes(resting.getLast().message);
         }
+    }
+
+    /** The last go first. After a partition, the jobs that are about to be given back or merged stay, since spilled ones would keep two owners. */
+    private Deque<Job> candidates() {
+        List<Job> jobs = store.select(job -> isResting(job) || job.state == Job.State.UNCERTAIN);
+        boolean followsPartition = jobs.stream().anyMatch(this::hasRunningOrigin);
+        Map<Boolean, List<Job>> byStay = jobs.stream()
+                .collect(Collectors.partitioningBy(job -> followsPartition
+                        && (hasRunningOrigin(job)
+                                || JobOptions.of(job.message.unpack()).isKeyed())));
+        Deque<Job> ordered = new ArrayDeque<>(byStay.get(true));
+        ordered.addAll(byStay.get(false));
+        return ordered;
+    }
+
+    private boolean hasRunningOrigin(Job job) {
+        return job.takenFrom().filter(parts.peers()::isReachable).isPresent();
     }
 
     /**
