@@ -260,4 +260,24 @@ class FullMeshTest {
         assertThat(mesh.nodes.stream().mapToLong(MeshNode::replicas).sum()).isEqualTo(2L * jobsEach);
         assertThat(mesh.nodes.get(0).work()).hasSize(2 * jobsEach).doesNotHaveDuplicates();
     }
+
+    @Test
+    void shouldHaveADoubledBacklogSpilledWhoseReplicasKeepOwnRowsOut() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode lost = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        MeshNode crowded = mesh.withDisk("c");
+        mesh.nodes.forEach(node -> node.publish(7));
+        mesh.kill(lost, taker, crowded);
+        mesh.restart(taker);
+        MeshNode restarted = mesh.restart(crowded);
+        restarted.effects.memoryBytes = 0;
+
+        mesh.pass(15 * SECOND);
+
+        assertThat(restarted.node.copyBytes()).isLessThan(10L * JobFixture.JOB_BYTES);
+        assertThat(mesh.open()).isEqualTo(21);
+    }
 }

@@ -255,6 +255,13 @@ public final class Adoption {
     public void tick(long backlogBytes) {
         copies.expireIds(peers.clock().nowNs());
         vacancies.tick(backlogBytes);
+        if (store.isRestoring() && !room.hasMemory(2L * room.pageBytes())) {
+            // An owner that is declined spills what exceeds its limit, which frees the memory for the rows of this
+            // node.
+            copies.owners().stream()
+                    .filter(owner -> copies.areStored(owner) && room.exceedsMargin(copies.bytes(owner)))
+                    .forEach(this::decline);
+        }
         answers.tick();
     }
 
@@ -535,11 +542,15 @@ public final class Adoption {
         for (NodeId owner : owners) {
             if (allowed >= 0 && copies.bytes() > allowed) {
                 copies.evict(owner, allowed);
-                vacancies.onDeclined(owner);
-                peers.send(owner, Note.newBuilder().setCopied(Verdict.getDefaultInstance()));
+                decline(owner);
             }
         }
         return copies.bytes() <= allowed;
+    }
+
+    private void decline(NodeId owner) {
+        vacancies.onDeclined(owner);
+        peers.send(owner, Note.newBuilder().setCopied(Verdict.getDefaultInstance()));
     }
 
     /** A node of release 0.2 hands all its jobs to its standby. */

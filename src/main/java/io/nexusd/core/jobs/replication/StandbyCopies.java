@@ -350,6 +350,13 @@ final class StandbyCopies {
         return sum;
     }
 
+    /** The size of the jobs of one owner. It reads them all. */
+    long bytes(NodeId owner) {
+        return byOwner.get(owner).jobs.values().stream()
+                .mapToLong(job -> Job.bytes(job.message()))
+                .sum();
+    }
+
     List<NodeId> owners() {
         return List.copyOf(byOwner.keySet());
     }

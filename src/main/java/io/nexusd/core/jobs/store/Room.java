@@ -91,6 +91,11 @@ public final class Room {
         return limit() / MARGIN_DIVISOR;
     }
 
+    /** Whether a backlog of this size has outgrown the limit and its margin, as after a takeover. */
+    public boolean exceedsMargin(long bytes) {
+        return bytes > limit() + margin();
+    }
+
     /** The room that failed jobs keep when new ones need it. With a disk for them, it is what they keep in memory. */
     private long failedShare() {
         return limit() / (spills() ? 4 : 2);

@@ -30,7 +30,7 @@ final class Shedding {
     }
 
     void begin() {
-        if (store.bytes() <= room.limit() + room.margin()
+        if (!room.exceedsMargin(store.bytes())
                 || !room.spills()
                 || !store.replicator().canStore()
                 || parts.peers().isDraining(parts.peers().self())) {
@@ -46,7 +46,7 @@ final class Shedding {
         for (long bytes = store.bytes() - passing;
                 bytes > room.limit()
                         && !resting.isEmpty()
-                        && !(hasRunningOrigin(resting.getLast()) && bytes <= room.limit() + room.margin());
+                        && !(hasRunningOrigin(resting.getLast()) && !room.exceedsMargin(bytes));
                 excess.add(resting.removeLast())) {
             bytes -= Job.bytes(resting.getLast().message);
         }
@@ -91,7 +91,7 @@ final class Shedding {
     }
 
     private void onFound(Job job) {
-        if (store.bytes() > room.limit() + room.margin() && mayRespill(job.id.group())) {
+        if (room.exceedsMargin(store.bytes()) && mayRespill(job.id.group())) {
             excess.add(job);
         }
     }
@@ -117,7 +117,7 @@ final class Shedding {
             parts.disk().whenCommitted(failure -> isWaiting = false);
             hasShed = true;
         }
-        if (hasShed && excess.isEmpty() && store.stowing().isEmpty() && store.bytes() <= room.limit() + room.margin()) {
+        if (hasShed && excess.isEmpty() && store.stowing().isEmpty() && !room.exceedsMargin(store.bytes())) {
             hasShed = false;
             store.replicator().onShrunk();
         }
