@@ -214,7 +214,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (jobs.isEmpty() && isShortOfTime) {
             jobs = collect(List.of(State.BLOCKED), mayLeave);
         }
-        if (jobs.isEmpty() && (isFinal || hasInquired) && !grants.awaitsAnswers()) {
+        if (jobs.isEmpty() && (isFinal || hasInquired) && (isShortOfTime || !grants.awaitsAnswers())) {
             jobs = collect(List.of(State.LEASED, State.UNCERTAIN), mayLeave);
         }
         jobs.forEach(store::send);
