@@ -393,7 +393,9 @@ public final class Adoption {
                     .flatMap(owner -> Stream.of(owner, Takeovers.ownRowsOf(owner)))
                     .flatMap(owner -> takeovers.takerOf(owner).stream())
                     .filter(taker -> !taker.equals(from))
-                    .forEach(presumedDead::remove);
+                    // If such a node is alive, it may have given these jobs back, so they are merged with its own.
+                    .flatMap(taker -> store.select(job -> job.takenFrom().equals(Optional.of(taker))).stream())
+                    .forEach(store::keep);
         }
     }
 
