@@ -521,6 +521,7 @@ public final class JobNode {
         waits |= store.advanceLeases(peers.isDraining(peers.self()));
         waits |= volumes.advance(run -> !operations.pins(run));
         waits |= replication.advance();
+        restoration.noteStandby();
         waits |= intake.advance();
         clockSteps.advance();
         waits |= paging.advance(this::mayLoad, keyed::needsRows);

@@ -139,12 +139,16 @@ public final class Restoration {
         isQuestionDue = true;
     }
 
-    /** Returns whether something waits for a timeout. The first question waits while this node {@code expectsServers}. */
-    public boolean advance(BooleanSupplier expectsServers) {
+    /** To be called in the turn in which a standby may have been chosen, so that one commit has this row and the first replicated jobs. */
+    public void noteStandby() {
         if (!isRegistered && disk.isOn() && store.replicator().node().isPresent()) {
             isRegistered = true;
             disk.put(Table.PROCESSES, "", generation, Bytes.utf8(peers.self().value()), null);
         }
+    }
+
+    /** Returns whether something waits for a timeout. The first question waits while this node {@code expectsServers}. */
+    public boolean advance(BooleanSupplier expectsServers) {
         if (!isInDoubt) {
             return false;
         }
