@@ -260,8 +260,18 @@ final class Causes {
                         || (daemon.end != null
                                 && (reach.hasDrainedAlone(daemon)
                                         || reach.hasLostItsHeir(daemon)
-                                        || reach.wasAloneAfterDeliveries(daemon))))
+                                        || reach.wasAloneAfterDeliveries(daemon)
+                                        || hasRunOutOfTime(daemon))))
                 .toList();
+    }
+
+    /** A slow link of its own has kept a drain from ending in time. */
+    private boolean hasRunOutOfTime(Daemon drained) {
+        return drained.endNs - drained.stopNs > Reach.DRAIN_NS - SECOND
+                && timeline.any(
+                        span -> span.roundTripNs > 0 && span.touches(drained.ip),
+                        drained.stopNs + Reach.DRAIN_NS / 2,
+                        drained.endNs);
     }
 
     private boolean hasEndedSilently(Daemon daemon) {
