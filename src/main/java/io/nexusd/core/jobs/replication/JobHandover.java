@@ -102,9 +102,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         retryNs = peers.clock().nowNs();
     }
 
-    /** The drain ends soon. Jobs in a data directory outlast it. */
+    /** The drain ends soon. Jobs in a working data directory outlast it. */
     public void hurry() {
-        isShortOfTime = !disk.isOn();
+        isShortOfTime = !isStored();
     }
 
     /** Hands over the running jobs too. */

@@ -240,4 +240,15 @@ class JobHandoverTest extends DispatchFixture {
                 .map(this::jobsIn, note -> note.getKeys().getNote().getParcel().getMayRun())
                 .containsExactly(tuple(1, true), tuple(1, false));
     }
+
+    @Test
+    void shouldHandOverRunningJobsUnansweredAtTheEndOfADrainWithAFailingDisk() {
+        leasedTo(server("silent"));
+        disk.setFailing(true);
+        handover.includeRunning();
+        assertThat(drainTo(peer)).isEmpty();
+        peers.onDraining(new NodeId("silent"));
+        handover.hurry();
+        assertThat(parcels(peer)).hasSize(1);
+    }
 }
