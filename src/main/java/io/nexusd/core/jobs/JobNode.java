@@ -409,6 +409,7 @@ public final class JobNode {
         pollers.onReset(peer);
         leaseCalls.onReset(peer);
         adoption.onDown(peer, reason);
+        paging.onDown(peer);
         volumes.onDown(peer);
         grants.onDown(peer);
         keyed.holders().onChanged(peer, false);

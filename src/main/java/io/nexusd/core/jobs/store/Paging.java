@@ -5,6 +5,7 @@ import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.model.JobId;
+import io.nexusd.model.NodeId;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -29,6 +30,11 @@ public final class Paging {
     /** A standby has had no room for the jobs in memory. */
     public void onDeclined() {
         shedding.begin();
+    }
+
+    /** A member was removed. To be called before the table of peers forgets it. */
+    public void onDown(NodeId member) {
+        shedding.onDown(member);
     }
 
     /** Sets how many processes the directory has had, this one included. */

@@ -1,11 +1,14 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.jobs.groups.GroupTable;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -14,10 +17,15 @@ import java.util.stream.Collectors;
  */
 final class Shedding {
     private static final int STEP_PAGES = 4;
+    private static final int MAX_SILENT = 64;
 
     private final JobParts parts;
     private final JobStore store;
     private final Room room;
+
+    /** The removed members that may only be cut off. */
+    private final Set<NodeId> silentOwners = BoundedMap.newSet(MAX_SILENT);
+
     private Deque<Job> excess = new ArrayDeque<>();
     private boolean isWaiting;
     private boolean hasShed;
@@ -46,27 +54,35 @@ final class Shedding {
         for (long bytes = store.bytes() - passing;
                 bytes > room.limit()
                         && !resting.isEmpty()
-                        && !(hasRunningOrigin(resting.getLast()) && !room.exceedsMargin(bytes));
+                        && !(mayBeGivenBack(resting.getLast()) && !room.exceedsMargin(bytes));
                 excess.add(resting.removeLast())) {
             bytes -= Job.bytes(resting.getLast().message);
         }
     }
 
-    /** The last go first. After a partition, the jobs that are about to be given back or merged stay, since spilled ones would keep two owners. */
+    /** The last go first. The jobs that may be given back or merged after a partition stay, since spilled ones would keep two owners. */
     private Deque<Job> candidates() {
         List<Job> jobs = store.select(job -> isResting(job) || job.state == Job.State.UNCERTAIN);
-        boolean followsPartition = jobs.stream().anyMatch(this::hasRunningOrigin);
+        boolean mayBeDivided = jobs.stream().anyMatch(this::mayBeGivenBack);
         Map<Boolean, List<Job>> byStay = jobs.stream()
-                .collect(Collectors.partitioningBy(job -> followsPartition
-                        && (hasRunningOrigin(job)
+                .collect(Collectors.partitioningBy(job -> mayBeDivided
+                        && (mayBeGivenBack(job)
                                 || JobOptions.of(job.message.unpack()).isKeyed())));
         Deque<Job> ordered = new ArrayDeque<>(byStay.get(true));
         ordered.addAll(byStay.get(false));
         return ordered;
     }
 
-    private boolean hasRunningOrigin(Job job) {
-        return job.takenFrom().filter(parts.peers()::isReachable).isPresent();
+    private boolean mayBeGivenBack(Job job) {
+        return job.takenFrom()
+                .filter(owner -> silentOwners.contains(owner) || parts.peers().isReachable(owner))
+                .isPresent();
+    }
+
+    void onDown(NodeId member) {
+        if (!parts.peers().isRefused(member) && !parts.peers().isDraining(member)) {
+            silentOwners.add(member);
+        }
     }
 
     /**
