@@ -27,6 +27,11 @@ final class JobMesh {
 
     private int processes;
 
+    /** Runs after this many further inputs of any nodes; null for none. */
+    private Runnable interruption;
+
+    private int inputsLeft;
+
     MeshNode server(String name) {
         return start(name, Rank.SERVER, newDisk());
     }
@@ -123,6 +128,7 @@ final class JobMesh {
         }
         assertThat(node.node.isHandedOver()).as("handed over").isTrue();
         node.check();
+        node.hasLeft = true;
         kill(node);
     }
 
@@ -149,9 +155,30 @@ final class JobMesh {
                 throw new AssertionError("the nodes never come to rest");
             }
             isBusy = false;
-            for (MeshNode node : nodes) {
-                isBusy |= node.turn();
+            for (MeshNode node : List.copyOf(nodes)) {
+                if (nodes.contains(node) && node.turn()) {
+                    isBusy = true;
+                    if (--inputsLeft == 0) {
+                        interrupt();
+                    }
+                }
             }
+        }
+    }
+
+    /** Runs an action, and a fault after a number of the inputs that it causes, or else at its end. */
+    void interrupt(Runnable action, int inputs, Runnable fault) {
+        interruption = fault;
+        inputsLeft = inputs;
+        action.run();
+        interrupt();
+    }
+
+    private void interrupt() {
+        Runnable due = interruption;
+        interruption = null;
+        if (due != null) {
+            due.run();
         }
     }
 

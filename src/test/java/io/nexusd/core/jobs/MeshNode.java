@@ -59,6 +59,9 @@ final class MeshNode {
     long receipt;
     int jobBytes = JOB_BYTES;
     boolean isFrozen;
+    /** Whether its drain has ended. */
+    boolean hasLeft;
+
     boolean isAwake = true;
     /** Whether it has asked for a timer. */
     boolean waits;
@@ -118,7 +121,7 @@ final class MeshNode {
 
     void lose(MeshNode other) {
         discardNotesOf(other);
-        node.onDown(other.id, peers.isDraining(other.id) ? RemovalReason.LEFT : RemovalReason.DEAD);
+        node.onDown(other.id, other.hasLeft ? RemovalReason.LEFT : RemovalReason.DEAD);
         TestPeers.remove(peers, other.id);
         isAwake = true;
     }

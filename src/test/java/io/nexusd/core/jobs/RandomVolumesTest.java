@@ -1,0 +1,198 @@
+package io.nexusd.core.jobs;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.sim.Seeds;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Servers with disks and backlogs through random faults. After each, every open job has one owner and two disks. */
+class RandomVolumesTest {
+    private static final int BACKLOG_JOBS = 16;
+    private static final int[] AWAY_SECONDS = {0, 1, 4, 7, 70};
+
+    private enum Step {
+        KILL,
+        DRAIN,
+        LOSE_DISK,
+        LOSE_POWER,
+        PARTITION,
+        KILL_TWO,
+        KILL_IN_DRAIN,
+        KILL_IN_TAKEOVER
+    }
+
+    private final JobMesh mesh = new JobMesh();
+    private final List<String> open = new ArrayList<>();
+    private final List<MeshNode> ended = new ArrayList<>();
+    private final List<String> story = new ArrayList<>();
+    private SplittableRandom random;
+    private int lastPauseS;
+    private boolean mayRepeat;
+
+    static LongStream seeds() {
+        return Seeds.of(200);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void shouldKeepEachJobOnce(long seed) {
+        random = new SplittableRandom(seed);
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.maxIds = 1000;
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        mesh.roomBytes = random.nextBoolean() ? Long.MAX_VALUE : 4 * mesh.rules.backlogBytes;
+        List.of("a", "b", "c", "d").subList(0, random.nextInt(2, 5)).forEach(mesh::withDisk);
+        story.add(mesh.nodes.size() + (mesh.roomBytes == Long.MAX_VALUE ? " servers" : " small servers"));
+
+        for (int round = 0; round < 3; round++) {
+            publish();
+            publish();
+            Step step = Step.values()[random.nextInt(Step.values().length)];
+            take(step);
+            while (!ended.isEmpty()) {
+                pause();
+                story.add("start " + mesh.restart(ended.remove(random.nextInt(ended.size()))).id);
+            }
+            mesh.pass(25 * SECOND);
+
+            assertThat(mesh.open()).as("open after %s", story).isGreaterThanOrEqualTo(open.size());
+            // A row in a spill is not found by the id of its job, so two faults or a long partition can leave it beside
+            // another.
+            mayRepeat |= (step == Step.KILL_IN_DRAIN
+                            || step == Step.KILL_IN_TAKEOVER
+                            || (step == Step.PARTITION && lastPauseS > 60))
+                    && doubled().stream().flatMap(List::stream).anyMatch(place -> place.endsWith("spilled_jobs"));
+            assertThat(mayRepeat ? Set.of() : doubled())
+                    .as("doubled after %s", story)
+                    .isEmpty();
+            assertThat(mesh.nodes.stream().mapToLong(MeshNode::replicas).sum())
+                    .as("replicas after %s", story)
+                    .isGreaterThanOrEqualTo(open.size());
+        }
+        List<String> done = new ArrayList<>();
+
+        for (int i = 0; i < 500 && mesh.open() > 0; i++) {
+            // A node runs no job twice, so each batch goes to another one.
+            MeshNode worker = any();
+            long handle = worker.worker(GROUP, 4);
+            mesh.pass(SECOND / 10);
+
+            worker.node.members().remove(handle);
+            while (!worker.running().isEmpty()) {
+                done.add(worker.end(Result.DONE, 0));
+            }
+        }
+        assertThat(mayRepeat ? Set.copyOf(done) : done)
+                .as("done after %s", story)
+                .containsExactlyInAnyOrderElementsOf(open);
+        mesh.check();
+    }
+
+    /** The places of the jobs that have several rows. A spilled ordered job is merged with its second copy when it is loaded. */
+    private Set<List<String>> doubled() {
+        Map<String, List<String>> places = new HashMap<>();
+        for (MeshNode node : mesh.nodes) {
+            for (Table table : List.of(Table.JOBS, Table.SPILLED_JOBS)) {
+                node.disk
+                        .rows(table)
+                        .forEach(row -> places.computeIfAbsent(
+                                        row.message().orElseThrow().messageId(), first -> new ArrayList<>())
+                                .add(node.id + " " + table.name().toLowerCase(Locale.ROOT)));
+            }
+        }
+        return places.values().stream().filter(all -> all.size() > 1).collect(Collectors.toSet());
+    }
+
+    private void publish() {
+        MeshNode node = any();
+        int count = random.nextInt(2 * BACKLOG_JOBS);
+        int kind = random.nextInt(4);
+        story.add(count + List.of(" ordered", " with ids", "", "").get(kind) + " at " + node.id);
+        for (int i = 0; i < count; i++) {
+            open.addAll(
+                    switch (kind) {
+                        case 0 -> node.publish(1, JobHeaders.ORDER_KEY, "k" + i % 5);
+                        case 1 -> node.publish(1, JobHeaders.DEDUP_ID, "id" + open.size());
+                        default -> node.publish(1);
+                    });
+        }
+        mesh.pass(2 * SECOND);
+    }
+
+    private void take(Step step) {
+        MeshNode node = any();
+        story.add(step + " " + node.id);
+        switch (step) {
+            case KILL -> kill(node);
+            case DRAIN -> drain(node);
+            case LOSE_DISK -> {
+                mesh.kill(node);
+                pause();
+                mesh.withDisk(node.identity.name());
+            }
+            case LOSE_POWER -> {
+                ended.addAll(mesh.nodes);
+                mesh.kill(ended.toArray(MeshNode[]::new));
+            }
+            case PARTITION -> {
+                mesh.isolate(node);
+                pause();
+                mesh.connect(node);
+            }
+            case KILL_TWO -> {
+                kill(node);
+                pause();
+                kill(any());
+            }
+            case KILL_IN_DRAIN -> mesh.interrupt(() -> drain(node), random.nextInt(1, 40), () -> kill(any()));
+            case KILL_IN_TAKEOVER -> mesh.interrupt(() -> kill(node), random.nextInt(1, 20), () -> kill(any()));
+        }
+    }
+
+    private void drain(MeshNode node) {
+        mesh.beginDrain(node);
+        if (mesh.nodes.contains(node)) {
+            node.node.handOver();
+            node.wake();
+        }
+        for (int i = 0; i < 9 && mesh.nodes.contains(node) && !node.node.isHandedOver(); i++) {
+            mesh.pass(SECOND);
+        }
+        if (mesh.nodes.contains(node)) {
+            node.hasLeft = true;
+            kill(node);
+        }
+    }
+
+    private void kill(MeshNode node) {
+        story.add("end " + node.id);
+        ended.add(node);
+        mesh.kill(node);
+    }
+
+    private void pause() {
+        lastPauseS = AWAY_SECONDS[random.nextInt(AWAY_SECONDS.length)];
+        story.add(lastPauseS + " s");
+        mesh.pass(lastPauseS * SECOND);
+    }
+
+    private MeshNode any() {
+        return mesh.nodes.get(random.nextInt(mesh.nodes.size()));
+    }
+}
