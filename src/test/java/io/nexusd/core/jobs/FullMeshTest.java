@@ -8,6 +8,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.sim.Seeds;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -279,5 +280,20 @@ class FullMeshTest {
 
         assertThat(restarted.node.copyBytes()).isLessThan(10L * JobFixture.JOB_BYTES);
         assertThat(mesh.open()).isEqualTo(21);
+    }
+
+    @Test
+    void shouldConfirmTheJobsOfADrainingNodeWhoseDiskFails() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode draining = mesh.withDisk("a");
+        MeshNode heir = mesh.withDisk("b");
+        draining.publish(5);
+        draining.disk.failure = Optional.of("broken");
+
+        mesh.beginDrain(draining);
+
+        assertThat(draining.node.open()).isZero();
+        assertThat(heir.node.open()).isEqualTo(5);
     }
 }

@@ -57,7 +57,7 @@ public final class Replication implements Replicator, Standby.Source {
         /** Whether a member stores the replicas of this node. */
         boolean stores(NodeId member);
 
-        /** Whether a member has a volume that it is not retiring. */
+        /** Whether a member has a working volume that it is not retiring. */
         boolean keepsVolume(NodeId member);
 
         /** All such members. */

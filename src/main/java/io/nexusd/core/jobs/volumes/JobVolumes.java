@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.volumes;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.replication.Adoption;
 import io.nexusd.core.jobs.replication.Replication;
@@ -50,6 +51,7 @@ public final class JobVolumes implements Replication.Volumes {
 
     private final NotePeers peers;
     private final JobStore store;
+    private final JobDisk disk;
     private final Replication replication;
     private final Takeovers takeovers;
     private final Supplier<JobRules> rules;
@@ -71,6 +73,7 @@ public final class JobVolumes implements Replication.Volumes {
             JobParts parts, Replication replication, Adoption adoption, Takeovers takeovers, Supplier<JobRules> rules) {
         peers = parts.peers();
         store = parts.store();
+        disk = parts.disk();
         this.replication = replication;
         this.takeovers = takeovers;
         this.rules = rules;
@@ -128,7 +131,9 @@ public final class JobVolumes implements Replication.Volumes {
 
     @Override
     public boolean keepsVolume(NodeId member) {
-        return volumes.of(member).filter(volume -> !volume.hello.getRetiring()).isPresent();
+        return volumes.of(member)
+                .filter(volume -> !volume.hello.getRetiring() && !volume.hello.getFailing())
+                .isPresent();
     }
 
     @Override
@@ -224,6 +229,7 @@ public final class JobVolumes implements Replication.Volumes {
                 .setReplicated(isReplicated || greetings.get(member).getReplicated())
                 .setStranding(peers.isDraining(peers.self()) && (!isReplicated || singleCopies() > 0))
                 .setRetiring(peers.isRetiring())
+                .setFailing(disk.isFailing())
                 .setReliesOnYou(volume.filter(known -> known.row.getHasReplicas() && hasOtherDisk(member))
                         .isPresent())
                 .build();

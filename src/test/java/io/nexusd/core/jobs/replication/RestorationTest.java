@@ -67,6 +67,7 @@ class RestorationTest extends DispatchFixture {
         assertThat(restoration.isRestart()).isTrue();
         assertThat(processes()).containsExactly("2");
         assertThat(advance()).isFalse();
+        restoration.noteStandby();
         assertThat(processes()).containsExactly("2self");
     }
 

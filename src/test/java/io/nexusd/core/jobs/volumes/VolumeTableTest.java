@@ -80,14 +80,12 @@ class VolumeTableTest extends JobFixture {
                 Sighting.newBuilder().setProcess("self").setEndedAt(nowNs).build();
         assertBeyond(2 * SECOND, () -> {
             table.compare(List.of(
-                    own,
-                    Sighting.newBuilder()
-                            .setVolume("v")
-                            .setEndedAt(nowNs)
-                            .setAdoptedThrough(7)
-                            .build()));
+                    own, Sighting.newBuilder().setVolume("v").setEndedAt(nowNs).build()));
+
             return volume.row.getAhead();
         });
+        table.noteTakeover(
+                Sighting.newBuilder().setVolume("v").setAdoptedThrough(7).build());
         assertThat(volume.adoptedThrough).isEqualTo(7);
     }
 
