@@ -67,9 +67,6 @@ final class MqttSubscriber extends Receiver {
 
     private long acceptedNs;
 
-    /** The sender of its last SUBACK; null before the first. */
-    private Daemon confirmer;
-
     /** The daemons that had the session at a CONNECT since the last accepted one. */
     private final Set<Daemon> holders = new LinkedHashSet<>();
 
@@ -157,11 +154,10 @@ final class MqttSubscriber extends Receiver {
                 channel.close();
                 return;
             }
-            onAccepted(daemon, answer.variableHeader().isSessionPresent() && !wasNeverStored());
+            onAccepted(daemon, answer.variableHeader().isSessionPresent());
         } else if (packet instanceof MqttSubAckMessage) {
             holder = daemon;
             sinceNs = Math.min(sinceNs, heardNs);
-            confirmer = daemon;
             sessions.add(new Period(heardNs + INTEREST_NS, Timeline.OPEN));
         } else if (packet instanceof MqttPublishMessage message) {
             onMessage(message);
@@ -170,19 +166,6 @@ final class MqttSubscriber extends Receiver {
             holder = daemon;
             heldNs = heardNs;
         }
-    }
-
-    /** Whether its filter has ended with a sidecar that reached no server after the SUBACK. A server may continue the session from before. */
-    private boolean wasNeverStored() {
-        if (holder == null || !holder.equals(confirmer) || !holder.isSidecar || holder.end == null) {
-            return false;
-        }
-        long fromNs = sessions.get(sessions.size() - 1).fromNs() - INTEREST_NS;
-        Reach servers = new Reach(sim).ofServers();
-        return servers.daemons().stream()
-                .allMatch(server -> server.endNs < fromNs
-                        || server.startNs > holder.endNs
-                        || servers.isApart(holder.ip, server.ip, fromNs - Reach.SECOND, holder.endNs));
     }
 
     private void onAccepted(Daemon daemon, boolean isPresent) {

@@ -343,4 +343,25 @@ class SidecarStateSimulationTest {
         returned.connect("device");
         sim.untilAsserted(() -> assertThat(returned.texts()).isEqualTo(numbers(0, 5)));
     }
+
+    @ParameterizedTest(name = "cut off at once: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldSayThatASessionIsNewIfItsFirstFiltersMayBeLost(boolean isAtOnce) {
+        Simulation sim = new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(0).set("data.dir", "data");
+        sim.node(1).set("node.role", "sidecar");
+        MqttDevice device = sim.up().mqtt(1);
+        device.connect("d");
+        if (isAtOnce) {
+            sim.isolate(1);
+            device.subscribe("t");
+        } else {
+            sim.run(ofSeconds(3));
+        }
+
+        sim.node(1).vanish();
+        sim.run(Checker.SETTLE);
+
+        assertThat(sim.mqtt(0).connect("d").isSessionPresent()).isEqualTo(!isAtOnce);
+    }
 }

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
 final class ClientSession {
     private static final int SENDER_LENGTH = 16;
 
+    /** A client that subscribes does so within this time of its CONNECT. */
+    private static final long FIRST_FILTERS_NS = 1_000_000_000L;
+
     private final MqttNode node;
     private final String clientId;
     private final String sender;
@@ -58,6 +61,10 @@ final class ClientSession {
     private boolean isProtected = true;
     private boolean isOutdated;
     private boolean isUnannounced;
+
+    /** Whether the copy at a keeper counts as unannounced, because a cut may keep the first filters of the client from it. */
+    private boolean awaitsFilters;
+
     private boolean hasEnded;
 
     /** Creates a session whose client is away. */
@@ -183,6 +190,12 @@ final class ClientSession {
 
     /** Publishes the will and ends the session when their times have come. */
     void tick(long nowNs) {
+        if (awaitsFilters && !isUnannounced && nowNs - sinceNs > FIRST_FILTERS_NS) {
+            awaitsFilters = false;
+            if (filters.all().isEmpty()) {
+                journal.onHeadChanged();
+            }
+        }
         // The will of a session that is moving stays with it, and is published on its arrival.
         if (connection == null && will != null && willReceiver == null && willNs - nowNs <= 0) {
             publishWill();
@@ -295,11 +308,21 @@ final class ClientSession {
 
     /** Whether it is empty, and its client has got no CONNACK for it. The client would take it for an earlier one, and never subscribe. */
     boolean isUnannounced() {
-        return isUnannounced && filters.all().isEmpty() && unreleased.isEmpty();
+        return isUnannounced && isEmpty();
+    }
+
+    /** The same for a copy that is made now. */
+    boolean isCopyUnannounced() {
+        return (connection == null ? isUnannounced : awaitsFilters) && isEmpty();
+    }
+
+    private boolean isEmpty() {
+        return filters.all().isEmpty() && unreleased.isEmpty();
     }
 
     void setUnannounced(boolean isSo) {
         isUnannounced = isSo;
+        awaitsFilters |= isSo && node.sessions().store().isRemote();
     }
 
     boolean hasEnded() {

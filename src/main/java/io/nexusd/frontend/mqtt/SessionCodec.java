@@ -35,7 +35,7 @@ final class SessionCodec {
                 .setClientId(session.name())
                 .setShownId(session.clientId())
                 .setSpareMs(session.spareMs())
-                .setUnannounced(connection == null && session.isUnannounced())
+                .setUnannounced(session.isCopyUnannounced())
                 .addAllUnsubscribed(session.filters().unsubscribed())
                 .setAwayMs(connection == null ? (nowNs - session.sinceNs()) / NS_PER_MS : 0)
                 .setCaller(StoredCallers.toStored(session.caller()))

@@ -57,6 +57,7 @@ public final class SessionStore {
     private Disk disk;
 
     private WriteBehind writes;
+    private boolean isRemote;
     private StoredMessages messages;
     private Account memory;
     private final Map<Predicate<Title>, Opener> openers = new LinkedHashMap<>();
@@ -131,6 +132,7 @@ public final class SessionStore {
 
     private void onKeeperRoom(Vertx vertx, Storage.Room room) {
         if (disk == null) {
+            isRemote = true;
             use(vertx, Disk.remote(vertx, bus, changes -> bus.request(Roaming.COMMIT, changes)));
             follow();
             onTurnedOn.forEach(Runnable::run);
@@ -186,6 +188,11 @@ public final class SessionStore {
     /** That of the session under a key; {@link Journal#NONE} if it is not stored. */
     public Journal journal(String key) {
         return journals.getOrDefault(key, Journal.NONE);
+    }
+
+    /** Whether they are stored at another node, so that commits complete in memory while that is out of reach. */
+    public boolean isRemote() {
+        return isRemote;
     }
 
     /** Begins to store a session, in place of an earlier one under its key. Without a disk it returns {@link Journal#NONE}. */
