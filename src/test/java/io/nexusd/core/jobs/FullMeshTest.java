@@ -296,4 +296,29 @@ class FullMeshTest {
         assertThat(draining.node.open()).isZero();
         assertThat(heir.node.open()).isEqualTo(5);
     }
+
+    @ParameterizedTest(name = "its disk is full: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldMergeJobsWithIdsAfterAFreezeOfTheirOwner(boolean isFull) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        mesh.withDisk("b");
+        owner.publish(1, JobHeaders.DEDUP_ID, "x");
+        owner.isFrozen = true;
+        mesh.isolate(owner);
+        mesh.pass(7 * SECOND);
+        if (isFull) {
+            owner.disk.full.add(GROUP);
+        }
+
+        owner.thaw();
+        mesh.connect(owner);
+        if (isFull) {
+            owner.disk.full.clear();
+            mesh.pass(3 * SECOND);
+        }
+
+        assertThat(mesh.open()).isEqualTo(1);
+    }
 }

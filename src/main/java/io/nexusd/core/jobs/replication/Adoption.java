@@ -422,7 +422,7 @@ public final class Adoption {
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !mayTurnToSidecar(owner))
                 || disk.isRefusing()
-                || mayBeRecalled(owner)
+                || (mayBeRecalled(owner) && !jobs.stream().allMatch(job -> store.get(job.id()) != null))
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
                 || (parcel.getSurplus()

@@ -85,6 +85,10 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** The jobs of a drain that a silent heir may have started or replicated, with that heir. */
     private final Map<JobId, NodeId> unanswered = new HashMap<>();
 
+    /** The parcels of such jobs that are on their way. */
+    private final Map<Parcel, NodeId> sentBack = new HashMap<>();
+
+    private long sendBackNs;
     private long retryNs;
     private boolean hasInquired;
     private boolean isFinal;
@@ -100,6 +104,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         this.grants = grants;
         transfer = new Transfer<>(peers, this);
         retryNs = peers.clock().nowNs();
+        sendBackNs = retryNs;
     }
 
     /** The drain ends soon. Jobs in a working data directory outlast it. */
@@ -260,7 +265,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (!peers.isReachable(owner)) {
             return !peers.isMember(owner);
         }
-        if (!jobs.isEmpty() && jobs.get(0).state() == State.UNCERTAIN) {
+        if (sendBackNs - peers.clock().nowNs() > 0
+                || (!jobs.isEmpty() && jobs.get(0).state() == State.UNCERTAIN)) {
             return false;
         }
         List<Job> resting = jobs.stream()
@@ -268,7 +274,11 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                 .distinct()
                 .toList();
         resting.forEach(store::send);
-        divide(resting, parcel -> transfer.send(owner, new Parcel(Optional.empty(), parcel, List.of())));
+        divide(resting, some -> {
+            Parcel parcel = new Parcel(Optional.empty(), some, List.of());
+            sentBack.put(parcel, owner);
+            transfer.send(owner, parcel);
+        });
         jobs.removeIf(job -> !job.mayRun());
         return jobs.isEmpty();
     }
@@ -437,11 +447,17 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     @Override
     public void onReturned(Parcel parcel) {
         parcel.jobs().forEach(store::recall);
+        NodeId owner = sentBack.get(parcel);
+        if (owner != null && !peers.isDraining(owner) && !peers.isDraining(peers.self())) {
+            sendBackNs = peers.clock().nowNs() + SLOW_NS;
+            sendBack(owner, parcel.open());
+        }
         retryNs = parcel.holder().isPresent() ? peers.clock().nowNs() + RETRY_NS : retryNs;
         end(parcel);
     }
 
     private void end(Parcel parcel) {
+        sentBack.remove(parcel);
         parcel.holder()
                 .ifPresent(holder ->
                         toHolders.computeIfPresent(holder.getGroup(), (name, count) -> count == 1 ? null : count - 1));
