@@ -5,6 +5,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class Shedding {
 
     /** The last go first. The jobs that may be given back or merged after a partition stay, since spilled ones would keep two owners. */
     private Deque<Job> candidates() {
-        List<Job> jobs = store.select(job -> isResting(job) || job.state == Job.State.UNCERTAIN);
+        List<Job> jobs = withoutFirstOrdered(store.select(job -> isResting(job) || job.state == Job.State.UNCERTAIN));
         boolean mayBeDivided = jobs.stream().anyMatch(this::mayBeGivenBack);
         Map<Boolean, List<Job>> byStay = jobs.stream()
                 .collect(Collectors.partitioningBy(job -> mayBeDivided
@@ -71,6 +72,20 @@ final class Shedding {
         Deque<Job> ordered = new ArrayDeque<>(byStay.get(true));
         ordered.addAll(byStay.get(false));
         return ordered;
+    }
+
+    /** Their holder fetches ordered jobs up to half of the limit, so these would return at once. */
+    private List<Job> withoutFirstOrdered(List<Job> jobs) {
+        List<Job> others = new ArrayList<>();
+        long keptBytes = 0;
+        for (Job job : jobs) {
+            if (job.isInOrder() && keptBytes < room.limit() / 2) {
+                keptBytes += Job.bytes(job.message);
+            } else {
+                others.add(job);
+            }
+        }
+        return others;
     }
 
     private boolean mayBeGivenBack(Job job) {
