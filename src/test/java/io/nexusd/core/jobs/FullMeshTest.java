@@ -219,8 +219,9 @@ class FullMeshTest {
         assertThat(mesh.open()).isEqualTo(5);
     }
 
-    @Test
-    void shouldKeepOneOwnerOfAJobThatLeftTheSpillWithoutAReplica() {
+    @ParameterizedTest(name = "it is done: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOneOwnerOfAJobThatLeftTheSpillWithoutAReplica(boolean isDone) {
         JobMesh mesh = new JobMesh();
         mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
@@ -235,11 +236,16 @@ class FullMeshTest {
         standby.thaw();
         standby.worker(GROUP, 0);
         mesh.pass(2 * SECOND);
+        if (isDone) {
+            MeshNode sidecar = mesh.sidecar("s");
+            assertThat(sidecar.work()).hasSize(2);
+            mesh.kill(sidecar);
+        }
 
         mesh.restart(owner);
         mesh.pass(10 * SECOND);
 
-        assertThat(mesh.open()).isEqualTo(2);
+        assertThat(mesh.open()).isEqualTo(isDone ? 0 : 2);
     }
 
     @ParameterizedTest
@@ -320,5 +326,24 @@ class FullMeshTest {
         }
 
         assertThat(mesh.open()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldDropTheReplicasOfANodeThatDrainedWhileItsStandbyWasKilled() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode draining = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        mesh.withDisk("c");
+        draining.publish(5);
+        standby.isFrozen = true;
+        mesh.beginDrain(draining);
+        mesh.kill(standby);
+        mesh.drain(draining);
+
+        mesh.restart(standby);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(5);
     }
 }

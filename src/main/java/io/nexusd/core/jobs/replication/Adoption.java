@@ -98,9 +98,13 @@ public final class Adoption {
         this.attempts = attempts;
         this.takeovers = takeovers;
         copies = new StandbyCopies(parts);
-        store.onInheritedEnded(copies::onEnded);
+
         rows = new ReplicaRows(parts);
         reports = new TakeoverReports(parts, takeovers);
+        store.onInheritedEnded(job -> {
+            copies.onEnded(job);
+            reports.onEnded(job);
+        });
 
         handed = new HandedJobs(parts, copies);
         answers = new ParcelAnswers(parts, replication, copies, handed);
@@ -280,7 +284,7 @@ public final class Adoption {
     }
 
     public long twinBytes() {
-        return copies.twinBytes() + handed.bytes() + answers.bytes();
+        return copies.twinBytes() + handed.bytes() + answers.bytes() + reports.bytes();
     }
 
     public long copyBytes() {

@@ -6,6 +6,8 @@ import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
@@ -15,12 +17,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Tells owners that return with their disks which jobs were taken over from them. Does no I/O. Not thread-safe. */
 final class TakeoverReports {
     /** It is the latest jobs that enter the spill, or have just left it. */
     private static final int NAMED_JOBS = 2048;
+
+    /** The owner remembers few names, and each member answers. */
+    private static final int FEW_JOBS = 256;
 
     private final NotePeers peers;
     private final JobStore store;
@@ -29,6 +35,9 @@ final class TakeoverReports {
 
     /** The answers on which returning owners delete their rows. They wait until the jobs are on a disk again. */
     private final Map<NodeId, Runnable> afterMovingUp = new HashMap<>();
+
+    /** The last inherited jobs that have ended here. */
+    private final Set<JobId> ended = BoundedMap.newSet(FEW_JOBS);
 
     private boolean hasPassedOn;
 
@@ -51,7 +60,7 @@ final class TakeoverReports {
                                 .setSucceeded(stated.toBuilder()
                                         .setId(question.getReturned().getId())));
         // A node with a disk may have loaded spilled jobs, whatever else it has taken.
-        if (taken.equals(nothing) && !(disk.isOn() && store.hasInherited())) {
+        if (taken.equals(nothing) && !(disk.isOn() && (store.hasInherited() || !ended.isEmpty()))) {
             answer.accept(nothing);
         } else if (peers.placement().isAbove(from)) {
             afterMovingUp.put(from, () -> {
@@ -59,21 +68,23 @@ final class TakeoverReports {
                 sendTakeovers(from);
             });
         } else {
-            Succeeded withJobs =
-                    taken.toBuilder().addAllInherited(latestInherited(owners)).build();
+            Succeeded withJobs = taken.toBuilder()
+                    .addAllInherited(latestInherited(owners, taken.equals(nothing) ? FEW_JOBS : NAMED_JOBS))
+                    .addAllInherited(JobCodec.encodeIds(ended))
+                    .build();
             disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? withJobs : nothing));
         }
         return !taken.equals(nothing);
     }
 
     /** Only jobs that this node neither gives back nor drops on such an answer from another one. */
-    private List<Wire.Outcome> latestInherited(List<NodeId> owners) {
+    private List<Wire.Outcome> latestInherited(List<NodeId> owners, int most) {
         List<Job> jobs = store.select(job -> job.isInherited()
                 && store.hasWritten(job)
                 && !job.isLeaving()
                 && job.takenFrom().map(owners::contains).orElse(true));
         return JobCodec.encodeIds(jobs.stream()
-                .skip(Math.max(0, jobs.size() - NAMED_JOBS))
+                .skip(Math.max(0, jobs.size() - most))
                 .map(job -> job.id)
                 .toList());
     }
@@ -84,6 +95,16 @@ final class TakeoverReports {
                 .filter(peers.placement()::hasDisk)
                 .forEach(member ->
                         peers.send(member, Note.newBuilder().setTakeovers(Wire.Takeovers.getDefaultInstance())));
+    }
+
+    void onEnded(JobId job) {
+        if (disk.isOn()) {
+            ended.add(job);
+        }
+    }
+
+    long bytes() {
+        return 2L * HandedJobs.JOB_BYTES * ended.size();
     }
 
     void onDown(NodeId owner) {
@@ -97,7 +118,10 @@ final class TakeoverReports {
             afterMovingUp.values().forEach(Runnable::run);
             afterMovingUp.clear();
         }
-        if (!hasPassedOn && peers.isDraining(peers.self()) && store.isEmpty() && !takeovers.isEmpty()) {
+        if (!hasPassedOn
+                && peers.isDraining(peers.self())
+                && store.isEmpty()
+                && (!takeovers.isEmpty() || hasOutlivedItsStandby())) {
             // Without a disk among the heirs, the rows of the owners remain the only stored copies.
             Optional<NodeId> heir = peers.standby(node -> peers.has(node, Capability.STORAGE)
                     && (disk.isOn() || !peers.isRanked() || peers.placement().isAbove(node)));
@@ -107,6 +131,21 @@ final class TakeoverReports {
     }
 
     private void sendTakeovers(NodeId to) {
-        peers.send(to, Note.newBuilder().setTakeovers(takeovers.all()));
+        Wire.Takeovers.Builder all = takeovers.all().toBuilder();
+        if (hasOutlivedItsStandby()) {
+            all.putThroughByOwner(peers.self().value(), store.lastRow());
+        }
+        peers.send(to, Note.newBuilder().setTakeovers(all));
+    }
+
+    /** Whether this node has handed all its rows over without a standby to record that. The last one may return with their replicas. */
+    private boolean hasOutlivedItsStandby() {
+        return disk.isOn()
+                && peers.isDraining(peers.self())
+                && store.isEmpty()
+                && store.stowing().isEmpty()
+                && !store.isRestoring()
+                && store.lastSerial() > 0
+                && store.replicator().node().isEmpty();
     }
 }
