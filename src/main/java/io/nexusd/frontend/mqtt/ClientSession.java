@@ -94,6 +94,9 @@ final class ClientSession {
     /** Continues with a connection that has sent its CONNACK. */
     void onConnected(Connection connected, Caller identified) {
         connection = connected;
+        awaitsFilters |= isUnannounced
+                && !connected.request().isClean()
+                && node.sessions().store().isRemote();
         caller = identified;
         sinceNs = System.nanoTime();
         will = null;
@@ -322,7 +325,6 @@ final class ClientSession {
 
     void setUnannounced(boolean isSo) {
         isUnannounced = isSo;
-        awaitsFilters |= isSo && node.sessions().store().isRemote();
     }
 
     boolean hasEnded() {
