@@ -32,8 +32,11 @@ final class JobCauses {
                 .reduce((earlier, later) -> later);
         if (destroyed.isPresent()) {
             return excuses.apply(
-                    "lost job: it was confirmed with one disk, which was destroyed before a copy was possible",
-                    job.receipt.disks() < 2 && couldNotStoreCopy(destroyed.get()));
+                            "lost job: it was confirmed with one disk, which was destroyed before a copy was possible",
+                            job.receipt.disks() < 2 && couldNotStoreCopy(destroyed.get()))
+                    || excuses.apply(
+                            "lost job: it was taken over from a failing disk to the only other one, which was destroyed",
+                            wasTheOnlyWorkingDisk(destroyed.get(), job));
         }
         List<Daemon> ended = daemons.stream()
                 // A job with a key can pass through its holder between the beginning and the end of a drain.
@@ -66,6 +69,21 @@ final class JobCauses {
                                 && other.endNs >= last.stopNs
                                 && other.endNs <= last.endNs
                                 && reach.isAloneFrom(other.stopNs, last));
+    }
+
+    private boolean wasTheOnlyWorkingDisk(Daemon destroyed, Publication job) {
+        List<Daemon> others =
+                daemons.stream().filter(other -> !other.ip.equals(destroyed.ip)).toList();
+        return others.stream().map(other -> other.ip).distinct().count() == 1
+                && others.stream()
+                        .anyMatch(other -> other.held.messages().contains(job)
+                                && other.endNs < destroyed.endNs
+                                && timeline.any(
+                                        span -> span.failsCommits
+                                                && span.touches(other.ip)
+                                                && span.fromNs <= other.stopNs,
+                                        destroyed.endNs,
+                                        destroyed.endNs));
     }
 
     private boolean couldNotStoreCopy(Daemon last) {
