@@ -43,9 +43,10 @@ public final class Recovery {
      * The origins that may have messages after a position.
      *
      * @param isComplete false if the mesh has forgotten one of them
+     * @param followsRestart whether the mesh has never met the node of the position, so that its clocks may have differed
      * @param isOwnLogNewer whether the whole log of this node follows the position, whatever its numbers
      */
-    public record Surveyed(List<String> origins, boolean isComplete, boolean isOwnLogNewer) {
+    public record Surveyed(List<String> origins, boolean isComplete, boolean followsRestart, boolean isOwnLogNewer) {
         public Surveyed {
             origins = List.copyOf(origins);
         }

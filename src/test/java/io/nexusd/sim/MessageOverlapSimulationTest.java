@@ -137,10 +137,11 @@ class MessageOverlapSimulationTest {
         sim.check();
     }
 
-    @Test
-    void shouldReplayWhatARestartedNodeHasNumberedBeforeItsClockCaughtUp() {
+    @ParameterizedTest(name = "at node {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldReplayWhatARestartedNodeHasNumberedBeforeItsClockCaughtUp(int home) {
         Simulation sim = new Simulation(1, 2).up();
-        Fault absence = sim.subscriber("t", 0).application().pause();
+        Fault absence = sim.subscriber("t", home).application().pause();
         sim.node(0).stepWallClock(ofHours(-1));
         sim.nodes().forEach(SimNode::kill);
         sim.node(0).start();

@@ -43,7 +43,7 @@ public final class Lanes {
         /** Whether the position moves to the end of the lane, because the log could not answer the same question again. */
         private boolean skips;
 
-        /** Whether this node has just met the origin, whose clock may have differed until then. */
+        /** Whether the origin may have had another clock than the position. */
         private boolean isOfStranger;
 
         private long awaySinceNs;

@@ -393,9 +393,10 @@ final class Origins {
                 .filter(origin ->
                         origin.end() > position.floor() && !(isPassedOver(origin) && !origin.mayMatch(filters)))
                 .forEach(origin -> ids.add(origin.id));
-        // The mesh has restarted, and this node has begun with a clock that was behind.
-        boolean isOwnLogNewer = !origins.containsKey(position.home()) && clock.hasSkipped(position.floor());
-        return new Surveyed(List.copyOf(ids), forgottenThrough <= position.floor(), isOwnLogNewer);
+        boolean followsRestart = !origins.containsKey(position.home());
+        // This node has begun with a clock that was behind.
+        boolean isOwnLogNewer = followsRestart && clock.hasSkipped(position.floor());
+        return new Surveyed(List.copyOf(ids), forgottenThrough <= position.floor(), followsRestart, isOwnLogNewer);
     }
 
     /** A subscriber from the other side of a partition shows that an origin was still running after this node had lost it. */

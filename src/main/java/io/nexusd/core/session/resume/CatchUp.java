@@ -175,6 +175,9 @@ public final class CatchUp {
                         cursor.rewind(node.home(), 0);
                     }
                     surveyed.origins().forEach(origin -> lanes.open(origin, cursor.from(origin)));
+                    if (surveyed.followsRestart()) {
+                        surveyed.origins().forEach(lanes::markStranger);
+                    }
                     if (!surveyed.isComplete()) {
                         addGap(Loss.UNKNOWN_POSITION);
                     }
