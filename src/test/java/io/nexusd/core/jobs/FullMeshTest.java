@@ -5,6 +5,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.sim.Seeds;
 import java.util.List;
@@ -345,5 +346,33 @@ class FullMeshTest {
         mesh.pass(10 * SECOND);
 
         assertThat(mesh.open()).isEqualTo(5);
+    }
+
+    @ParameterizedTest(name = "it returns: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldAwaitTheRestartOfAnOwnerThatHasRunSinceItsReplicas(boolean returns) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode first = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        first.publish(5);
+        mesh.kill(first, standby);
+        MeshNode second = mesh.restart(first);
+        mesh.pass(7 * SECOND);
+        long worker = second.worker(GROUP, 1);
+        second.node.members().remove(worker);
+        second.end(Result.DONE, 0);
+        mesh.roomBytes = -1;
+        mesh.restart(standby);
+        mesh.kill(second);
+        mesh.roomBytes = Long.MAX_VALUE;
+        mesh.pass(10 * SECOND);
+
+        if (returns) {
+            mesh.restart(second);
+        }
+        mesh.pass(60 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(returns ? 4 : 5);
     }
 }

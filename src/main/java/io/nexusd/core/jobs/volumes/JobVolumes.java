@@ -400,7 +400,7 @@ public final class JobVolumes implements Replication.Volumes {
     /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk. */
     public Stream<NodeId> ownersOfKeys() {
         return found.all().stream()
-                .filter(replicas -> replicas.getHasKeys() && (isDue(replicas) || isUndecided(replicas)))
+                .filter(replicas -> replicas.getHasKeys() && (isOrphaned(replicas) || isUndecided(replicas)))
                 .map(replicas -> new NodeId(replicas.getOwner()));
     }
 
@@ -413,7 +413,13 @@ public final class JobVolumes implements Replication.Volumes {
                         && !volumes.get(replicas.getVolume()).wasSeen);
     }
 
+    /** An owner that has run since may have finished or deleted these jobs, so it gets the time for a restart. */
     private boolean isDue(StoredReplicas replicas) {
+        Volume volume = volumes.get(replicas.getVolume());
+        return isOrphaned(replicas) && (!volume.wasSeen || isLost(volume));
+    }
+
+    private boolean isOrphaned(StoredReplicas replicas) {
         Volume volume = volumes.get(replicas.getVolume());
         return volume != null && volume.isCleared && !peers.isDraining(peers.self());
     }
