@@ -366,4 +366,23 @@ class MessageOverlapSimulationTest {
 
         assertThat(Contents.of(sim, sim.node(3).daemon()).logs()).contains(origin);
     }
+
+    @Test
+    void shouldReadFromTheStartOfASubscriptionWhatARemovedOriginDidNotForward() {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.subscriber("other", 0);
+        Publisher publisher =
+                sim.publisher(1).publish("t", 1).publish("other", 1).awaitConfirmed();
+        sim.blockDials(sim.select(0), sim.select(1)).endAfter(ofSeconds(20));
+        sim.cutOneWay(sim.select(1), sim.select(0)).endAfter(ofMillis(6400));
+        sim.run(ofMillis(5600));
+        sim.subscriber("t", 0);
+
+        publisher.publish("t", 1);
+        sim.run(ofSeconds(6));
+        publisher.publish("other", 1);
+        sim.run(ofSeconds(20));
+
+        sim.checkNothingLost();
+    }
 }

@@ -237,6 +237,10 @@ final class Origins {
             // It does not know the subscriptions that began meanwhile, and they did not await it.
             origin.isRemoved = false;
             origin.outdatedUntilNs = clock.nowNs() + 2 * NotePeers.PATIENCE_NS;
+            onUnconfirmed(
+                    peer.id(),
+                    clock.ago(clock.nowNs() - origin.endedNs + ReplayLimits.DETECTION_NS),
+                    2 * NotePeers.PATIENCE_NS);
             if (peers.isOnDemand(peer.id())) {
                 interrupt(origin);
             }
