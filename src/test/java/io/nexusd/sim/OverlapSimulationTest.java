@@ -511,4 +511,20 @@ class OverlapSimulationTest {
         assertThat(other.done()).hasSize(3);
         assertThat(local.messages()).isEmpty();
     }
+
+    @Test
+    void shouldNotAwaitAHolderThatItsFailingDiskHasNotRecorded() {
+        Simulation sim = spilling(2);
+        sim.publisher(1).with(job -> job.orderKey("k")).publish("j", 3).awaitConfirmed();
+        Fault failure = sim.node(0).breakDisk(true);
+        sim.node(0).kill().start();
+        sim.run(ofSeconds(3));
+        sim.node(1).stop();
+        sim.node(0).kill();
+        failure.end();
+
+        sim.up().worker("w", "j", 0);
+
+        sim.checkNothingLost();
+    }
 }

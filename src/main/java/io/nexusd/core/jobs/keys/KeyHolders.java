@@ -67,6 +67,9 @@ public final class KeyHolders {
         /** Whether this node has stored replicas of a holder, and leaves them alone because that may have run later. */
         boolean areWithheld(NodeId holder);
 
+        /** Whether a member has the data directory of an ended process. A failing disk may not have recorded that process itself. */
+        boolean hasSuccessor(NodeId process);
+
         /** The processes whose data directories are not waited for. */
         List<String> dismissed();
 
@@ -205,6 +208,9 @@ public final class KeyHolders {
                                 ? List.of()
                                 : processes)
                 .addAllProcesses(keys.dismissed());
+        if (claim.node != null && keys.hasSuccessor(claim.node)) {
+            state.addProcesses(claim.node.value());
+        }
         Stream.concat(Stream.ofNullable(claim.node).filter(peers::isMember), keys.replicated().stream())
                 .forEach(source -> state.addSources(source.value()));
         return state.build();

@@ -132,6 +132,11 @@ public final class KeyedJobs {
         }
 
         @Override
+        public boolean hasSuccessor(NodeId process) {
+            return volumes.hasSuccessor(process);
+        }
+
+        @Override
         public List<String> dismissed() {
             return volumes.dismissed().toList();
         }

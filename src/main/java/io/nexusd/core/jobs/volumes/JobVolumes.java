@@ -397,6 +397,13 @@ public final class JobVolumes implements Replication.Volumes {
                 .flatMap(volume -> volume.processes().skip(volume.wasSeen && !volume.row.getReplaced() ? 1 : 0));
     }
 
+    /** Whether a member has the volume of an earlier process. */
+    public boolean hasSuccessor(NodeId process) {
+        return volumes.all().stream()
+                .anyMatch(volume -> volume.isPresent()
+                        && volume.row.getEarlierProcessesList().contains(process.value()));
+    }
+
     /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk. */
     public Stream<NodeId> ownersOfKeys() {
         return found.all().stream()

@@ -75,6 +75,11 @@ class KeyHoldersTest extends JobFixture {
         }
 
         @Override
+        public boolean hasSuccessor(NodeId process) {
+            return false;
+        }
+
+        @Override
         public List<String> dismissed() {
             return List.of();
         }
