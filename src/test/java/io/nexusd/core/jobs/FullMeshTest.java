@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.sim.Seeds;
 import java.util.List;
@@ -374,5 +375,24 @@ class FullMeshTest {
         mesh.pass(60 * SECOND);
 
         assertThat(mesh.open()).isEqualTo(returns ? 4 : 5);
+    }
+
+    @Test
+    void shouldReplicateAMoveAtAStandbyWithoutRoom() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        List<String> jobs = owner.publish(5);
+        mesh.roomBytes = 0;
+
+        owner.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.MOVE)
+                .addGroups(GROUP)
+                .addTargets(JobFixture.OTHER));
+        mesh.kill(owner);
+
+        assertThat(standby.work(JobFixture.OTHER, Result.DONE)).containsExactlyElementsOf(jobs);
+        assertThat(mesh.open()).isZero();
     }
 }

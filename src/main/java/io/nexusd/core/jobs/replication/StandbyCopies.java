@@ -26,8 +26,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The copies that this node keeps of the jobs of others. Does no I/O. Not thread-safe. */
 final class StandbyCopies {
@@ -129,6 +131,7 @@ final class StandbyCopies {
             }
             removeUnconfirmed(kept);
             if (bytes() > maxBytes) {
+                exchange(kept, JobCodec.decodeIds(note.getReplacedList()), jobs);
                 return false;
             }
         }
@@ -170,6 +173,21 @@ final class StandbyCopies {
             kept.setTakeovers(note.getTakeovers().getThroughByOwnerMap());
         }
         return true;
+    }
+
+    /** The successors of moved jobs take no more room, and only their copies are replaced by rows if they spill. */
+    private void exchange(Kept kept, List<JobId> replaced, List<JobCopy> jobs) {
+        Map<String, List<JobCopy>> byMessage = replaced.stream()
+                .map(kept.jobs::get)
+                .filter(Objects::nonNull)
+                .collect(Collectors.groupingBy(old -> old.message().messageId()));
+        for (JobCopy job : jobs) {
+            List<JobCopy> earlier = byMessage.get(job.message().messageId());
+            if (earlier != null) {
+                earlier.forEach(old -> remove(kept, old.id()));
+                uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
+            }
+        }
     }
 
     void remove(NodeId owner, JobId job) {
