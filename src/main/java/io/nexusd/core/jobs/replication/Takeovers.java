@@ -92,6 +92,10 @@ public final class Takeovers {
         return new NodeId(name.substring(0, Math.min(name.length(), NodeId.MAX_LENGTH)));
     }
 
+    public boolean hasOwnRowsOf(NodeId process) {
+        return throughByOwner.containsKey(ownRowsOf(process));
+    }
+
     static boolean concerns(String entry, NodeId process) {
         return entry.equals(process.value()) || entry.equals(ownRowsOf(process).value());
     }

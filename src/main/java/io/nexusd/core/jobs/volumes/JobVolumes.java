@@ -420,10 +420,14 @@ public final class JobVolumes implements Replication.Volumes {
                         && !volumes.get(replicas.getVolume()).wasSeen);
     }
 
-    /** An owner that has run since may have finished or deleted these jobs, so it gets the time for a restart. */
+    /** An owner that has run since may have finished or deleted these jobs. Unless this node was its standby, it gets the time for a restart. */
     private boolean isDue(StoredReplicas replicas) {
         Volume volume = volumes.get(replicas.getVolume());
-        return isOrphaned(replicas) && (!volume.wasSeen || isLost(volume));
+        return isOrphaned(replicas)
+                && (!volume.wasSeen
+                        || isLost(volume)
+                        || takeovers.hasOwnRowsOf(
+                                new NodeId(volume.row.getLast().getProcess())));
     }
 
     private boolean isOrphaned(StoredReplicas replicas) {
