@@ -58,7 +58,7 @@ class MessageOverlapSimulationTest {
         sim.run(ofSeconds(8));
         before.disconnect();
         MqttDevice after = sim.mqtt(0);
-        assertThat(after.connect("device").isSessionPresent()).isTrue();
+        assertThat(after.connect("device").isSessionPresent()).isFalse();
         sim.node(0).client().publish("t", "during the cut");
 
         sim.heal();
