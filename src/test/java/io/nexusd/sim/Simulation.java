@@ -218,7 +218,8 @@ public final class Simulation {
         note("reset connections " + one + " " + other);
         timeline.begin(Kind.SLOW, Set.of(one.ip()), Set.of(other.ip())).end(world.nowNs());
         long redialNs = 3 * timeline.roundTripNs(one.ip(), other.ip());
-        if (redialNs >= Reach.FROZEN_NS) { // The nodes take each other for dead before the new link is up.
+        if (redialNs >= Reach.FROZEN_NS) {
+            // The nodes take each other for dead before the new link is up.
             timeline.begin(Kind.CUT, Set.of(one.ip()), Set.of(other.ip())).end(world.nowNs() + redialNs);
         }
         one.daemon().host.resetConnections(other.ip());

@@ -75,11 +75,8 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         if (!placed.isEmpty()) {
             recallFromSilent();
         }
-        if (unsent.isEmpty()
-                && !unplaced.isEmpty()
-                && transfer
-                        .isStalled()) { // A second heir does no harm, and a drain has no time to await several silent
-                                        // ones in turn.
+        if (unsent.isEmpty() && !unplaced.isEmpty() && transfer.isStalled()) {
+            // A second heir does no harm, and a drain has no time to await several silent ones in turn.
             unsent.addAll(unplaced);
         }
         if (!unsent.isEmpty()) {

@@ -360,7 +360,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         if (hasDisk
                 && !isStored
                 && committing == 0
-                && notes.peers().isDraining(notes.peers().self())) { // The disk may have recovered.
+                && notes.peers().isDraining(notes.peers().self())) {
+            // The disk may have recovered.
             whenStored(() -> {});
         }
         memory.set(node.willBytes() + journal.heldBytes());
