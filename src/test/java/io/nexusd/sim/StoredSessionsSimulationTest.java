@@ -167,8 +167,10 @@ class StoredSessionsSimulationTest {
         first.send(MqttDevice.session("d", ofHours(1)).build());
         sim.run(ofMillis(50));
 
-        connected(sim, 0, "d");
+        var second = sim.mqtt(0).connect("d");
 
+        assertThat(second.connectReturnCode()).isEqualTo(MqttConnectReturnCode.CONNECTION_ACCEPTED);
+        assertThat(second.isSessionPresent()).isFalse();
         assertThat(first.packets(CONNACK))
                 .map(packet -> ((MqttConnAckMessage) packet).variableHeader().connectReturnCode())
                 .containsExactly(MqttConnectReturnCode.CONNECTION_REFUSED_SERVER_BUSY);

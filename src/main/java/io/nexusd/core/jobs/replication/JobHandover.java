@@ -85,7 +85,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** The jobs of a drain that a silent heir may have started or replicated, with that heir. */
     private final Map<JobId, NodeId> unanswered = new HashMap<>();
 
-    /** The parcels of such jobs that are on their way. */
+    /** The parcels that are on their way back to a former owner. */
     private final Map<Parcel, NodeId> sentBack = new HashMap<>();
 
     private long sendBackNs;
