@@ -257,21 +257,8 @@ final class Causes {
         return daemons.stream()
                 .filter(daemon -> daemon.held.logs().contains(origin))
                 .filter(daemon -> daemon.wasKilled()
-                        || (daemon.end != null
-                                && (reach.hasDrainedAlone(daemon)
-                                        || reach.hasLostItsHeir(daemon)
-                                        || reach.wasAloneAfterDeliveries(daemon)
-                                        || hasRunOutOfTime(daemon))))
+                        || (daemon.end != null && (reach.hasDrainedAlone(daemon) || reach.hasLostItsHeir(daemon))))
                 .toList();
-    }
-
-    /** A slow link of its own has kept a drain from ending in time. */
-    private boolean hasRunOutOfTime(Daemon drained) {
-        return drained.endNs - drained.stopNs > Reach.DRAIN_NS - SECOND
-                && timeline.any(
-                        span -> span.roundTripNs > 0 && span.touches(drained.ip),
-                        drained.stopNs + Reach.DRAIN_NS / 2,
-                        drained.endNs);
     }
 
     private boolean hasEndedSilently(Daemon daemon) {

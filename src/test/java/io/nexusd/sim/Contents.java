@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,16 +28,9 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
     private static final int TEXT_BYTES = 32;
 
     static Contents of(Simulation sim, Daemon daemon) {
-        return of(sim, daemon, owner -> false);
-    }
-
-    /** The same without the beginnings of snapshots from some owners, which were never confirmed and may be evicted. */
-    static Contents of(Simulation sim, Daemon daemon, Predicate<NodeId> needsWholeSnapshot) {
         Stream<?> copies = Stores.of(daemon.host, "StandbyCopies").stream()
                 .flatMap(store -> map(store, "byOwner").entrySet().stream())
                 .filter(kept -> daemon.host.isRunning() || !isReleased(sim, daemon, (NodeId) kept.getKey()))
-                .filter(kept -> !needsWholeSnapshot.test((NodeId) kept.getKey())
-                        || (boolean) field(kept.getValue(), "wasComplete"))
                 .flatMap(kept -> map(kept.getValue(), "jobs").values().stream());
         Stream<Envelope> jobs = Stream.concat(values(daemon, "JobTable", "jobs"), copies)
                 .map(job -> ((Packed) field(job, "message")).unpack());

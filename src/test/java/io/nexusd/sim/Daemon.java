@@ -174,9 +174,7 @@ final class Daemon {
     private Contents withoutCopies(Contents contents) {
         return sim.daemons.values().stream()
                 .filter(other -> other.end == null)
-                .map(other -> other.isSidecar
-                        ? Contents.of(sim, other).logsOnly()
-                        : Contents.of(sim, other, owner -> end == Kind.VANISH && !hasDisk && hasId(owner.value())))
+                .map(other -> other.isSidecar ? Contents.of(sim, other).logsOnly() : Contents.of(sim, other))
                 .reduce(contents, Contents::without);
     }
 

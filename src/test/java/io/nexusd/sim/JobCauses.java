@@ -32,11 +32,8 @@ final class JobCauses {
                 .reduce((earlier, later) -> later);
         if (destroyed.isPresent()) {
             return excuses.apply(
-                            "lost job: it was confirmed with one disk, which was destroyed before a copy was possible",
-                            job.receipt.disks() < 2 && couldNotStoreCopy(destroyed.get()))
-                    || excuses.apply(
-                            "lost job: it was taken over from a failing disk to the only other one, which was destroyed",
-                            wasTheOnlyWorkingDisk(destroyed.get(), job));
+                    "lost job: it was confirmed with one disk, which was destroyed before a copy was possible",
+                    job.receipt.disks() < 2 && couldNotStoreCopy(destroyed.get()));
         }
         List<Daemon> ended = daemons.stream()
                 // A job with a key can pass through its holder between the beginning and the end of a drain.
@@ -71,21 +68,6 @@ final class JobCauses {
                                 && reach.isAloneFrom(other.stopNs, last));
     }
 
-    private boolean wasTheOnlyWorkingDisk(Daemon destroyed, Publication job) {
-        List<Daemon> others =
-                daemons.stream().filter(other -> !other.ip.equals(destroyed.ip)).toList();
-        return others.stream().map(other -> other.ip).distinct().count() == 1
-                && others.stream()
-                        .anyMatch(other -> other.held.messages().contains(job)
-                                && other.endNs < destroyed.endNs
-                                && timeline.any(
-                                        span -> span.failsCommits
-                                                && span.touches(other.ip)
-                                                && span.fromNs <= other.stopNs,
-                                        destroyed.endNs,
-                                        destroyed.endNs));
-    }
-
     private boolean couldNotStoreCopy(Daemon last) {
         return couldNotCopy(last)
                 || timeline.any(span -> span.kind == Kind.DISK, last.stopNs - Checker.SETTLE.toNanos(), last.endNs);
@@ -116,7 +98,9 @@ final class JobCauses {
                                         && span.fromNs <= daemon.startNs,
                                 daemon.endNs - SECOND,
                                 daemon.endNs)
-                        || reach.wasAloneAfterDeliveries(daemon)
+                        // Logs and sessions leave after the last deliveries, which may take two thirds of the time.
+                        || (daemon.endNs - daemon.stopNs > DRAIN_NS - SECOND
+                                && reach.isAloneFrom(daemon.stopNs + DRAIN_NS * 6 / 10, daemon))
                         || timeline.any(span -> span.kind == Kind.SLOW, daemon.stopNs + DRAIN_NS / 2, daemon.endNs)
                         || reach.hasLostItsHeir(daemon));
     }

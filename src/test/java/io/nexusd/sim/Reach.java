@@ -182,12 +182,6 @@ final class Reach {
                         && isAloneFrom(heir.endNs, drained));
     }
 
-    /** Logs and sessions leave after the last deliveries, which may take two thirds of a drain that uses all its time. */
-    boolean wasAloneAfterDeliveries(Daemon drained) {
-        return drained.endNs - drained.stopNs > DRAIN_NS - SECOND
-                && isAloneFrom(drained.stopNs + DRAIN_NS * 6 / 10, drained);
-    }
-
     boolean isAloneFrom(long sinceNs, Daemon daemon) {
         long lastNs = daemon.stopNs + DRAIN_NS - SECOND;
         for (long fromNs = sinceNs; fromNs + REDIAL_NS <= lastNs; fromNs += SECOND / 4) {

@@ -148,9 +148,10 @@ public final class SimNode {
     public Fault breakDisk(boolean fails) {
         Consumer<Boolean> setBroken = fails ? disk()::setFailing : disk()::setFull;
         setBroken.accept(true);
-        Timeline.Span span = sim.timeline.begin(Kind.DISK, ip);
-        span.failsCommits = fails;
-        return sim.fault((fails ? "failing" : "full") + " disk of " + name, span, () -> setBroken.accept(false));
+        return sim.fault(
+                (fails ? "failing" : "full") + " disk of " + name,
+                sim.timeline.begin(Kind.DISK, ip),
+                () -> setBroken.accept(false));
     }
 
     /** Turns the machine off, and replaces its volume by an empty one. */

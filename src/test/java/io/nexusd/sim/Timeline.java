@@ -36,9 +36,6 @@ final class Timeline {
         /** What a delay adds to a round trip. */
         long roundTripNs;
 
-        /** Whether a disk commits nothing, unlike a full one. */
-        boolean failsCommits;
-
         Span(Kind kind, Set<String> one, Set<String> other, long fromNs) {
             this.kind = kind;
             this.one = one;
