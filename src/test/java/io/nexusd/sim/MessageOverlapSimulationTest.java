@@ -385,4 +385,42 @@ class MessageOverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldHandALogOverBeforeTheLastDeliveriesOutlastItsHeirs() {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.subscriber("t", 2);
+        sim.subscriber("slow", 0).application().pause().endAfter(ofSeconds(12));
+        sim.isolate(2).endAfter(ofSeconds(20));
+        sim.run(ofSeconds(7));
+        sim.publisher(0).publish("t", 3).awaitConfirmed();
+        sim.publisher(1).publish("slow", 30, 64 * 1024).awaitConfirmed();
+
+        sim.node(0).drain();
+        sim.run(ofSeconds(4));
+        sim.cut(sim.select(0), sim.select(1)).last(ofSeconds(7));
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldAddADeadLetterToALogThatWentAheadOfTheHandover() {
+        Simulation sim = new Simulation(1, 4).up();
+        Application reader = sim.application(3);
+        List<String> letters = new ArrayList<>();
+        reader.await(client -> client.subscribeAsync(
+                Subscribe.to("dead").awaitInterest(ofSeconds(3)), letter -> letters.add(letter.text())));
+        Application failing = sim.application(0);
+        failing.await(client -> client.subscribeAsync(
+                Subscribe.to("t").manual().giveUpAfter(1, "dead"),
+                message -> failing.host.after(ofSeconds(3).toNanos(), message::reject)));
+        sim.isolate(3).endAfter(ofSeconds(20));
+        sim.run(ofSeconds(7));
+        sim.node(0).client().publish("t", "poison");
+
+        sim.node(0).stop();
+        sim.run(ofSeconds(30));
+
+        assertThat(letters).containsExactly("poison");
+    }
 }

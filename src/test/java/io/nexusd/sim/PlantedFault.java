@@ -35,10 +35,10 @@ enum PlantedFault {
     NODE_LOST_IS_NOT_REPORTED(
             "core/session/resume/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
     DRAIN_DROPS_INHERITED_LOGS(
-            "core/replay/LogHandover", "unsent.add(new Parcel(List.of(), List.of(log)))", "unsent.size()"),
+            "core/replay/LogHandover", "offer(new Parcel(List.of(), List.of(log), false))", "unsent.size()"),
     LOGS_LAST_15_SECONDS(
             "core/replay/LogStore", "return clock.ago(limits.logAgeNs())", "return clock.ago(15_000_000_000L)"),
-    DRAIN_DROPS_ITS_OWN_LOG("core/replay/LogHandover", "unsent.add(own);", ""),
+    DRAIN_DROPS_ITS_OWN_LOG("core/replay/LogHandover", "offer(new Parcel(attached, ownLog(), false));", ""),
     TOPIC_HAS_NO_WITNESS("core/replay/OriginNews", "witnesses.onAnnounced();", ""),
     RECOVERY_REPEATS_MESSAGES("core/replay/Cursor", "return isNew;", "return true;"),
     RECOVERY_REVERSES_MESSAGES(

@@ -13,8 +13,10 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -25,12 +27,15 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     private static final int PART_BYTES = 512 * 1024;
 
-    /** What goes to one heir. */
-    record Parcel(List<Bequest> attachment, List<OriginLog> logs) {}
+    /** What goes to one heir. The confirmation of an earlier parcel with the same log does not count for an update. */
+    record Parcel(List<Bequest> attachment, List<OriginLog> logs, boolean isUpdate) {}
 
     /** The logs of a parcel that is not complete. */
     private static final class Arriving {
         private final Map<String, OriginLog> logs = new LinkedHashMap<>();
+        /** For each origin of the parcel, the last number that this node had before it. */
+        private final Map<String, Long> knownThrough = new LinkedHashMap<>();
+
         private long attempt;
         private int parts;
     }
@@ -48,6 +53,11 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     /** By heir, the parcels that it has taken, until it drains and so passes them on itself. */
     private final Map<NodeId, List<Parcel>> placed = new LinkedHashMap<>();
 
+    /** The members to which the own log was sent. */
+    private final Set<NodeId> heirsOfOwn = new LinkedHashSet<>();
+
+    private boolean hasSentLogs;
+
     LogHandover(
             NotePeers peers, Origins origins, LogStore logs, Attachment attachment, Supplier<ReplayLimits> ownLimits) {
         this.ownLimits = ownLimits;
@@ -58,15 +68,52 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         transfer = new Transfer<>(peers, this);
     }
 
-    void handOver() {
-        Parcel own = new Parcel(
-                attachment.parts(peers.self().value(), PART_BYTES),
-                origins.own().topics.isEmpty() ? List.of() : List.of(logs.own()));
-        if (!own.attachment().isEmpty() || !own.logs().isEmpty()) {
-            unsent.add(own);
+    /** Sends the logs, once. This may precede {@link #handOver}, since the last deliveries can outlast the heirs. */
+    void sendLogs() {
+        if (!hasSentLogs) {
+            sendLogs(List.of());
         }
-        logs.inherited().values().forEach(log -> unsent.add(new Parcel(List.of(), List.of(log))));
-        unplaced.addAll(unsent);
+    }
+
+    private void sendLogs(List<Bequest> attached) {
+        hasSentLogs = true;
+        offer(new Parcel(attached, ownLog(), false));
+        logs.inherited().values().forEach(log -> offer(new Parcel(List.of(), List.of(log), false)));
+    }
+
+    boolean hasSentLogs() {
+        return hasSentLogs;
+    }
+
+    /** Sends all that is left. An own log that {@code hasGrown} since it was sent goes to the same heirs again, so that none has an outdated one. */
+    void handOver(boolean hasGrown) {
+        List<Bequest> attached = attachment.parts(peers.self().value(), PART_BYTES);
+        if (!hasSentLogs) {
+            sendLogs(attached);
+            return;
+        }
+        offer(new Parcel(attached, List.of(), false));
+        if (hasGrown && !ownLog().isEmpty()) {
+            Parcel update = new Parcel(List.of(), ownLog(), true);
+            heirsOfOwn.removeIf(heir -> !peers.canStandBy(heir));
+            heirsOfOwn.forEach(heir -> transfer.send(heir, update));
+            if (heirsOfOwn.isEmpty()) {
+                offer(update);
+            } else {
+                unplaced.add(update);
+            }
+        }
+    }
+
+    private List<OriginLog> ownLog() {
+        return origins.own().topics.isEmpty() ? List.of() : List.of(logs.own());
+    }
+
+    private void offer(Parcel parcel) {
+        if (!parcel.attachment().isEmpty() || !parcel.logs().isEmpty()) {
+            unsent.add(parcel);
+            unplaced.add(parcel);
+        }
     }
 
     /** Sends what the windows allow; returns whether a parcel is on its way. */
@@ -121,6 +168,9 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     @Override
     public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
+        if (parcel.logs().contains(logs.own())) {
+            heirsOfOwn.add(receiver);
+        }
         Deque<Iterator<Bequest>> sources = new ArrayDeque<>();
         if (!parcel.attachment().isEmpty()) {
             sources.add(parcel.attachment().iterator());
@@ -219,9 +269,14 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         }
 
         if (!attachment.inherit(part)) {
-            parcel.logs
-                    .computeIfAbsent(part.getOrigin().intern(), origin -> new OriginLog(new Store(origin)))
-                    .inherit(part, limits.inheritedBytes(), peers.clock().nowNs());
+            // A log that comes again is extended, since there may be no room for two.
+            OriginLog log = logs.inherited().containsKey(part.getOrigin())
+                    ? logs.inherited().get(part.getOrigin())
+                    : parcel.logs.computeIfAbsent(
+                            part.getOrigin().intern(), origin -> new OriginLog(new Store(origin)));
+            long afterNumber = parcel.knownThrough.computeIfAbsent(part.getOrigin(), first -> log.lastNumber());
+            log.inherit(
+                    part, afterNumber, limits.inheritedBytes(), peers.clock().nowNs());
             shrink();
         }
         parcel.parts++;
@@ -229,7 +284,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
             arriving.remove(from);
             logs.inherited().putAll(parcel.logs);
             parcel.logs.keySet().forEach(origin -> logs.setAgedThrough(origin, part.getAgedThrough(), limits));
-            origins.onInherited(parcel.logs.keySet());
+            origins.onInherited(parcel.knownThrough.keySet());
         }
         peers.send(from, Note.newBuilder().setInherited(part.getAttempt()));
     }

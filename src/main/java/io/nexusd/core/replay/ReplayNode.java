@@ -15,6 +15,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
+import io.nexusd.model.Rank;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.TopicCover;
 import io.nexusd.proto.notes.Wire.Capability;
@@ -43,6 +44,11 @@ public final class ReplayNode {
 
     /** A node that only listens for beacons is often meant to be alone, so it keeps just this part of its log for a mesh. */
     private static final int UNNAMED_DIVISOR = 16;
+
+    static final int SMALL_LOG_BYTES = 512 * 1024;
+
+    /** In a drain that has not reached its handover this long after the seal, the logs go ahead. */
+    private static final long SLOW_DRAIN_NS = 500_000_000L;
 
     private record AfterStart(boolean expectsPeers, Runnable action) {}
 
@@ -79,6 +85,7 @@ public final class ReplayNode {
     private long aloneNs;
 
     private boolean isHandingOver;
+    private boolean isSealDue;
 
     /**
      * Creates the state of a node that has just started.
@@ -388,10 +395,13 @@ public final class ReplayNode {
     /** Begins to hand the logs and their attachment to other members. */
     public void handOver() {
         // Dead letters can follow the seal.
-        if (lastNumber >= origins.own().sealedAt) {
+        boolean hasGrown = lastNumber >= origins.own().sealedAt;
+        // Readers would skip to a new seal, although its heir has the log only up to the old one.
+        isSealDue = hasGrown && handover.hasSentLogs();
+        if (hasGrown && !isSealDue) {
             seal();
         }
-        handover.handOver();
+        handover.handOver(hasGrown);
         isHandingOver = true;
     }
 
@@ -434,12 +444,19 @@ public final class ReplayNode {
         boolean waits = logs.answerDue();
         waits |= reads.advance();
         waits |= handover.advance();
+        if (isSealDue && handover.isPlaced()) {
+            isSealDue = false;
+            seal();
+        }
         return waits || !afterStart.isEmpty();
     }
 
     /** To be called about once a second. */
     public void tick() {
         origins.tick(limits);
+        if (maySendLogsAhead()) {
+            handover.sendLogs();
+        }
         logs.inherited().keySet().removeIf(id -> origins.get(id) == null);
         trim();
         attachment.removeBefore(clock.ago(limits.memoryNs()));
@@ -447,6 +464,13 @@ public final class ReplayNode {
         if (readings.isDue()) {
             announceClock();
         }
+    }
+
+    /** A large log would hold up the jobs of a server that has no disk for them. */
+    private boolean maySendLogsAhead() {
+        return origins.own().sealedAt > lastNumber
+                && clock.nowNs() - origins.own().endedNs > SLOW_DRAIN_NS
+                && (peers.rank(peers.self()) != Rank.SERVER || bytes() <= SMALL_LOG_BYTES);
     }
 
     private void trim() {

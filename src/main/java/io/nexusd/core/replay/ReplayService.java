@@ -37,8 +37,6 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
     /** The subscribers of a draining node get this time to resume elsewhere, before a large handover keeps both nodes busy. */
     private static final int RESUME_MS = 1000;
 
-    private static final int SMALL_LOG_BYTES = 512 * 1024;
-
     private final Bus bus;
     private final Meters meters;
     private final NoteExchange notes;
@@ -158,7 +156,7 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
     public void handOver(int withinMs) {
         long delayMs = attachment.hasOwn()
                         && notes.peers().joining().hasMet()
-                        && node.bytes() > SMALL_LOG_BYTES
+                        && node.bytes() > ReplayNode.SMALL_LOG_BYTES
                         && withinMs >= 2 * RESUME_MS
                 ? RESUME_MS
                 : 0;

@@ -109,13 +109,20 @@ public final class OriginLog {
 
     /** Adds a part of a log that another node hands over. The messages of a topic come in order. */
     public void inherit(Bequest part, long maxBytes, long nowNs) {
+        inherit(part, 0, maxBytes, nowNs);
+    }
+
+    /** The same without the messages up to a number. */
+    public void inherit(Bequest part, long afterNumber, long maxBytes, long nowNs) {
         List<Packed> blocks = PackedCodec.decode(part.getBlocksList(), nowNs);
         part.getEvictedMap().forEach((filter, number) -> {
             topics.evicted().add(filter, number);
             highestEvicted = Math.max(highestEvicted, number);
         });
         for (Packed block : blocks) {
-            block.split().forEach(one -> append(one.unpack(), maxBytes));
+            block.split().stream()
+                    .filter(one -> one.number() > afterNumber)
+                    .forEach(one -> append(one.unpack(), maxBytes));
         }
         // No idle topic of this log is used again.
         topics.setLimit(0);
@@ -283,6 +290,11 @@ public final class OriginLog {
                         .build();
             }
         };
+    }
+
+    /** The highest number that it has had; 0 for none. */
+    public long lastNumber() {
+        return lastNumber;
     }
 
     /** The number of messages. */
