@@ -39,7 +39,8 @@ final class TakeoverReports {
     /** The last inherited jobs that have ended here. */
     private final Set<JobId> ended = BoundedMap.newSet(FEW_JOBS);
 
-    private boolean hasPassedOn;
+    /** The revision of the takeovers that an heir has got. */
+    private long passedOn = -1;
 
     TakeoverReports(JobParts parts, Takeovers takeovers) {
         peers = parts.peers();
@@ -118,14 +119,14 @@ final class TakeoverReports {
             afterMovingUp.values().forEach(Runnable::run);
             afterMovingUp.clear();
         }
-        if (!hasPassedOn
+        if (passedOn != takeovers.revision()
                 && peers.isDraining(peers.self())
                 && store.isEmpty()
                 && (!takeovers.isEmpty() || hasOutlivedItsStandby())) {
             // Without a disk among the heirs, the rows of the owners remain the only stored copies.
             Optional<NodeId> heir = peers.standby(node -> peers.has(node, Capability.STORAGE)
                     && (disk.isOn() || !peers.isRanked() || peers.placement().isAbove(node)));
-            hasPassedOn = heir.isPresent();
+            passedOn = heir.isPresent() ? takeovers.revision() : passedOn;
             heir.ifPresent(this::sendTakeovers);
         }
     }

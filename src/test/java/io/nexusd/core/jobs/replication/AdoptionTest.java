@@ -216,6 +216,10 @@ class AdoptionTest extends DispatchFixture {
         assertThat(ofHeir.through(List.of(peer))).isEqualTo(7);
         adoption.passOnTakeovers();
         assertThat(sentTo(peer)).isEmpty();
+
+        takeovers.add(new NodeId("later"), 3);
+        adoption.passOnTakeovers();
+        assertThat(lastTo(peer).getTakeovers().getThroughByOwnerMap()).containsEntry("later", 3L);
     }
 
     @Test
