@@ -608,6 +608,7 @@ public final class JobNode {
     public long groupBytes() {
         return groups.bytes()
                 + adoption.twinBytes()
+                + handover.bytes()
                 + paging.bytes()
                 + pauses.bytes()
                 + pollers.bytes()

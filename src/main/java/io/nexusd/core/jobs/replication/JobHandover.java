@@ -53,8 +53,13 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     private static final long RETRY_NS = 250_000_000L;
 
-    /** What one note carries. Without a holder, any member may take it. */
-    public record Parcel(Optional<KeyHolder> holder, List<Job> jobs, List<IdTable.Entry> ids) {
+    /** What one note carries. Any member may take it, unless it has a holder or goes back to a former owner. */
+    public record Parcel(
+            Optional<KeyHolder> holder, List<Job> jobs, List<IdTable.Entry> ids, Optional<NodeId> formerOwner) {
+        Parcel(Optional<KeyHolder> holder, List<Job> jobs, List<IdTable.Entry> ids) {
+            this(holder, jobs, ids, Optional.empty());
+        }
+
         List<Job> open() {
             return jobs.stream().filter(Job::isOpen).toList();
         }
@@ -84,9 +89,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     /** The jobs of a drain that a silent heir may have started or replicated, with that heir. */
     private final Map<JobId, NodeId> unanswered = new HashMap<>();
-
-    /** The parcels that are on their way back to a former owner. */
-    private final Map<Parcel, NodeId> sentBack = new HashMap<>();
 
     private long sendBackNs;
     private long retryNs;
@@ -274,11 +276,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                 .distinct()
                 .toList();
         resting.forEach(store::send);
-        divide(resting, some -> {
-            Parcel parcel = new Parcel(Optional.empty(), some, List.of());
-            sentBack.put(parcel, owner);
-            transfer.send(owner, parcel);
-        });
+        divide(
+                resting,
+                some -> transfer.send(owner, new Parcel(Optional.empty(), some, List.of(), Optional.of(owner))));
         jobs.removeIf(job -> !job.mayRun());
         return jobs.isEmpty();
     }
@@ -447,7 +447,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     @Override
     public void onReturned(Parcel parcel) {
         parcel.jobs().forEach(store::recall);
-        NodeId owner = sentBack.get(parcel);
+        NodeId owner = parcel.formerOwner().orElse(null);
         if (owner != null && !peers.isDraining(owner) && !peers.isDraining(peers.self())) {
             sendBackNs = peers.clock().nowNs() + SLOW_NS;
             sendBack(owner, parcel.open());
@@ -457,7 +457,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     private void end(Parcel parcel) {
-        sentBack.remove(parcel);
+
         parcel.holder()
                 .ifPresent(holder ->
                         toHolders.computeIfPresent(holder.getGroup(), (name, count) -> count == 1 ? null : count - 1));
@@ -507,5 +507,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** Notes to or from a member may have been lost. */
     public void onReset(NodeId member) {
         transfer.onReset(member);
+    }
+
+    public long bytes() {
+        return 2L * HandedJobs.JOB_BYTES * unanswered.size();
     }
 }
