@@ -395,4 +395,30 @@ class FullMeshTest {
         assertThat(standby.work(JobFixture.OTHER, Result.DONE)).containsExactlyElementsOf(jobs);
         assertThat(mesh.open()).isZero();
     }
+
+    @Test
+    void shouldKeepThePartialSnapshotOfAnOwnerThatHasEndedUnnoticed() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        MeshNode silent = mesh.server("a");
+        silent.jobBytes = JOB_BYTES;
+        List<String> jobs = silent.publish(BACKLOG_JOBS - 2);
+        mesh.roomBytes = mesh.rules.backlogBytes / 2;
+        MeshNode standby = mesh.server("b");
+        long replicaBytes = standby.node.copyBytes();
+        assertThat(replicaBytes).isBetween(1L, (jobs.size() - 1L) * JOB_BYTES);
+
+        silent.isFrozen = true;
+        MeshNode other = mesh.server("c");
+        other.lose(silent);
+        other.jobBytes = JOB_BYTES;
+        other.publish(3);
+        mesh.pass(SECOND);
+        mesh.kill(silent);
+
+        assertThat(standby.node.store().all())
+                .filteredOn(job -> jobs.contains(job.message().messageId()))
+                .hasSizeGreaterThanOrEqualTo((int) (replicaBytes / JOB_BYTES));
+    }
 }

@@ -122,16 +122,19 @@ public final class Adoption {
         long freed =
                 returned.stream().mapToLong(job -> Job.bytes(job.message())).sum();
         long maxBytes = copies.bytes() + freed + Math.min(roomBytes, allowed - copies.bytes());
-        if (copies.bytes() > maxBytes && !jobs.isEmpty() && !disk.isOn() && copies.expects(owner, note)) {
-            evictIncomplete(owner, maxBytes);
-        }
+        boolean yields = vacancies.yields(owner);
+        boolean mayAskOthers = !yields && !disk.isOn() && copies.expects(owner, note);
         boolean isKept = !isSidecarOfServers()
+                && !yields
                 && copies.apply(owner, note, jobs, maxBytes, peers.clock().nowNs());
         if (isKept) {
             returned.forEach(job -> store.drop(job, Removal.MOVED));
             vacancies.onAccepted(owner);
         } else if (!jobs.isEmpty()) {
             vacancies.onDeclined(owner);
+            if (mayAskOthers) {
+                vacancies.askToYield(owner, other -> !presumedDead.contains(other));
+            }
         }
         if (isKept && note.getComplete()) {
             giveBack(owner);
@@ -161,16 +164,6 @@ public final class Adoption {
                                             .isPresent())
                             .toList());
         }
-    }
-
-    /** Two owners could otherwise each fill half of the room, and neither would get a standby. */
-    private void evictIncomplete(NodeId spared, long maxBytes) {
-        evict(
-                maxBytes,
-                other -> !other.equals(spared)
-                        && vacancies.hasDeclined(other)
-                        && !copies.wereComplete(other)
-                        && !presumedDead.contains(other));
     }
 
     /** Writes the spilled jobs of a note, and sends the verdict after the commit. */

@@ -11,6 +11,7 @@ import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Tells owners when this node has room for their replicas. With full backlogs, all jobs have a replica only if each node stands by for one
@@ -34,6 +35,7 @@ final class Vacancies {
     private final StandbyCopies copies;
     private final Standby standby;
     private final Map<NodeId, Refusal> refusals = new LinkedHashMap<>();
+    private final Map<NodeId, NodeId> waitingByOwner = new LinkedHashMap<>();
     private long exchangeNs;
     private int turn;
 
@@ -62,8 +64,31 @@ final class Vacancies {
         refusals.computeIfPresent(owner, (same, before) -> new Refusal(heldBytes(), before.atNs()));
     }
 
-    boolean hasDeclined(NodeId owner) {
-        return refusals.containsKey(owner);
+    /**
+     * Has the owners of other incomplete snapshots try again at the next tick, and then {@link #yields yield}. Two could otherwise each fill half of the room, and
+     * neither would get a standby. An owner that does not try may have ended, so its replicas stay.
+     */
+    void askToYield(NodeId waiting, Predicate<NodeId> mayYield) {
+        for (NodeId owner : refusals.keySet()) {
+            if (!owner.equals(waiting)
+                    && copies.count(owner) > 0
+                    && !copies.wereComplete(owner)
+                    && mayYield.test(owner)) {
+                waitingByOwner.put(owner, waiting);
+            }
+        }
+    }
+
+    /** Gives the room of an owner that has just sent a note to one that still waits for it, and returns whether there is one. */
+    boolean yields(NodeId owner) {
+        NodeId waiting = waitingByOwner.remove(owner);
+        if (waiting == null || !refusals.containsKey(waiting)) {
+            return false;
+        }
+        copies.take(owner);
+        waitingByOwner.remove(waiting);
+        offer(waiting, Verdict.Vacancy.FREED);
+        return true;
     }
 
     /** Whether an owner may be waiting for room on this node. */
@@ -76,6 +101,10 @@ final class Vacancies {
         long nowNs = peers.clock().nowNs();
         long margin = backlogBytes / MARGIN_DIVISOR;
         refusals.values().removeIf(refusal -> nowNs - refusal.atNs() > WAITING_NS);
+        waitingByOwner
+                .entrySet()
+                .removeIf(pair -> !refusals.containsKey(pair.getKey()) || !refusals.containsKey(pair.getValue()));
+        waitingByOwner.keySet().forEach(owner -> offer(owner, Verdict.Vacancy.FREED));
         for (NodeId owner : List.copyOf(refusals.keySet())) {
             if (heldBytes() < refusals.get(owner).heldBytes() - margin) {
                 refusals.remove(owner);
