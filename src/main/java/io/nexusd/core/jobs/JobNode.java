@@ -307,7 +307,10 @@ public final class JobNode {
             case HANDED -> adoption.onHanded(from, note.getHanded(), jobs, roomBytes);
             case TOOK_OVER -> handover.onTookOver(from, note.getTookOver());
             case RETURNED -> volumes.onReturned(from, note);
-            case SUCCEEDED -> restoration.onSucceeded(from, note.getSucceeded());
+            case SUCCEEDED -> {
+                volumes.onSucceeded(from, note.getSucceeded());
+                restoration.onSucceeded(from, note.getSucceeded());
+            }
             case TAKEOVERS -> {
                 adoption.onTakeovers(note.getTakeovers());
                 volumes.onTakeover(from);

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** A data directory that commits and reads when {@link #answer} is called. Reads see committed rows only, three at a time. */
 public final class FakeDisk implements JobDisk {
@@ -33,6 +34,7 @@ public final class FakeDisk implements JobDisk {
     public final List<Integer> reads = new ArrayList<>();
 
     public int writes;
+    int commits;
     private final Map<Table, Map<String, NavigableMap<Long, Row>>> tables = new EnumMap<>(Table.class);
     private final List<Runnable> uncommitted = new ArrayList<>();
     private final Deque<Runnable> callbacks = new ArrayDeque<>();
@@ -53,6 +55,14 @@ public final class FakeDisk implements JobDisk {
                 .toList();
     }
 
+    /** The messages that a power loss would leave. */
+    Stream<Envelope> committed() {
+        return tables.values().stream()
+                .flatMap(keys -> keys.values().stream())
+                .flatMap(rows -> rows.values().stream())
+                .flatMap(row -> row.message().stream());
+    }
+
     public List<Extent> extents(Table table, String prefix) {
         return rows(table).stream()
                 .map(Row::key)
@@ -64,6 +74,7 @@ public final class FakeDisk implements JobDisk {
 
     private void commit() {
         if (!hangs && !isFailing()) {
+            commits += uncommitted.isEmpty() ? 0 : 1;
             uncommitted.forEach(Runnable::run);
             uncommitted.clear();
         }

@@ -11,6 +11,7 @@ import io.nexusd.model.Rank;
 import io.nexusd.model.Settings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Job nodes that exchange notes in memory, without daemons, so that a scenario takes milliseconds. As in the daemon, a node advances only after an input,
@@ -24,6 +25,9 @@ final class JobMesh {
 
     /** The memory of each node for jobs and replicas. */
     long roomBytes = Long.MAX_VALUE;
+
+    /** Runs after each input of a node. */
+    Consumer<MeshNode> afterInput = node -> {};
 
     private int processes;
 
@@ -158,6 +162,7 @@ final class JobMesh {
             for (MeshNode node : List.copyOf(nodes)) {
                 if (nodes.contains(node) && node.turn()) {
                     isBusy = true;
+                    afterInput.accept(node);
                     if (--inputsLeft == 0) {
                         interrupt();
                     }

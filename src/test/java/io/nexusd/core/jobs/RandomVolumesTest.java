@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Servers with disks and backlogs through random faults. After each, every open job has an owner and two disks. */
+/** Servers with disks and backlogs through random faults. After each, every open job has an owner and two disks. With enough memory, it has two throughout. */
 class RandomVolumesTest {
     private static final int BACKLOG_JOBS = 16;
     private static final int[] AWAY_SECONDS = {0, 1, 4, 7, 70};
@@ -44,6 +44,7 @@ class RandomVolumesTest {
     private final List<String> open = new ArrayList<>();
     private final List<MeshNode> ended = new ArrayList<>();
     private final List<String> story = new ArrayList<>();
+    private final TwoDisksWatch watch = new TwoDisksWatch();
     private SplittableRandom random;
     private int lastPauseS;
     private boolean mayRepeat;
@@ -58,8 +59,13 @@ class RandomVolumesTest {
         random = new SplittableRandom(seed);
         mesh.rules.declare(GROUP, "");
         mesh.rules.maxIds = 1000;
+
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
         mesh.roomBytes = random.nextBoolean() ? Long.MAX_VALUE : 4 * mesh.rules.backlogBytes;
+        if (mesh.roomBytes == Long.MAX_VALUE) {
+            // A standby that is short of memory declines or evicts replicas.
+            mesh.afterInput = watch::afterInput;
+        }
         List.of("a", "b", "c", "d").subList(0, random.nextInt(2, 5)).forEach(mesh::withDisk);
         story.add(mesh.nodes.size() + (mesh.roomBytes == Long.MAX_VALUE ? " servers" : " small servers"));
 
@@ -73,6 +79,8 @@ class RandomVolumesTest {
                 story.add("start " + mesh.restart(ended.remove(random.nextInt(ended.size()))).id);
             }
             mesh.pass(25 * SECOND);
+
+            assertThat(watch.violations()).as("on one disk after %s", story).isEmpty();
 
             assertThat(mesh.open()).as("open after %s", story).isGreaterThanOrEqualTo(open.size());
             mayRepeat |= mayHaveDoubled(step);
@@ -154,6 +162,7 @@ class RandomVolumesTest {
             case KILL -> kill(node);
             case DRAIN -> drain(node);
             case LOSE_DISK -> {
+                watch.onDestroyed(node.disk);
                 mesh.kill(node);
                 pause();
                 mesh.withDisk(node.identity.name());

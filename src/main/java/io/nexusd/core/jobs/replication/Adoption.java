@@ -324,6 +324,7 @@ public final class Adoption {
 
     public void onDown(NodeId owner, RemovalReason reason) {
         reports.onDown(owner);
+        answers.onDown(owner);
         if (reason == RemovalReason.LEFT) {
             handed.onLeft(owner);
         }
@@ -425,7 +426,7 @@ public final class Adoption {
                 || (parcel.getSurplus()
                         && !room.takesSurplus(jobs)
                         && jobs.stream().anyMatch(job -> store.get(job.id()) == null))
-                || (parcel.getToDisk() && (!hasDiskFor(jobs) || areSaferAt(owner)))
+                || (parcel.getToDisk() && (!hasDiskFor(jobs) || answers.areSaferAt(owner)))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
             answer(owner, parcel.getSerial(), false, 0);
             return;
@@ -497,14 +498,6 @@ public final class Adoption {
         adopt(jobs.stream().map(job -> copies.take(owner, job)).toList(), parcel.getMayRun(), null);
         store.ids().adopt(parcel.getIds().getGroup(), ids);
         answers.whenKept(owner, jobs, reply);
-    }
-
-    /** While all standbys decline the jobs of this node, those of an owner with a disk would lose their second copy here. */
-    private boolean areSaferAt(NodeId owner) {
-        return peers.isDraining(owner)
-                && peers.placement().hasDisk(owner)
-                && store.replicator().canStore()
-                && !store.replicator().canCopy();
     }
 
     private boolean hasDiskFor(List<JobCopy> jobs) {

@@ -14,8 +14,9 @@ import io.nexusd.proto.notes.Wire.Copy;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -32,7 +33,7 @@ final class FormerStandbys {
     private final NotePeers peers;
     private final Standby standby;
     private final Supplier<Replication.Volumes> volumes;
-    private final Map<JobId, Replica.Spilled> stowing = new HashMap<>();
+    private final Map<JobId, Replica.Spilled> stowing = new LinkedHashMap<>();
     /** The rows that take the place of removed jobs. A member that has declined for lack of memory can still store them. */
     private final Deque<Replica.Spilled> rows = new ArrayDeque<>();
 
@@ -46,6 +47,11 @@ final class FormerStandbys {
 
     void onStowing(Replica.Spilled row) {
         stowing.put(row.job().id(), row);
+    }
+
+    /** The rows of the jobs that are leaving the memory. */
+    Collection<Replica.Spilled> stowing() {
+        return stowing.values();
     }
 
     void onLoaded(JobId job) {

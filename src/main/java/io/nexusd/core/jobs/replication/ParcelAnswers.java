@@ -55,11 +55,17 @@ final class ParcelAnswers {
         });
     }
 
-    /** Without an answer, the sender leaves the rows on its disk. The takeover by this node then keeps them from running again. */
+    /** Without an answer, the sender leaves the rows on its disk. Its next process learns that they were taken over. */
     private boolean servesAsSecondDisk(NodeId sender) {
-        return replication.returnsWithDisk(sender)
-                && copies.storedThrough(sender) > 0
-                && !peers.isDraining(peers.self());
+        return replication.returnsWithDisk(sender) && !peers.isDraining(peers.self());
+    }
+
+    /** While all standbys decline the jobs of this node, those of a sender with a disk would lose their second copy here. */
+    boolean areSaferAt(NodeId sender) {
+        return peers.isDraining(sender)
+                && peers.placement().hasDisk(sender)
+                && replication.canStore()
+                && !replication.canCopy();
     }
 
     /** To be called about once a second. */
@@ -67,6 +73,13 @@ final class ParcelAnswers {
         List<Answer> due = List.copyOf(withheld);
         withheld.clear();
         due.stream().filter(answer -> peers.isMember(answer.sender())).forEach(this::await);
+    }
+
+    /** A sender that ends without an answer has not told its standby of these jobs. */
+    void onDown(NodeId sender) {
+        withheld.stream()
+                .filter(answer -> answer.sender().equals(sender))
+                .forEach(answer -> HandedJobs.announce(peers, sender, answer.jobs()));
     }
 
     long bytes() {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -231,6 +232,12 @@ public final class Replication implements Replicator, Standby.Source {
         return isStored && standby.hasAcknowledged(0);
     }
 
+    /** A condition that holds while the standby has all jobs so far on its disk. */
+    public BooleanSupplier watchStored() {
+        long through = queued;
+        return () -> isStored && standby.hasAcknowledged(through);
+    }
+
     @Override
     public boolean canStore() {
         for (NodeId member : volumes.get().members()) {
@@ -258,6 +265,15 @@ public final class Replication implements Replicator, Standby.Source {
             received = Math.max(received, verdict.getReceipt());
             return;
         }
+        if (verdict.getAccepted() && !verdict.getStored() && volumes.get().stores(from)) {
+            unstoredUntilNs.putIfAbsent(from, peers.clock().nowNs() + UNSTORED_NS);
+            // Its acknowledgement would release the former standby, which has the jobs on its disk.
+            standby.reconsider();
+            appointLastDisk();
+            if (!node().equals(Optional.of(from))) {
+                return;
+            }
+        }
         boolean isSnapshot = !standby.hasAcknowledged(0);
         standby.onVerdict(from, verdict);
         if (verdict.getAccepted()) {
@@ -266,26 +282,36 @@ public final class Replication implements Replicator, Standby.Source {
             spilled.onAcknowledged(standby.acknowledged(), Optional.of(from).filter(any -> isStored), isSnapshot);
             if (isStored) {
                 unstoredUntilNs.remove(from);
-            } else if (volumes.get().stores(from)) {
-                unstoredUntilNs.putIfAbsent(from, peers.clock().nowNs() + UNSTORED_NS);
             }
         }
     }
 
-    /** A draining member whose disk is the only other one, or the only one with room. It keeps its replicas while it is away. */
+    /** A draining member whose disk is the only other one that works and has room. It keeps its replicas while it is away. */
     private Optional<NodeId> lastDisk() {
         NodeId last = null;
         for (NodeId member : volumes.get().members()) {
-            if (peers.canStandBy(member) && !standby.hasDeclined(member)) {
-                return Optional.empty();
-            }
             last = peers.isDraining(member)
                             && peers.isReachable(member)
                             && (last == null || node().equals(Optional.of(member)))
                     ? member
                     : last;
         }
-        return Optional.ofNullable(last);
+        return Optional.ofNullable(last)
+                .filter(draining -> volumes.get().members().stream()
+                        .noneMatch(member -> peers.canStandBy(member)
+                                && !standby.hasDeclined(member)
+                                && !(unstoredUntilNs.containsKey(member) && storesBetter(draining))));
+    }
+
+    private boolean storesBetter(NodeId draining) {
+        return !unstoredUntilNs.containsKey(draining) && volumes.get().keepsVolume(draining);
+    }
+
+    private Optional<NodeId> appointLastDisk() {
+        Optional<NodeId> last = lastDisk();
+        last.filter(any -> isEnabled && isUsed && !peers.isDraining(peers.self()))
+                .ifPresent(standby::appoint);
+        return last;
     }
 
     @Override
@@ -303,8 +329,7 @@ public final class Replication implements Replicator, Standby.Source {
         former.sendRows();
         // The jobs of a draining node go to new owners instead.
         boolean isWanted = isEnabled && isUsed && !(peers.isDraining(peers.self()) && waiters.isEmpty());
-        Optional<NodeId> lastDisk = lastDisk();
-        lastDisk.filter(any -> isWanted && !peers.isDraining(peers.self())).ifPresent(standby::appoint);
+        Optional<NodeId> lastDisk = appointLastDisk();
         standby.choose(node -> !peers.canStandBy(node) && !lastDisk.equals(Optional.of(node)), isWanted);
         former.sendRemovals();
         if (!standby.exists()
@@ -376,6 +401,8 @@ public final class Replication implements Replicator, Standby.Source {
                     .sorted(Comparator.comparingLong(job -> job.serial))
                     .forEach(unsent::add);
             store.get().ids().table().all().forEach(unsent::add);
+            // The standby deletes its replicas of these jobs once they have left the memory.
+            former.stowing().forEach(spilled::repeat);
             unsent.addAll(spilled.takeWaiting());
             queued += unsent.size();
             initial = queued;

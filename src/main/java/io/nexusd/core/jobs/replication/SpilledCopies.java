@@ -52,6 +52,13 @@ final class SpilledCopies {
         waiting.add(job);
     }
 
+    /** Has the next standby store a row, even if it was answered or given up. */
+    void repeat(Replica.Spilled job) {
+        if (open.putIfAbsent(rowOf(job), job) == null) {
+            keep(job);
+        }
+    }
+
     /** The standby has changed before it has answered. */
     void rewind(Collection<Replica> unsent) {
         sent.forEach(note -> waiting.addAll(note.jobs()));

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.replication;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.Job;
@@ -51,13 +52,15 @@ public final class StoredCopies {
     StoredCopies(JobParts parts, NodeId owner, String volume) {
         disk = parts.disk();
         rows = new ReplicaRows(parts);
-        // Each row and each entry of the index has it, so it is short.
-        key = Long.toUnsignedString(
-                parts.peers().clock().next()
-                        ^ ((long) parts.peers().self().value().hashCode() << Integer.SIZE),
-                Character.MAX_RADIX);
+        key = newKey(parts.peers());
         head = StoredReplicas.newBuilder().setOwner(owner.value()).setVolume(volume);
         storeHead();
+    }
+
+    /** Each row and each entry of the index has the key, so it is short. */
+    public static String newKey(NotePeers peers) {
+        return Long.toUnsignedString(
+                peers.clock().next() ^ ((long) peers.self().value().hashCode() << Integer.SIZE), Character.MAX_RADIX);
     }
 
     void put(JobCopy job) {
@@ -140,7 +143,11 @@ public final class StoredCopies {
     }
 
     private void storeHead() {
-        disk.put(Table.REPLICA_OWNERS, key, 0, Bytes.wrap(head.build().toByteArray()), null);
+        storeHead(disk, key, head.build());
+    }
+
+    public static void storeHead(JobDisk disk, String key, StoredReplicas head) {
+        disk.put(Table.REPLICA_OWNERS, key, 0, Bytes.wrap(head.toByteArray()), null);
     }
 
     boolean isComplete() {

@@ -119,7 +119,7 @@ public final class Takeovers {
     }
 
     /** Changes with each entry. */
-    long revision() {
+    public long revision() {
         return revision;
     }
 

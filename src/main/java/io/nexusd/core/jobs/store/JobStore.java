@@ -453,12 +453,11 @@ public final class JobStore {
     }
 
     /** Moves a job to the disk alone. Once that is committed, call {@link #onStowed}. */
-    void stow(Job job, boolean isCopied) {
+    void stow(Job job) {
         JobCopy copy = job.copy();
         stowing.put(job, copy);
         stowingBytes += Job.bytes(copy.message());
-        replicator.onStowing(
-                job.isInOrder() ? spill.addOrdered(copy) : spill.add(rows.tableOf(job.status), copy, isCopied));
+        replicator.onStowing(job.isInOrder() ? spill.addOrdered(copy) : spill.add(copy));
         close(job, Transition.SPILL);
     }
 

@@ -130,6 +130,8 @@ public final class OrderedSpill implements RowVisitor {
             if (areHintsApplied.getAsBoolean()) {
                 batch.values().forEach(this::write);
                 batch.clear();
+            } else if (isShedding && store.replicator().node().isEmpty()) {
+                store.spill().listener().expedite();
             }
         }
         return true;

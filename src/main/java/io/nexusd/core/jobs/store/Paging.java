@@ -58,7 +58,10 @@ public final class Paging {
         found.stream()
                 .filter(job -> (taken.covers(job.row) || taken.names(Table.JOBS, job.row, job.copy()))
                         && job.state != Job.State.LEASED)
-                .forEach(job -> store.drop(job, Removal.MOVED));
+                .forEach(job -> {
+                    taken.drop(job.copy());
+                    store.drop(job, Removal.MOVED);
+                });
         return store.isRestoring() || found.stream().anyMatch(Job::isOpen);
     }
 

@@ -28,9 +28,9 @@ public final class ReplicaRows {
         spill.setListener(listener);
     }
 
-    /** Sets what gets the position of each row that is spilled without a replica. */
-    public void onUncopied(Consumer<SpillPosition> action) {
-        spill.onUncopied(action);
+    /** Sets what gets the job of each row that is deleted because another node has taken it over. */
+    public void onTakenOver(Consumer<JobCopy> action) {
+        spill.takenRows().onDropped(action);
     }
 
     public SpillPosition position() {

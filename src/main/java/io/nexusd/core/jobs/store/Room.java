@@ -320,7 +320,7 @@ public final class Room {
 
     /** Moves a job to the disk alone. */
     public void stow(Job job) {
-        store.stow(job, true);
+        store.stow(job);
     }
 
     /** Moves failed jobs beyond their share to the disk. The oldest stay, because they expire first. */

@@ -163,10 +163,7 @@ final class Shedding {
         if (job.isInOrder()) {
             room.ordered().shed(job);
         } else {
-            store.stow(
-                    job,
-                    job.row <= store.rows().lastOfPredecessors()
-                            && store.replicator().node().isPresent());
+            store.stow(job);
         }
         return bytes;
     }

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -88,7 +87,7 @@ final class Spill {
 
     private final Replicator replicator;
     private SpillListener listener = SpillListener.NONE;
-    private Consumer<SpillPosition> onUncopied = position -> {};
+
     private long foundJobs;
 
     private boolean isReading;
@@ -106,10 +105,6 @@ final class Spill {
 
     void setListener(SpillListener added) {
         listener = added;
-    }
-
-    void onUncopied(Consumer<SpillPosition> action) {
-        onUncopied = action;
     }
 
     SpillListener listener() {
@@ -191,32 +186,29 @@ final class Spill {
         }
         JobCopy job = rows.job(run.key.group(), row.state(), row);
         if (run.key.isOwn() && takenRows.names(run.key.table(), row.number(), job)) {
+            takenRows.drop(job);
             effects.superseded();
             return Optional.empty();
         }
         return Optional.of(job);
     }
 
-    void add(JobCopy job) {
-        add(rows.tableOf(job.status()), job, true);
+    Replica.Spilled add(JobCopy job) {
+        return add(rows.tableOf(job.status()), job);
     }
 
     /** Adds an ordered job whose number has no row. */
     Replica.Spilled addOrdered(JobCopy job) {
-        return add(Table.ORDERED_JOBS, SpillStamp.add(job, rows.nextCount()), true);
+        return add(Table.ORDERED_JOBS, SpillStamp.add(job, rows.nextCount()));
     }
 
-    Replica.Spilled add(Table table, JobCopy job, boolean isCopied) {
+    private Replica.Spilled add(Table table, JobCopy job) {
         Run run = runs.computeIfAbsent(
                 RunId.own(table, job.group()), key -> new Run(key, table.isSorted() ? 0 : rows.last()));
         count(run, 1);
         long row = rows.spill(table, job);
         Replica.Spilled spilled = new Replica.Spilled(run.key, row, job, rows.position());
-        if (isCopied) {
-            replicator.onAdded(spilled);
-        } else {
-            onUncopied.accept(rows.position());
-        }
+        replicator.onAdded(spilled);
         run.byPrincipal.add(job.principal(), Job.bytes(job.message()));
         if (run.isDelayed()) {
             noteDue(run.key, JobRows.dueSecondMs(row));
@@ -365,6 +357,7 @@ final class Spill {
         run.cursor = row.number();
         uncount(run, row);
         if (run.isFound() && takenRows.covers(row.number())) {
+            row.message().ifPresent(readable -> takenRows.drop(rows.job(row)));
             effects.superseded();
         } else {
             Optional<JobCopy> job = jobOf(run, row);

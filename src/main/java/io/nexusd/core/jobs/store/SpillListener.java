@@ -19,6 +19,9 @@ public interface SpillListener {
         proceed.run();
     }
 
+    /** The removals so far must not wait for a standby, because this node needs them applied to shrink for one. */
+    default void expedite() {}
+
     /** A condition that holds once the volumes in reach have learned of the removals so far, except for those whose disks lag. */
     default BooleanSupplier watchRemovals() {
         return () -> true;

@@ -6,6 +6,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import java.util.Collection;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The rows of earlier processes whose jobs belong to other nodes now. Does no I/O. Not thread-safe. */
 final class TakenRows {
@@ -17,6 +18,7 @@ final class TakenRows {
     /** A job gets a new row when it enters or leaves the spill, and its standby may not have learned of that. */
     private final Set<JobId> jobs = BoundedMap.newSet(MAX_JOBS);
 
+    private Consumer<JobCopy> onDropped = job -> {};
     private long through;
 
     /** It covers only the rows that the process of this row has written. */
@@ -30,6 +32,15 @@ final class TakenRows {
         through = Math.max(through, throughRow);
         ownThrough = Math.max(ownThrough, ownThroughRow);
         jobs.addAll(named);
+    }
+
+    void onDropped(Consumer<JobCopy> action) {
+        onDropped = action;
+    }
+
+    /** To be called in the turn in which a taken row is deleted. */
+    void drop(JobCopy job) {
+        onDropped.accept(job);
     }
 
     long through() {

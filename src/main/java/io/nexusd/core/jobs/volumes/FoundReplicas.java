@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
@@ -19,6 +20,7 @@ import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.notes.Wire;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +28,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The replicas that an earlier process of this node had in memory. They are deleted when their owner has newer ones, and adopted a page at
- * a time if it stays away. Does no I/O. Not thread-safe.
+ * The replicas that an earlier process of this node had in memory, and its own jobs that another node has taken over. They are deleted when
+ * their owner has newer ones, and adopted a page at a time if it stays away. Does no I/O. Not thread-safe.
  */
 final class FoundReplicas {
     private static final int PAGE_BYTES = 512 * 1024;
@@ -45,7 +47,11 @@ final class FoundReplicas {
     /** The questions of returning owners. They would load the jobs that are being adopted, so they get their answers afterwards. */
     private final Map<NodeId, Wire.Note> questions = new LinkedHashMap<>();
 
+    /** By the volume that has taken jobs over, the key of their former rows. */
+    private final Map<String, String> keysOfTaken = new HashMap<>();
+
     private final long startedAt;
+    private long lastTakenRow;
     /** The key that is being adopted; null for none. */
     private String adopting;
 
@@ -64,6 +70,31 @@ final class FoundReplicas {
 
     void restore(Row head) {
         byKey.put(head.key(), RowStates.parse(head, StoredReplicas.parser()));
+    }
+
+    /** Keeps a job whose row is deleted, because the volume that has taken it over may have its only other copy. */
+    void keepTaken(Volume taker, JobCopy job) {
+        String key = keysOfTaken.get(taker.id);
+        if (!byKey.containsKey(key) || key.equals(adopting)) {
+            key = StoredCopies.newKey(parts.peers());
+            keysOfTaken.put(taker.id, key);
+            byKey.put(
+                    key,
+                    StoredReplicas.newBuilder()
+                            .setOwner(taker.row.getLast().getProcess())
+                            .setVolume(taker.id)
+                            .build());
+            StoredCopies.storeHead(disk, key, byKey.get(key));
+        }
+        rows.put(key, ++lastTakenRow, job);
+    }
+
+    /** Whether replicas have kept newer ones off a full disk for this time. Unlike a snapshot, they stand for no row of their owner. */
+    boolean areInTheWay(StoredReplicas replicas, long forNs) {
+        return replicas.getThrough() == 0
+                && !disk.takesReplicas()
+                && !disk.isFailing()
+                && parts.peers().clock().sinceNs(startedAt) >= forNs;
     }
 
     Collection<StoredReplicas> all() {
@@ -130,12 +161,21 @@ final class FoundReplicas {
                         .orElse(null);
         if (adopting != null) {
             isWaiting = true;
-            disk.read(
-                    Table.JOB_REPLICAS, hasAllJobs ? adopting + StoredCopies.IDS : adopting, row, PAGE_BYTES, page -> {
-                        page.ifPresent(this::take);
-                        parts.store().durability().await(Durability.Scope.ADDITIONS, outcome -> isWaiting = false);
-                    });
+            // A read sees committed rows only.
+            disk.whenCommitted(failure -> {
+                isWaiting = failure.isEmpty();
+                if (isWaiting) {
+                    readPage();
+                }
+            });
         }
+    }
+
+    private void readPage() {
+        disk.read(Table.JOB_REPLICAS, hasAllJobs ? adopting + StoredCopies.IDS : adopting, row, PAGE_BYTES, page -> {
+            page.ifPresent(this::take);
+            parts.store().durability().await(Durability.Scope.ADDITIONS, outcome -> isWaiting = false);
+        });
     }
 
     private void take(List<Row> page) {

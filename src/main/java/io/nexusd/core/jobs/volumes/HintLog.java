@@ -144,6 +144,11 @@ final class HintLog implements SpillListener {
                                 && peers.clock().nowNs() - volume.hintedNs > LAG_NS));
     }
 
+    @Override
+    public void expedite() {
+        lackingSinceNs = OptionalLong.of(peers.clock().nowNs() - STANDBY_WAIT_NS);
+    }
+
     private boolean hasLearned(Volume volume, long through) {
         return !isInReach(volume) || volume.confirmedHint >= Math.min(through, volume.lastHint);
     }
@@ -170,11 +175,14 @@ final class HintLog implements SpillListener {
 
     /** Most of the jobs were only loaded, so they get their new replicas before they lose the old ones. */
     private void send(Volume volume, long through) {
+        boolean wasRestoring = store.isRestoring();
         store.durability()
                 .await(
                         Durability.Scope.ADDITIONS,
                         outcome -> disk.read(Table.HINTS, volume.id, volume.confirmedHint, PAGE_BYTES, page -> {
-                            if (outcome.isCommitted() && page.isPresent() && !awaitsStandby(outcome)) {
+                            if (outcome.isCommitted()
+                                    && page.isPresent()
+                                    && !awaitsStandby(outcome, wasRestoring && hasTaken(page.get()))) {
                                 reading.remove(volume);
                                 if (volume.isPresent()) {
                                     send(volume, page.get(), through);
@@ -185,12 +193,15 @@ final class HintLog implements SpillListener {
                         }));
     }
 
-    /** While all standbys decline the jobs in memory, the replicas of their rows are their only second copies. */
-    private boolean awaitsStandby(Durability.Outcome outcome) {
+    private static boolean hasTaken(List<Row> page) {
+        return page.stream().anyMatch(row -> RowStates.parse(row, Hint.parser()).getTaken());
+    }
+
+    /** While all standbys decline the jobs in memory, or the jobs {@code areUnread} since a restart, the other volume has their only second copies. */
+    private boolean awaitsStandby(Durability.Outcome outcome, boolean areUnread) {
         long nowNs = peers.clock().nowNs();
-        boolean lacksOne = outcome.replica() == Replicator.Kept.NOWHERE
+        boolean lacksOne = (areUnread || (outcome.replica() == Replicator.Kept.NOWHERE && !store.isEmpty()))
                 && store.replicator().canStore()
-                && !store.isEmpty()
                 && !peers.isDraining(peers.self());
         lackingSinceNs = lacksOne ? OptionalLong.of(lackingSinceNs.orElse(nowNs)) : OptionalLong.empty();
         return lacksOne && nowNs - lackingSinceNs.getAsLong() < STANDBY_WAIT_NS;

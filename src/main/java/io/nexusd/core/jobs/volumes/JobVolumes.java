@@ -14,6 +14,8 @@ import io.nexusd.core.jobs.store.Replica;
 import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillPosition;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.jobs.Sighting;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,6 +48,7 @@ public final class JobVolumes implements Replication.Volumes {
 
     private static final long FORGOTTEN_NS = TimeUnit.DAYS.toNanos(30);
     private static final int VOLUME_BYTES = 1024;
+    private static final int MAX_TAKERS = 32;
 
     /** From the start of a node until it has adopted the stored replicas of a missing volume. */
     private static final long ADOPTION_NS = 4 * NotePeers.PATIENCE_NS;
@@ -65,6 +69,16 @@ public final class JobVolumes implements Replication.Volumes {
     /** The members that store replicas, each with the last greeting for it. */
     private final Map<NodeId, VolumeHello> greetings = new LinkedHashMap<>();
 
+    /** The members that have stated to have jobs of earlier processes of this node. */
+    private final Set<String> takers = BoundedMap.newSet(MAX_TAKERS);
+
+    /** The revision of the takeovers that the greetings cover. */
+    private long greetedTakeovers;
+
+    /** Whether the found and the adopted jobs are on a second disk; null until all of them are in the store. */
+    private BooleanSupplier areTakenStored;
+
+    private boolean mayStateReplicated;
     private List<Volume> lost = List.of();
     private boolean isOn;
     private boolean isReviewDue;
@@ -109,7 +123,8 @@ public final class JobVolumes implements Replication.Volumes {
             }
         }
         rows.listen(hints);
-        rows.onUncopied(backfill::onNotStored);
+        rows.onTakenOver(this::keepForTaker);
+
         hints.begin();
         backfill.begin();
         peers.members(Capability.VOLUMES).forEach(this::onReset);
@@ -213,9 +228,7 @@ public final class JobVolumes implements Replication.Volumes {
 
     private void greet(NodeId member) {
         Optional<Volume> volume = volumes.of(member);
-        boolean isReplicated = !store.isRestoring()
-                && (replication.isStored()
-                        || (store.isEmpty() && store.ids().table().names().isEmpty()));
+
         VolumeHello hello = greetings.get(member).toBuilder()
                 .clearSightings()
                 .addAllSightings(greetings.get(member).getSightingsList().stream()
@@ -226,17 +239,59 @@ public final class JobVolumes implements Replication.Volumes {
                 .setTakenThrough(volume.filter(known -> known.lastTakenHint > known.confirmedHint)
                         .map(known -> known.lastTakenHint)
                         .orElse(0L))
-                .setReplicated(isReplicated || greetings.get(member).getReplicated())
-                .setStranding(peers.isDraining(peers.self()) && (!isReplicated || singleCopies() > 0))
+                .setReplicated(isReplicated() || greetings.get(member).getReplicated())
+                .setStranding(peers.isDraining(peers.self())
+                        && (!isMemoryStored(replication::isStored) || singleCopies() > 0))
                 .setRetiring(peers.isRetiring())
                 .setFailing(disk.isFailing())
                 .setReliesOnYou(volume.filter(known -> known.row.getHasReplicas() && hasOtherDisk(member))
                         .isPresent())
                 .build();
+        mayStateReplicated |= !hello.getReplicated();
         if (!hello.equals(greetings.put(member, hello))) {
             peers.send(
                     member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));
         }
+    }
+
+    private boolean isMemoryStored(BooleanSupplier hasStandbyStored) {
+        return !store.isRestoring()
+                && (hasStandbyStored.getAsBoolean()
+                        || (store.isEmpty() && store.ids().table().names().isEmpty()));
+    }
+
+    /** Jobs of which others have older replicas may have spilled since. */
+    private boolean isReplicated() {
+        if (areTakenStored == null && !store.isRestoring()) {
+            areTakenStored = replication.watchStored();
+        }
+        return backfill.isComplete() && isMemoryStored(areTakenStored);
+    }
+
+    /** Withdraws the statement that all jobs have a second disk, before their former owner learns of a takeover. */
+    private void noteTakeovers() {
+        if (greetedTakeovers != takeovers.revision()) {
+            greetedTakeovers = takeovers.revision();
+            areTakenStored = null;
+            greetings.replaceAll((member, hello) ->
+                    hello.toBuilder().clearReplicated().clearVolume().build());
+            isReviewDue = true;
+        }
+    }
+
+    /** A member has answered what it has taken from earlier processes of this node. */
+    public void onSucceeded(NodeId from, Wire.Succeeded taken) {
+        if (taken.getThrough() > 0 || taken.getOwnThrough() > 0 || taken.getInheritedCount() > 0) {
+            volumes.of(from).ifPresent(volume -> takers.add(volume.id));
+        }
+    }
+
+    private void keepForTaker(JobCopy job) {
+        takers.stream()
+                .map(volumes::get)
+                .filter(taker -> taker != null && !taker.hello.getReplicated())
+                .findFirst()
+                .ifPresent(taker -> found.keepTaken(taker, job));
     }
 
     private Sighting withTakeover(Sighting seen) {
@@ -339,11 +394,11 @@ public final class JobVolumes implements Replication.Volumes {
                         || peers.placement().heirs(any -> true, true).isEmpty());
     }
 
-    /** Whether the rows of a run need another place, because their volume is lost or this node is leaving. */
+    /** Whether the rows of a run need another place, because this node is leaving, or their volume is lost and another one can take replicas. */
     public boolean mustMove(RunId run) {
         return peers.isDraining(peers.self())
                 ? !stays(run)
-                : lost.stream().anyMatch(volume -> volume.id.equals(run.volume()));
+                : replication.canStore() && lost.stream().anyMatch(volume -> volume.id.equals(run.volume()));
     }
 
     /** Whether each volume is in use, or else the running nodes have its spilled jobs or have waited long enough. */
@@ -445,7 +500,10 @@ public final class JobVolumes implements Replication.Volumes {
         Volume volume = volumes.get(replicas.getVolume());
         return volume == null
                 || volume.hello.getReplicated()
-                || (volume.adoptedThrough > 0 && volume.adoptedThrough >= replicas.getThrough());
+                || (volume.isPresent() && found.areInTheWay(replicas, LOST_NS))
+                || (volume.adoptedThrough > 0
+                        && volume.adoptedThrough >= replicas.getThrough()
+                        && (replicas.getThrough() > 0 || !volume.isPresent()));
     }
 
     /** Whether the volumes in reach have all hints, and need nothing of this one if it retires. */
@@ -462,15 +520,19 @@ public final class JobVolumes implements Replication.Volumes {
         if (!isOn) {
             return false;
         }
+        noteTakeovers();
         if (isReviewDue || peers.isDraining(peers.self())) {
             review();
         }
         hints.advance();
         found.advance(this::isDue);
         backfill.advance(this::hasCurrentStandby);
+        if (mayStateReplicated && isReplicated()) {
+            mayStateReplicated = false;
+            members().forEach(this::greet);
+        }
         for (Volume volume : lost) {
-            served.absorb(
-                    volume, run -> run.table() != Table.ORDERED_JOBS && mayMove.test(run) && replication.canStore());
+            served.absorb(volume, run -> run.table() != Table.ORDERED_JOBS && mayMove.test(run) && mustMove(run));
         }
         return reader.advance();
     }

@@ -1,0 +1,126 @@
+package io.nexusd.core.jobs;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Jobs that were confirmed with two disks change their owner or standby, and then one disk is destroyed. */
+class SecondDiskTest {
+    private static final long NO_ROOM = -1;
+
+    private final JobMesh mesh = new JobMesh();
+    private MeshNode owner;
+    private MeshNode standby;
+    private List<String> jobs;
+
+    @BeforeEach
+    void publish() {
+        mesh.rules.declare(GROUP, "");
+        owner = mesh.withDisk("a");
+        standby = mesh.withDisk("b");
+        jobs = owner.publish(5);
+    }
+
+    private MeshNode replaceDisk(MeshNode node) {
+        mesh.kill(node);
+        return mesh.withDisk(node.identity.name());
+    }
+
+    private void assertEachRunsOnce() {
+        mesh.pass(70 * SECOND);
+        assertThat(mesh.open()).isEqualTo(jobs.size());
+        assertThat(mesh.nodes.get(0).work()).containsExactlyInAnyOrderElementsOf(jobs);
+        mesh.check();
+    }
+
+    @ParameterizedTest(name = "the taker loses its disk: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepRowsThatWereTakenOverWhileTheirDiskFails(boolean isLost) {
+        mesh.kill(owner);
+        owner.disk.setFailing(true);
+        mesh.roomBytes = NO_ROOM;
+        MeshNode back = mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+
+        if (isLost) {
+            replaceDisk(standby);
+        }
+        back.disk.setFailing(false);
+        mesh.roomBytes = Long.MAX_VALUE;
+
+        assertEachRunsOnce();
+    }
+
+    @Test
+    void shouldKeepRowsThatWereTakenOverOnAFullDisk() {
+        mesh.kill(owner);
+        owner.disk.full.add("");
+        MeshNode back = mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+        assertThat(back.node.open()).isZero();
+
+        mesh.kill(back, standby);
+        mesh.withDisk("b");
+        mesh.restart(back);
+
+        assertEachRunsOnce();
+    }
+
+    @Test
+    void shouldDeleteRowsThatWereTakenOverIfTheDiskStaysFull() {
+        mesh.kill(owner);
+        owner.disk.full.add("");
+        MeshNode back = mesh.restart(owner);
+
+        mesh.pass(58 * SECOND);
+        assertThat(back.replicas()).isEqualTo(jobs.size());
+        mesh.pass(4 * SECOND);
+        assertThat(back.replicas()).isZero();
+    }
+
+    @ParameterizedTest(name = "it fails: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldStayWithADrainingStandbyWhileTheNextOneCannotStore(boolean fails) {
+        MeshNode broken = mesh.withDisk("c");
+        broken.disk.full.add("");
+        broken.disk.setFailing(fails);
+        mesh.beginDrain(standby);
+        mesh.pass(3 * SECOND);
+
+        mesh.kill(standby, owner, broken);
+        broken.disk.full.clear();
+        broken.disk.setFailing(false);
+        mesh.withDisk("a");
+        mesh.restart(standby);
+        mesh.restart(broken);
+
+        assertEachRunsOnce();
+    }
+
+    @ParameterizedTest(name = "the heir loses its disk: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveRowsWithADrainingOwnerWhoseHeirIsNoLongerItsStandby(boolean isLost) {
+        mesh.isolate(owner);
+        mesh.roomBytes = NO_ROOM;
+        owner.peers.onDraining(owner.id);
+        owner.meet(standby);
+        standby.meet(owner);
+        mesh.beginDrain(owner);
+        mesh.pass(3 * SECOND);
+        mesh.kill(owner);
+        mesh.roomBytes = Long.MAX_VALUE;
+
+        if (isLost) {
+            replaceDisk(standby);
+        }
+        mesh.restart(owner);
+
+        assertEachRunsOnce();
+    }
+}
