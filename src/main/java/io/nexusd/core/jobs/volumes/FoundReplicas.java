@@ -34,6 +34,7 @@ import java.util.function.Predicate;
 final class FoundReplicas {
     private static final int PAGE_BYTES = 512 * 1024;
     private static final int MAX_REMOVED = 32_768;
+    private static final int MAX_TAKERS = 32;
     private static final int ENTRY_BYTES = 128;
 
     private final JobParts parts;
@@ -46,6 +47,8 @@ final class FoundReplicas {
 
     /** The questions of returning owners. They would load the jobs that are being adopted, so they get their answers afterwards. */
     private final Map<NodeId, Wire.Note> questions = new LinkedHashMap<>();
+
+    private final Set<Volume> takers = BoundedMap.newSet(MAX_TAKERS);
 
     /** By the volume that has taken jobs over, the key of their former rows. */
     private final Map<String, String> keysOfTaken = new HashMap<>();
@@ -72,8 +75,20 @@ final class FoundReplicas {
         byKey.put(head.key(), RowStates.parse(head, StoredReplicas.parser()));
     }
 
-    /** Keeps a job whose row is deleted, because the volume that has taken it over may have its only other copy. */
-    void keepTaken(Volume taker, JobCopy job) {
+    /** A volume has jobs of earlier processes of this node. */
+    void addTaker(Volume taker) {
+        takers.add(taker);
+    }
+
+    /** Keeps a job whose row is deleted, if the volume that has taken it over may have its only other copy. */
+    void keepTaken(JobCopy job) {
+        takers.stream()
+                .filter(taker -> !taker.hello.getReplicated())
+                .findFirst()
+                .ifPresent(taker -> keep(taker, job));
+    }
+
+    private void keep(Volume taker, JobCopy job) {
         String key = keysOfTaken.get(taker.id);
         if (!byKey.containsKey(key) || key.equals(adopting)) {
             key = StoredCopies.newKey(parts.peers());

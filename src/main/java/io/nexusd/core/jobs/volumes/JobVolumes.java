@@ -14,11 +14,8 @@ import io.nexusd.core.jobs.store.Replica;
 import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillPosition;
-import io.nexusd.model.BoundedMap;
-import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.proto.jobs.Sighting;
 import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.jobs.VolumeHello;
 import io.nexusd.proto.jobs.VolumeNote;
@@ -32,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -48,7 +44,6 @@ public final class JobVolumes implements Replication.Volumes {
 
     private static final long FORGOTTEN_NS = TimeUnit.DAYS.toNanos(30);
     private static final int VOLUME_BYTES = 1024;
-    private static final int MAX_TAKERS = 32;
 
     /** From the start of a node until it has adopted the stored replicas of a missing volume. */
     private static final long ADOPTION_NS = 4 * NotePeers.PATIENCE_NS;
@@ -66,19 +61,7 @@ public final class JobVolumes implements Replication.Volumes {
     private final Backfill backfill;
     private final ServedVolumes served;
     private final FoundReplicas found;
-    /** The members that store replicas, each with the last greeting for it. */
-    private final Map<NodeId, VolumeHello> greetings = new LinkedHashMap<>();
-
-    /** The members that have stated to have jobs of earlier processes of this node. */
-    private final Set<String> takers = BoundedMap.newSet(MAX_TAKERS);
-
-    /** The revision of the takeovers that the greetings cover. */
-    private long greetedTakeovers;
-
-    /** Whether the found and the adopted jobs are on a second disk; null until all of them are in the store. */
-    private BooleanSupplier areTakenStored;
-
-    private boolean mayStateReplicated;
+    private final Greetings greetings;
     private List<Volume> lost = List.of();
     private boolean isOn;
     private boolean isReviewDue;
@@ -98,6 +81,7 @@ public final class JobVolumes implements Replication.Volumes {
         reader = new HintReader(parts);
         served = new ServedVolumes(parts, rows);
         found = new FoundReplicas(parts, rows, adoption);
+        greetings = new Greetings(parts, volumes, found, backfill, replication, takeovers, this::singleCopies);
     }
 
     /** Takes a row of {@link Table#VOLUMES} or {@link Table#REPLICA_OWNERS}. */
@@ -123,7 +107,7 @@ public final class JobVolumes implements Replication.Volumes {
             }
         }
         rows.listen(hints);
-        rows.onTakenOver(this::keepForTaker);
+        rows.onTakenOver(found::keepTaken);
 
         hints.begin();
         backfill.begin();
@@ -153,7 +137,7 @@ public final class JobVolumes implements Replication.Volumes {
 
     @Override
     public Set<NodeId> members() {
-        return greetings.keySet();
+        return greetings.members();
     }
 
     @Override
@@ -186,28 +170,8 @@ public final class JobVolumes implements Replication.Volumes {
     /** A member is new, or notes to or from it may have been lost. */
     public void onReset(NodeId member) {
         if (stores(member)) {
-            List<Sighting> sightings = volumes.sightings().stream()
-                    .map(seen -> seen.toBuilder()
-                            .addAllFound(found.all().stream()
-                                    .filter(head -> head.getVolume().equals(seen.getVolume()))
-                                    .map(head ->
-                                            head.toBuilder().clearTakeovers().build())
-                                    .toList())
-                            .build())
-                    .toList();
-            greetings.put(
-                    member,
-                    greetings
-                            .getOrDefault(
-                                    member,
-                                    VolumeHello.newBuilder()
-                                            .addAllSightings(sightings)
-                                            .build())
-                            .toBuilder()
-                            .clearVolume()
-                            .build());
             volumes.of(member).ifPresent(volume -> volume.sentHint = 0);
-            greet(member);
+            greetings.begin(member);
         } else if (isOn && peers.isMember(member) && !peers.placement().statesRank(member)) {
             // It has gone back to a release that runs its jobs without telling their replicas.
             for (Volume volume : volumes.named(peers.name(member))) {
@@ -221,94 +185,27 @@ public final class JobVolumes implements Replication.Volumes {
     }
 
     public void onDown(NodeId member) {
-        greetings.remove(member);
+        greetings.end(member);
         volumes.of(member).ifPresent(volume -> volumes.onDown(volume, LOST_NS));
         isReviewDue = true;
-    }
-
-    private void greet(NodeId member) {
-        Optional<Volume> volume = volumes.of(member);
-
-        VolumeHello hello = greetings.get(member).toBuilder()
-                .clearSightings()
-                .addAllSightings(greetings.get(member).getSightingsList().stream()
-                        .map(this::withTakeover)
-                        .toList())
-                .setVolume(ownId())
-                .setKnowsYou(volume.isPresent())
-                .setTakenThrough(volume.filter(known -> known.lastTakenHint > known.confirmedHint)
-                        .map(known -> known.lastTakenHint)
-                        .orElse(0L))
-                .setReplicated(isReplicated() || greetings.get(member).getReplicated())
-                .setStranding(peers.isDraining(peers.self())
-                        && (!isMemoryStored(replication::isStored) || singleCopies() > 0))
-                .setRetiring(peers.isRetiring())
-                .setFailing(disk.isFailing())
-                .setReliesOnYou(volume.filter(known -> known.row.getHasReplicas() && hasOtherDisk(member))
-                        .isPresent())
-                .build();
-        mayStateReplicated |= !hello.getReplicated();
-        if (!hello.equals(greetings.put(member, hello))) {
-            peers.send(
-                    member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));
-        }
-    }
-
-    private boolean isMemoryStored(BooleanSupplier hasStandbyStored) {
-        return !store.isRestoring()
-                && (hasStandbyStored.getAsBoolean()
-                        || (store.isEmpty() && store.ids().table().names().isEmpty()));
-    }
-
-    /** Jobs of which others have older replicas may have spilled since. */
-    private boolean isReplicated() {
-        if (areTakenStored == null && !store.isRestoring()) {
-            areTakenStored = replication.watchStored();
-        }
-        return backfill.isComplete() && isMemoryStored(areTakenStored);
-    }
-
-    /** Withdraws the statement that all jobs have a second disk, before their former owner learns of a takeover. */
-    private void noteTakeovers() {
-        if (greetedTakeovers != takeovers.revision()) {
-            greetedTakeovers = takeovers.revision();
-            areTakenStored = null;
-            greetings.replaceAll((member, hello) ->
-                    hello.toBuilder().clearReplicated().clearVolume().build());
-            isReviewDue = true;
-        }
     }
 
     /** A member has answered what it has taken from earlier processes of this node. */
     public void onSucceeded(NodeId from, Wire.Succeeded taken) {
         if (taken.getThrough() > 0 || taken.getOwnThrough() > 0 || taken.getInheritedCount() > 0) {
-            volumes.of(from).ifPresent(volume -> takers.add(volume.id));
+            volumes.of(from).ifPresent(found::addTaker);
         }
-    }
-
-    private void keepForTaker(JobCopy job) {
-        takers.stream()
-                .map(volumes::get)
-                .filter(taker -> taker != null && !taker.hello.getReplicated())
-                .findFirst()
-                .ifPresent(taker -> found.keepTaken(taker, job));
-    }
-
-    private Sighting withTakeover(Sighting seen) {
-        return seen.toBuilder()
-                .setAdoptedThrough(takeovers.through(List.of(new NodeId(seen.getProcess()))))
-                .build();
     }
 
     /** Whether a member besides one could store replicas. */
     public boolean hasOtherDisk(NodeId besides) {
-        return members().stream().anyMatch(member -> !member.equals(besides) && !peers.isDraining(member));
+        return greetings.hasOtherDisk(besides);
     }
 
     public void onNote(NodeId from, VolumeNote note) {
         switch (note.getKindCase()) {
             case HELLO -> {
-                if (greetings.containsKey(from) && !isInUse(note.getHello().getVolume(), from)) {
+                if (members().contains(from) && !isInUse(note.getHello().getVolume(), from)) {
                     onHello(from, note.getHello());
                 }
             }
@@ -520,17 +417,14 @@ public final class JobVolumes implements Replication.Volumes {
         if (!isOn) {
             return false;
         }
-        noteTakeovers();
+        isReviewDue |= greetings.noteTakeovers();
         if (isReviewDue || peers.isDraining(peers.self())) {
             review();
         }
         hints.advance();
         found.advance(this::isDue);
         backfill.advance(this::hasCurrentStandby);
-        if (mayStateReplicated && isReplicated()) {
-            mayStateReplicated = false;
-            members().forEach(this::greet);
-        }
+        greetings.advance();
         for (Volume volume : lost) {
             served.absorb(volume, run -> run.table() != Table.ORDERED_JOBS && mayMove.test(run) && mustMove(run));
         }
@@ -579,7 +473,7 @@ public final class JobVolumes implements Replication.Volumes {
             }
         }
         backfill.save();
-        members().forEach(this::greet);
+        greetings.update();
     }
 
     private boolean isLost(Volume volume) {
