@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.sim.Seeds;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -420,5 +422,31 @@ class FullMeshTest {
         assertThat(standby.node.store().all())
                 .filteredOn(job -> jobs.contains(job.message().messageId()))
                 .hasSizeGreaterThanOrEqualTo((int) (replicaBytes / JOB_BYTES));
+    }
+
+    @ParameterizedTest(name = "with the verb {0}")
+    @EnumSource(names = {"MOVE", "RETRY"})
+    void shouldStartNoSuccessorThatAKillCouldUndo(JobCommand.Verb verb) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        List<String> jobs = owner.publish(1);
+        JobCommand.Builder command = JobCommand.newBuilder().setVerb(verb).addGroups(GROUP);
+        if (verb == JobCommand.Verb.MOVE) {
+            command.addTargets(JobFixture.OTHER);
+        } else {
+            owner.work(GROUP, Result.FAILED);
+            command.setState(JobState.STATE_FAILED);
+        }
+        owner.worker(verb == JobCommand.Verb.MOVE ? JobFixture.OTHER : GROUP, 1);
+        owner.disk.hangs = true;
+
+        owner.begin(command);
+        mesh.pass(SECOND);
+        assertThat(owner.running()).isEmpty();
+
+        owner.disk.hangs = false;
+        mesh.pass(SECOND);
+        assertThat(owner.running()).isEqualTo(jobs);
     }
 }

@@ -71,7 +71,7 @@ public final class JobChanges {
         if (isOnDisk && !joinsKey) {
             store.admitSpilled(job);
         } else {
-            store.admit(job, JobStore.Entry.AT_ONCE);
+            store.admitSuccessor(job);
         }
     }
 

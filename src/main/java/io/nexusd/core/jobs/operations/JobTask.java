@@ -363,6 +363,7 @@ final class JobTask implements RowVisitor {
     public void onPage(long lastRow) {
         progressNs = peers.clock().nowNs();
         changes.flush();
+        store.confirmPending();
         if (isQuery() || lastRow < 0) {
             endPage(lastRow);
         } else {

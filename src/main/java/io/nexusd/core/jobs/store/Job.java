@@ -30,7 +30,7 @@ public final class Job implements Replica {
     public enum State {
         /** It is not in the store yet. */
         NEW,
-        /** Its publish waits for the disk or the replica, and may still fail. A job that returns from the spill waits for them too. */
+        /** Its publish waits for the disk or the replica, and may still fail. A successor, or a job that returns from the spill, waits for them too. */
         UNCONFIRMED,
         WAITING,
         /** It waits until it is due for another delivery. */

@@ -48,7 +48,9 @@ public final class JobStore {
     /** The jobs that have left the memory for the disk, until that is committed. A standby still needs them. */
     private final Map<Job, JobCopy> stowing = new LinkedHashMap<>();
 
-    private final List<Job> loading = new ArrayList<>();
+    /** The loaded jobs and the successors for which no wait has begun. */
+    private final List<Job> pending = new ArrayList<>();
+
     private Consumer<Job> onFound = job -> {};
     private Consumer<JobId> onInheritedEnded = job -> {};
     private long chargedBytes;
@@ -87,6 +89,11 @@ public final class JobStore {
                 Transition.ADMIT,
                 entry == Entry.AT_ONCE ? null : State.UNCONFIRMED,
                 entry == Entry.UNWRITTEN ? rows.reserve() : 0);
+    }
+
+    /** Adds a job in the place of another one. If it ran before {@link #confirmPending}, a kill could revive the other one beside it. */
+    public void admitSuccessor(JobCopy copy) {
+        pending.add(admit(copy, Entry.UNCONFIRMED));
     }
 
     /** Adds a job to the disk alone. */
@@ -155,18 +162,18 @@ public final class JobStore {
         if (row != 0) {
             onFound.accept(job);
         } else if (waits) {
-            loading.add(job);
+            pending.add(job);
         }
     }
 
-    /** Gives the jobs that have returned from the spill to the workers, once disk and standby know that. */
-    void confirmLoads() {
-        if (!loading.isEmpty()) {
-            List<Job> loaded = List.copyOf(loading);
-            loading.clear();
+    /** Gives successors, and the jobs that have returned from the spill, to the workers once disk and standby know of them. */
+    public void confirmPending() {
+        if (!pending.isEmpty()) {
+            List<Job> jobs = List.copyOf(pending);
+            pending.clear();
             durability.await(
                     Durability.Scope.ADDITIONS,
-                    outcome -> loaded.stream()
+                    outcome -> jobs.stream()
                             .filter(job -> job.state == State.UNCONFIRMED)
                             .forEach(this::confirm));
         }
@@ -424,6 +431,7 @@ public final class JobStore {
             close(job, Transition.REMOVE);
             replicator.onAdded(new Replica.Replaced(job.id));
         }
+        confirmPending();
         durability.await(Durability.Scope.ADDITIONS, added -> {
             // Without a standby, the replica at a former one is the only second copy.
             if (!haveSuccessors || added.replica() != Replicator.Kept.NOWHERE) {

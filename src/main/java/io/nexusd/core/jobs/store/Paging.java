@@ -81,7 +81,7 @@ public final class Paging {
      * @param isNeeded the rows of a table and a group that are loaded beyond the usual room
      */
     public boolean advance(Predicate<RunId> mayLoad, BiPredicate<Table, String> isNeeded) {
-        store.confirmLoads();
+        store.confirmPending();
         shedding.advance();
         room.advance();
         boolean waits = dueJobs.advance(mayLoad);
