@@ -112,6 +112,9 @@ public final class NoteRules {
     private static void logPart(Wire.Bequest part) {
         node(part.getOrigin());
         filters(part.getEvictedMap().keySet());
+        for (Wire.Bequest.Jump jump : part.getJumpsList()) {
+            require(jump.getAgoNs() >= 0 && jump.getByNs() > 0, "a jump of a clock must be forward and in the past");
+        }
         part.getBookmarksList().forEach(NoteRules::bookmark);
         for (Wire.Step step : part.getTrailList()) {
             topic(step.getTopic());

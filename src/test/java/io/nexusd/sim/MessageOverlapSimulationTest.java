@@ -423,4 +423,24 @@ class MessageOverlapSimulationTest {
 
         assertThat(letters).containsExactly("poison");
     }
+
+    @ParameterizedTest(name = "at node {0}")
+    @ValueSource(ints = {0, 2})
+    void shouldBeginASubscriptionAtItsTimeInTheInheritedLogOfAStranger(int home) {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.node(1).stepWallClock(ofSeconds(-3));
+        sim.isolate(1).endAfter(ofSeconds(9));
+        Fault detour = sim.cut(sim.select(1), sim.select(2));
+        sim.node(1).kill().start();
+        Publisher publisher = sim.publisher(1).publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        Subscriber subscriber = sim.subscriber("t", home);
+        publisher.publish("t", 1).awaitConfirmed().application().close();
+
+        sim.node(1).stop();
+        detour.end();
+
+        sim.checkNothingLost();
+        assertThat(subscriber.messages()).hasSize(1);
+    }
 }

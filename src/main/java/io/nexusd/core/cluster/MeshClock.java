@@ -3,6 +3,7 @@ package io.nexusd.core.cluster;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,7 +16,8 @@ public final class MeshClock {
     /** The year 2200. Later readings are ignored, so that no peer can make the numbers overflow. */
     private static final long LATEST = 7_258_118_400L * 1_000_000_000L;
 
-    private record Jump(long atNs, long byNs) {}
+    /** A step forward, at a time of the monotonic clock. */
+    public record Jump(long atNs, long byNs) {}
 
     private final LongSupplier monotonic;
     private final Deque<Jump> jumps = new ArrayDeque<>();
@@ -25,6 +27,18 @@ public final class MeshClock {
     public MeshClock(LongSupplier monotonic, long wallNs) {
         this.monotonic = monotonic;
         offsetNs = wallNs - monotonic.getAsLong();
+    }
+
+    /** The clock of another node, which agrees with this one after these jumps. */
+    public MeshClock after(List<Jump> itsJumps) {
+        MeshClock other = new MeshClock(monotonic, nowNs() + offsetNs);
+        other.jumps.addAll(itsJumps.subList(Math.max(0, itsJumps.size() - MAX_JUMPS), itsJumps.size()));
+        return other;
+    }
+
+    /** The large jumps within this time, the earliest first. */
+    public List<Jump> jumps(long withinNs) {
+        return jumps.stream().filter(jump -> nowNs() - jump.atNs() < withinNs).toList();
     }
 
     /** The monotonic clock of this process, for durations. */

@@ -197,7 +197,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
                 Bequest.Builder numbered = part.toBuilder()
                         .setAttempt(id)
                         .setIndex(index++)
-                        .setAgedThrough(logs.agedThrough(part.getOrigin(), ownLimits.get()));
+                        .addAllJumps(logs.jumps(part.getOrigin(), ownLimits.get()));
                 Note note = Note.newBuilder()
                         .setBequest(numbered.setLast(sources.isEmpty()))
                         .build();
@@ -283,7 +283,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         if (part.getLast()) {
             arriving.remove(from);
             logs.inherited().putAll(parcel.logs);
-            parcel.logs.keySet().forEach(origin -> logs.setAgedThrough(origin, part.getAgedThrough(), limits));
+            parcel.logs.keySet().forEach(origin -> logs.setJumps(origin, part.getJumpsList()));
             origins.onInherited(parcel.knownThrough.keySet());
         }
         peers.send(from, Note.newBuilder().setInherited(part.getAttempt()));

@@ -8,6 +8,7 @@ import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Bequest.Jump;
 import io.nexusd.proto.notes.Wire.Fetch;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
@@ -36,14 +37,13 @@ final class LogStore {
 
     private record Request(NodeId from, Fetch fetch, long untilNs) {}
 
-    /** How much older the numbers of an inherited log look than its messages are. */
-    private record Lag(long byNs, long untilNs) {}
-
     private final NotePeers peers;
     private final MeshClock clock;
     private final BiPredicate<NodeId, List<String>> isRouted;
     private final Map<String, OriginLog> inherited = new LinkedHashMap<>();
-    private final Map<String, Lag> lags = new HashMap<>();
+    /** The clocks of inherited logs, while they have recent jumps. */
+    private final Map<String, MeshClock> clocks = new HashMap<>();
+
     private final List<Request> waiting = new ArrayList<>();
     /** Fetches that were answered as complete just now, perhaps by an interest that an outdated one is about to replace. */
     private final Deque<Request> completed = new ArrayDeque<>();
@@ -75,14 +75,22 @@ final class LogStore {
     Page read(Fetch fetch, boolean isLive) {
         OriginLog log = fetch.getOrigin().equals(peers.self().value()) ? own : inherited.get(fetch.getOrigin());
         long head = clock.next();
-        return log == null ? new Page(List.of(), head, head, true) : log.read(fetch, head, isLive);
+        return log == null
+                ? new Page(List.of(), head, head, true)
+                : log.read(byAge(fetch, clocks.get(fetch.getOrigin())), head, isLive);
+    }
+
+    /** Makes a fetch with an age begin at the reading that the clock of its origin had then. That clock may be null. */
+    private static Fetch byAge(Fetch fetch, MeshClock ofOrigin) {
+        return fetch.getAgeNs() <= 0 || ofOrigin == null
+                ? fetch
+                : fetch.toBuilder()
+                        .setAfter(Math.min(fetch.getAfter(), ofOrigin.ago(fetch.getAgeNs())))
+                        .build();
     }
 
     void onFetch(NodeId from, Fetch asked) {
-        boolean hasAge =
-                asked.getAgeNs() > 0 && asked.getOrigin().equals(peers.self().value());
-        Fetch fetch = asked.toBuilder()
-                .setAfter(hasAge ? Math.min(asked.getAfter(), clock.ago(asked.getAgeNs())) : asked.getAfter())
+        Fetch fetch = byAge(asked, asked.getOrigin().equals(peers.self().value()) ? clock : null).toBuilder()
                 .setMaxBytes(Math.min(MAX_PAGE_BYTES, asked.getMaxBytes()))
                 .build();
         Request request = new Request(from, fetch, clock.nowNs() + INTEREST_WAIT_NS);
@@ -131,7 +139,7 @@ final class LogStore {
     /** Applies the limits of age and size. The logs of origins that {@code keepsAge} accepts lose nothing by age. */
     void trim(ReplayLimits limits, Predicate<String> keepsAge) {
         completed.removeIf(request -> request.untilNs() - clock.nowNs() <= 0);
-        lags.values().removeIf(lag -> lag.untilNs() - clock.nowNs() <= 0);
+        clocks.values().removeIf(ofOrigin -> ofOrigin.jumps(limits.logAgeNs()).isEmpty());
         if (!keepsAge.test(peers.self().value())) {
             own.removeThrough(agedThrough(peers.self().value(), limits));
         }
@@ -165,16 +173,30 @@ final class LogStore {
     }
 
     /** The number up to which the messages of a log are too old. */
-    long agedThrough(String origin, ReplayLimits limits) {
-        return clock.ago(limits.logAgeNs())
-                - (lags.containsKey(origin) ? lags.get(origin).byNs() : 0);
+    private long agedThrough(String origin, ReplayLimits limits) {
+        return clocks.getOrDefault(origin, clock).ago(limits.logAgeNs());
     }
 
-    /** Takes that number from the last holder of a log, which states 0 up to release 0.4. */
-    void setAgedThrough(String origin, long number, ReplayLimits limits) {
-        long byNs = clock.ago(limits.logAgeNs()) - number;
-        if (number > 0 && byNs > NotePeers.PATIENCE_NS) {
-            lags.put(origin, new Lag(byNs, clock.nowNs() + limits.logAgeNs()));
+    /** What the next holder of a log needs to tell the age of its messages. */
+    List<Jump> jumps(String origin, ReplayLimits limits) {
+        MeshClock ofOrigin = clocks.getOrDefault(origin, clock);
+        ofOrigin.observe(clock.ago(0));
+        return ofOrigin.jumps(limits.logAgeNs()).stream()
+                .map(jump -> Jump.newBuilder()
+                        .setAgoNs(clock.nowNs() - jump.atNs())
+                        .setByNs(jump.byNs())
+                        .build())
+                .toList();
+    }
+
+    /** Takes these from the last holder, which states none up to release 0.4. */
+    void setJumps(String origin, List<Jump> jumps) {
+        if (!jumps.isEmpty()) {
+            clocks.put(
+                    origin,
+                    clock.after(jumps.stream()
+                            .map(jump -> new MeshClock.Jump(clock.nowNs() - jump.getAgoNs(), jump.getByNs()))
+                            .toList()));
         }
     }
 }

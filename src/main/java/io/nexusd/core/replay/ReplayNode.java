@@ -437,6 +437,9 @@ public final class ReplayNode {
             }
             return isDue;
         });
+        if (isSealOutdated()) {
+            origins.seal();
+        }
         news.relay();
         if (readings.isUrgent()) {
             announceClock();
@@ -464,6 +467,12 @@ public final class ReplayNode {
         if (readings.isDue()) {
             announceClock();
         }
+    }
+
+    /** Whether the clock has jumped since the seal, so that subscriptions of that time would take the log for older than they are. */
+    private boolean isSealOutdated() {
+        return origins.own().sealedAt > lastNumber
+                && !clock.jumps(clock.nowNs() - origins.own().endedNs).isEmpty();
     }
 
     /** A large log would hold up the jobs of a server that has no disk for them. */
