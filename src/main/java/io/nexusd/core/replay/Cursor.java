@@ -99,7 +99,9 @@ public final class Cursor {
                 : Math.max(
                         Math.max(start, stated.getOrDefault(event.origin(), start)),
                         Math.min(floor, event.absentSince()));
-        return Math.max(own, event.intactThrough());
+        // Messages that had arrived were left to a log out of reach, which was then given up.
+        boolean wasLost = reported.containsKey(event.origin()) || lost.containsKey(event.origin());
+        return wasLost ? own : Math.max(own, event.intactThrough());
     }
 
     /** Whether the loss of an origin was reported after this reading of the clock. */

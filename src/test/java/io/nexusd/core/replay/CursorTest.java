@@ -34,4 +34,15 @@ class CursorTest {
         cursor.raiseFloor(1000 + Duration.ofDays(1).toNanos());
         assertThat(cursor.position(start).numbers()).isEmpty();
     }
+
+    @Test
+    void shouldReadALostOriginFromItsOwnPositionWhateverHasReachedTheNode() {
+        Interrupted returned = new Interrupted("origin", List.of("t"), 50, Long.MAX_VALUE);
+        cursor.advance("origin", 20);
+        assertThat(cursor.from(returned)).isEqualTo(50);
+
+        cursor.setReported("origin", 60);
+
+        assertThat(cursor.from(returned)).isEqualTo(20);
+    }
 }
