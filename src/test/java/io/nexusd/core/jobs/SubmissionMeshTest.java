@@ -15,6 +15,7 @@ import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.Intake;
 import io.nexusd.core.jobs.intake.Submitter;
 import io.nexusd.model.Copies;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
@@ -343,5 +344,27 @@ class SubmissionMeshTest {
         small.restart(replacement);
         assertThat(publisher.await(publisher.submit("j/1", DEDUP_ID, "second")).refusal())
                 .isEmpty();
+    }
+
+    @Test
+    void shouldNotAwaitTheReplacedDiskOfTheOnlyServerForOrderedJobsOnASidecar() {
+        JobMesh alone = new JobMesh();
+        alone.rules.declare(GROUP, "");
+        MeshNode server = alone.withDisk("a");
+        MeshNode sidecar = alone.sidecar("s");
+        List<String> jobs = sidecar.publish(3, JobHeaders.ORDER_KEY, "k");
+        server.disk.setFailing(true);
+        alone.beginDrain(server);
+        server.node.handOver();
+        server.node.hurry();
+        alone.pass(SECOND);
+        alone.kill(server);
+        assertThat(sidecar.node.open()).isEqualTo(3);
+        alone.pass(SECOND);
+
+        alone.withDisk("a");
+        alone.pass(10 * SECOND);
+
+        assertThat(sidecar.work()).isEqualTo(jobs);
     }
 }

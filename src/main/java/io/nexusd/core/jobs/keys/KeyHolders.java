@@ -208,12 +208,19 @@ public final class KeyHolders {
                                 ? List.of()
                                 : processes)
                 .addAllProcesses(keys.dismissed());
-        if (claim.node != null && keys.hasSuccessor(claim.node)) {
+        if (claim.node != null && (keys.hasSuccessor(claim.node) || replacesOnlyDirectory(claim))) {
             state.addProcesses(claim.node.value());
         }
         Stream.concat(Stream.ofNullable(claim.node).filter(peers::isMember), keys.replicated().stream())
                 .forEach(source -> state.addSources(source.value()));
         return state.build();
+    }
+
+    /** Whether this node has taken the place of an ended holder that had no standby with a disk. */
+    private boolean replacesOnlyDirectory(KeyClaim claim) {
+        return disk.isOn()
+                && !isRunning(claim.node.value())
+                && claim.holder.getDirectoriesMap().equals(Map.of(claim.node.value(), peers.name(peers.self())));
     }
 
     boolean hasKeys(KeyClaim claim) {
