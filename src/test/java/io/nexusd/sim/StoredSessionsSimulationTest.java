@@ -555,4 +555,50 @@ class StoredSessionsSimulationTest {
         assertThat(sim.world.journal().lines()).noneMatch(line -> line.text().contains("what=sessions"));
         resumed(sim.up(), 0, "d");
     }
+
+    @Test
+    void shouldNotRepeatFromALogWhatWasResentAheadOfThePosition() {
+        Simulation sim = mesh(1, 3).up();
+        MqttDevice slow = sim.mqtt(0);
+        MqttProperties window = new MqttProperties();
+        window.add(new MqttProperties.IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, 3600));
+        window.add(new MqttProperties.IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, 1));
+        slow.connect(MqttDevice.session("d", ofHours(1)).properties(window));
+        slow.subscribe("t/#");
+        slow.stopAcknowledging();
+        sim.node(2).awaitInterest("t/#", 1);
+        List<String> texts = List.of("1", "2", "3");
+        texts.forEach(text -> sim.node(2).client().publish("t/a", text));
+        sim.run(ofSeconds(1));
+        Fault cut = sim.isolate(2);
+        sim.node(0).kill().start();
+        sim.run(ofSeconds(10));
+        MqttDevice unacknowledging = sim.mqtt(0);
+        unacknowledging.stopAcknowledging();
+        unacknowledging.connect("d");
+        assertReceives(sim, unacknowledging, texts);
+
+        MqttDevice last = resumed(sim, 1, "d");
+        cut.end();
+        sim.awaitMesh().run(ofSeconds(5));
+
+        assertThat(last.texts()).isEqualTo(texts);
+    }
+
+    @Test
+    void shouldNotKeepSendingASessionToABrokenDiskWhoseClientHasLeft() {
+        Simulation sim = mesh(1, 3).up();
+        sleep(sim, 0, "d");
+        sim.node(0).client().publish("t/a", "waiting");
+        sim.node(1).disk().setFailing(true);
+        sim.mqtt(1).send(MqttDevice.session("d", ofHours(1)).build());
+        sim.run(ofSeconds(1));
+        sim.node(1).disk().setFull(true);
+        resumed(sim, 2, "d");
+        long written = sim.node(0).disk().writtenBytes();
+
+        sim.run(ofSeconds(8));
+
+        assertThat(sim.node(0).disk().writtenBytes() - written).isLessThan(5000);
+    }
 }

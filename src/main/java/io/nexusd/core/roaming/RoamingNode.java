@@ -165,6 +165,10 @@ public final class RoamingNode {
     }
 
     private record Asked(NodeId by, Seek seek, long atNs) {
+        String key() {
+            return seek.getTitle().getKey();
+        }
+
         Note question() {
             return Note.newBuilder().setSeek(seek).build();
         }
@@ -385,9 +389,14 @@ public final class RoamingNode {
 
     /** A standby would read the same messages from the logs, and has no room for them either. */
     private void onDeclined(NodeId from, long serial) {
+        List<Asked> served = unanswered.stream()
+                .filter(asked -> asked.by().equals(from) && holdings.isLeaving(asked.key()))
+                .toList();
         holdings.onDeclined(from, serial)
                 .filter(stored -> SessionEpochs.isName(stored.epoch()))
                 .ifPresent(stored -> nameCopies.onChanged(InheritedNames.afterStored(stored, peers.self())));
+        // A node takes every session that it still seeks. Its old question would have the session sent again and again.
+        served.stream().filter(asked -> !holdings.isLeaving(asked.key())).forEach(unanswered::remove);
     }
 
     private void onEndings(List<Title> ended) {
@@ -616,8 +625,7 @@ public final class RoamingNode {
             }
             return isDecided;
         });
-        unanswered.removeIf(
-                asked -> answer(asked, oldestOpen.get(asked.seek().getTitle().getKey())));
+        unanswered.removeIf(asked -> answer(asked, oldestOpen.get(asked.key())));
         return isMoving || isCopying || !searches.isEmpty() || !unanswered.isEmpty();
     }
 

@@ -251,7 +251,9 @@ public final class HeldSubscription {
         long nowNs = System.nanoTime();
         List<QueuedMessage> unsent = new ArrayList<>();
         for (QueuedMessage message : brought) {
-            if (sink.mustRepeat(message)) {
+            if (sink.mustRepeat(message) && isAhead(message)) {
+                mailbox.addEarly(journal.share(message));
+            } else if (sink.mustRepeat(message)) {
                 mailbox.addPassed(journal.share(message));
             } else {
                 unsent.add(message);
