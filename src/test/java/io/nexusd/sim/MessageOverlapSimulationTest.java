@@ -443,4 +443,23 @@ class MessageOverlapSimulationTest {
         sim.checkNothingLost();
         assertThat(subscriber.messages()).hasSize(1);
     }
+
+    @Test
+    void shouldAwaitAnHeirForALogThatANodeKnownByHearsayMayLack() {
+        Simulation sim = new Simulation(1, 3).up(0, 1);
+        sim.subscriber("t", 0);
+        sim.publisher(1).publish("other", 1).awaitConfirmed();
+        sim.isolate(0).endAfter(ofSeconds(25));
+        sim.node(1).drain();
+        sim.node(2).start();
+        sim.await("the exit", () -> !sim.node(1).isUp());
+        sim.run(ofSeconds(5));
+        sim.publisher(2).publish("t", 3).awaitConfirmed();
+
+        sim.node(2).drain();
+        sim.run(ofSeconds(3));
+        sim.node(1).start();
+
+        sim.checkNothingLost();
+    }
 }

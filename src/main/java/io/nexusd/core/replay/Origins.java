@@ -416,10 +416,10 @@ final class Origins {
         origins.values().removeIf(origin -> origin != own);
     }
 
-    /** Whether a node has fallen silent within this time, and may still run behind a partition. */
+    /** Whether a node has fallen silent within this time, or was named but not met, and may still run behind a partition. */
     boolean isAnyCutOff(long withinNs) {
         return origins.values().stream()
-                .anyMatch(origin -> origin.isRemoved
+                .anyMatch(origin -> origin.holders.isEmpty()
                         && !origin.isRefused
                         && origin.sealedAt == 0
                         && !origin.isGivenUp
