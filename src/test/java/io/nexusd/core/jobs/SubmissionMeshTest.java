@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sidecar that submits jobs to two servers with disks. */
 class SubmissionMeshTest {
@@ -366,5 +367,29 @@ class SubmissionMeshTest {
         alone.pass(10 * SECOND);
 
         assertThat(sidecar.work()).isEqualTo(jobs);
+    }
+
+    @ParameterizedTest(name = "the sidecar ends: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheRowsOfJobsThatADrainHasPassedDownFromAFailingDisk(boolean ends) {
+        JobMesh alone = new JobMesh();
+        alone.rules.declare(GROUP, "");
+        MeshNode server = alone.withDisk("a");
+        MeshNode sidecar = alone.sidecar("s");
+        List<String> jobs = sidecar.publish(3);
+        server.disk.setFailing(true);
+        alone.beginDrain(server);
+        assertThat(sidecar.node.open()).isEqualTo(3);
+        server.disk.setFailing(false);
+        alone.drain(server);
+
+        if (ends) {
+            alone.kill(sidecar);
+        }
+        MeshNode back = alone.restart(server);
+        alone.pass(10 * SECOND);
+
+        assertThat(back.work()).containsExactlyInAnyOrderElementsOf(jobs);
+        assertThat(alone.open()).isZero();
     }
 }

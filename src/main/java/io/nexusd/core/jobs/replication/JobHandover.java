@@ -418,7 +418,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         List<Job> jobs = parcel.open();
         effects.forwarded(receiver, (int)
                 jobs.stream().filter(job -> job.state() != State.LEASED).count());
-        jobs.forEach(store::transfer);
+        // A disk that fails now may recover, and then outlasts a lower rank.
+        jobs.forEach(disk.isOn() && peers.placement().isBelow(receiver) ? store::transferCopy : store::transfer);
         if (!unanswered.isEmpty()) {
             withdrawFromSilent(jobs, receiver);
         }

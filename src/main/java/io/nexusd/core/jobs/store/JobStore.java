@@ -51,8 +51,12 @@ public final class JobStore {
     /** The loaded jobs and the successors for which no wait has begun. */
     private final List<Job> pending = new ArrayList<>();
 
+    /** The groups of which a worker has a job that may be among the unread rows of an earlier process. */
+    private final Set<String> claimedUnread = new HashSet<>();
+
     private Consumer<Job> onFound = job -> {};
     private Consumer<JobId> onInheritedEnded = job -> {};
+    private long leftRows;
     private long chargedBytes;
     private long stowingBytes;
     private boolean hasLoadedDoubts;
@@ -407,6 +411,18 @@ public final class JobStore {
     public void transfer(Job job) {
         close(job, Transition.REMOVE);
         replicator.onRemoved(job);
+    }
+
+    /** As {@link #transfer}, but leaves its row to the next process. */
+    public void transferCopy(Job job) {
+        leftRows++;
+        table.close(job, Transition.REMOVE);
+        replicator.onRemoved(job);
+    }
+
+    /** The number of such rows. */
+    long leftRows() {
+        return leftRows;
     }
 
     /** Removes a job, and counts it unless the node of its worker does. */

@@ -81,6 +81,7 @@ public final class StoreInvariants {
         equal(
                 "jobs with a row",
                 written
+                        + store.leftRows()
                         + store.spill().runs().stream()
                                 .filter(RunId::isOwn)
                                 .mapToLong(store::spilled)
