@@ -449,4 +449,26 @@ class FullMeshTest {
         mesh.pass(SECOND);
         assertThat(owner.running()).isEqualTo(jobs);
     }
+
+    @Test
+    void shouldAskForARunningJobThatFollowsAnUnclaimedOneOnTheDisk() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode ending = mesh.sidecar("ending");
+        MeshNode staying = mesh.sidecar("staying");
+        ending.worker(GROUP, 30);
+        owner.publish(30);
+        staying.worker(GROUP, 1);
+        List<String> running = owner.publish(1);
+        assertThat(staying.running()).isEqualTo(running);
+        owner.disk.powerOff();
+        mesh.kill(owner, ending);
+
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode back = mesh.restart(owner);
+        mesh.pass(15 * SECOND);
+
+        assertThat(back.work()).hasSize(30).doesNotContainAnyElementsOf(running);
+    }
 }

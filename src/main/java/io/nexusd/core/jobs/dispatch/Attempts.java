@@ -77,7 +77,9 @@ public final class Attempts {
     public boolean onOutcome(NodeId from, JobOutcome outcome) {
         Job job = store.get(outcome.job());
         if (job == null) {
-            if (outcome.result() != Result.RUNNING && !outcome.status().hasLease()) {
+            if (outcome.result() == Result.RUNNING) {
+                store.onClaimOfAbsent(outcome.job().group());
+            } else if (!outcome.status().hasLease()) {
                 boolean isLast = outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
                 store.keyQueues()
                         .endHold(

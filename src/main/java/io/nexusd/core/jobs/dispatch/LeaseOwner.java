@@ -1,6 +1,5 @@
 package io.nexusd.core.jobs.dispatch;
 
-import io.nexusd.bus.Storage;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.store.Durability;
@@ -116,9 +115,11 @@ public final class LeaseOwner {
         if (!isClaim(order) && order.getVerb() != Verb.EXTEND) {
             ids.forEach(id -> store.keyQueues().endHold(id, null, order.getAttempt()));
         }
-        return ids.stream().anyMatch(id -> hasCopy.test(id) || store.spilled(Storage.Table.JOBS, id.group()) > 0)
-                ? LeaseVerdict.LEASE_IN_DOUBT
-                : LeaseVerdict.LEASE_UNKNOWN;
+        boolean mayAppear = false;
+        for (JobId id : ids) {
+            mayAppear |= store.onClaimOfAbsent(id.group()) || hasCopy.test(id);
+        }
+        return mayAppear ? LeaseVerdict.LEASE_IN_DOUBT : LeaseVerdict.LEASE_UNKNOWN;
     }
 
     private LeaseVerdict claim(Job job, LeaseOrder order, NodeId node, WorkerTerms terms) {

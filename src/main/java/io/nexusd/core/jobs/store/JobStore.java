@@ -16,6 +16,7 @@ import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -157,7 +158,9 @@ public final class JobStore {
     /** Adds a spilled job with the row 0, or one that an earlier process had in memory. That process may not have recorded its last leases. */
     void load(JobCopy copy, long row) {
         GroupQueue queue = queue(copy.group());
-        boolean mayRun = row != 0 && !copy.status().isFailed() && (queue == null || !queue.isRecovered);
+        boolean mayRun = row != 0
+                && !copy.status().isFailed()
+                && (queue == null || !queue.isRecovered || claimedUnread.contains(copy.group()));
         hasLoadedDoubts |=
                 (mayRun && (queue == null || queue.jobs(State.UNCERTAIN).isEmpty()))
                         || (copy.status().hasLease() && copy.status().lease().holder() == 0);
@@ -168,6 +171,15 @@ public final class JobStore {
         } else if (waits) {
             pending.add(job);
         }
+    }
+
+    /** A worker has a job of a group that is not in memory. Returns whether it may be about to be loaded. */
+    public boolean onClaimOfAbsent(String group) {
+        boolean isUnread = spill.jobs(Table.JOBS, group) > 0;
+        if (isUnread) {
+            claimedUnread.add(group);
+        }
+        return isUnread;
     }
 
     /** Gives successors, and the jobs that have returned from the spill, to the workers once disk and standby know of them. */
@@ -571,6 +583,7 @@ public final class JobStore {
                     .forEach(job -> drop(job, Removal.EXPIRED));
         }
         spill.tick();
+        claimedUnread.removeIf(group -> spill.jobs(Table.JOBS, group) == 0);
         ids.tick();
         table.keyQueues.endHolds(clock.nowNs());
         durability.tick();
