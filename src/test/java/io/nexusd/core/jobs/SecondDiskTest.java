@@ -4,6 +4,10 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.context.RowStates;
+import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.proto.jobs.StoredVolume;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,5 +126,15 @@ class SecondDiskTest {
         mesh.restart(owner);
 
         assertEachRunsOnce();
+    }
+
+    @Test
+    void shouldRecordTheStandbyOfASpilledJobInTheCommitOfItsRow() {
+        JobStore store = owner.node.store();
+
+        store.admitSpilled(store.all().iterator().next().copy());
+
+        assertThat(owner.disk.rows(Table.VOLUMES))
+                .anyMatch(row -> RowStates.parse(row, StoredVolume.parser()).getHasReplicas());
     }
 }

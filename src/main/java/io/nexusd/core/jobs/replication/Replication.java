@@ -166,6 +166,8 @@ public final class Replication implements Replicator, Standby.Source {
     private void enqueue(Replica replica) {
         if (replica instanceof Replica.Spilled job) {
             spilled.onQueued(job);
+            // In the commit of the row, or the next process would write no hints for its replica.
+            standby.node().ifPresent(volumes.get()::onSending);
         }
         if (standby.exists()) {
             unsent.add(replica);
