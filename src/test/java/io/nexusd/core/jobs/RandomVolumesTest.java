@@ -113,7 +113,7 @@ class RandomVolumesTest {
     /** A killed heir may have committed jobs that it has not confirmed. A row that spills during a takeover is not found by the id of its job. */
     private boolean mayHaveDoubled(Step step) {
         return switch (step) {
-            case KILL_IN_DRAIN -> !doubled().isEmpty();
+            case KILL_IN_DRAIN -> !doubled().isEmpty() && (isSpillDoubled() || mesh.nodes.size() > 3);
             case KILL_IN_TAKEOVER -> isSpillDoubled();
             case PARTITION, FREEZE -> (lastPauseS > 60 || mesh.roomBytes < Long.MAX_VALUE) && isSpillDoubled();
             default -> false;

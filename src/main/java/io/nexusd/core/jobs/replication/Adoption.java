@@ -71,6 +71,7 @@ public final class Adoption {
     private final HandedJobs handed;
     private final ParcelAnswers answers;
     private final TakeoverReports reports;
+    private final Twins twins;
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
@@ -106,6 +107,7 @@ public final class Adoption {
             reports.onEnded(job);
         });
 
+        twins = new Twins(parts, copies, handover);
         handed = new HandedJobs(parts, copies);
         answers = new ParcelAnswers(parts, replication, copies, handed);
         vacancies = new Vacancies(parts, copies, replication.standby());
@@ -116,7 +118,7 @@ public final class Adoption {
         if (!peers.isMember(owner)) {
             return;
         }
-        mergeAtOrigin(owner, jobs);
+        twins.onReplicas(owner, jobs);
         long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes();
         List<Job> returned = returnedBy(owner, jobs);
         long freed =
@@ -147,22 +149,6 @@ public final class Adoption {
             peers.send(owner, Note.newBuilder().setCopied(copied));
         } else {
             storeAndAnswer(owner, note, copied);
-        }
-    }
-
-    /** A node that had taken these jobs during a partition has ended, so it cannot give them back to their origin. */
-    private void mergeAtOrigin(NodeId owner, List<JobCopy> replicas) {
-        if (store.hasInherited() && !presumedDead.isEmpty()) {
-            handover.sendBack(
-                    owner,
-                    replicas.stream()
-                            .map(replica -> store.get(replica.id()))
-                            .filter(job -> job != null
-                                    && job.id.source().equals(owner.value())
-                                    && job.takenFrom()
-                                            .filter(taker -> !peers.isMember(taker))
-                                            .isPresent())
-                            .toList());
         }
     }
 
@@ -260,6 +246,7 @@ public final class Adoption {
                     .forEach(this::decline);
         }
         answers.tick();
+        twins.tick();
     }
 
     /** Whether this node has lately had no room for the replicas of an owner. */
@@ -269,7 +256,7 @@ public final class Adoption {
 
     /** Whether this node would take a job over if its owner ended. */
     public boolean hasCopy(JobId job) {
-        return copies.owners().stream().anyMatch(owner -> copies.has(owner, job));
+        return copies.ownerOf(job) != null;
     }
 
     public boolean standsBy(NodeId owner) {
@@ -277,7 +264,7 @@ public final class Adoption {
     }
 
     public long twinBytes() {
-        return copies.twinBytes() + handed.bytes() + answers.bytes() + reports.bytes();
+        return copies.twinBytes() + handed.bytes() + answers.bytes() + reports.bytes() + twins.bytes();
     }
 
     public long copyBytes() {
@@ -360,7 +347,7 @@ public final class Adoption {
             copies.leaveOnDisk(owner);
             return;
         }
-        TwinRows twins = copies.twins(owner);
+        TwinRows twinRows = copies.twins(owner);
         Map<String, Long> earlier = new HashMap<>(copies.takeovers(owner));
         // A running process gets its jobs back.
         earlier.keySet()
@@ -371,8 +358,12 @@ public final class Adoption {
             presumedDead.add(owner);
         }
         adopt(jobs, true, owner);
-        jobs.stream().map(JobCopy::id).filter(twins::isSpilled).map(store::get).forEach(store::keep);
-        twins.byRun().forEach(rows::removeTaken);
+        jobs.stream()
+                .map(JobCopy::id)
+                .filter(twinRows::isSpilled)
+                .map(store::get)
+                .forEach(store::keep);
+        twinRows.byRun().forEach(rows::removeTaken);
         if (takeovers.inherit(owner, earlier)) {
             reports.announce();
         }

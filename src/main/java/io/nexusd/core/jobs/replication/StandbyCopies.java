@@ -337,6 +337,16 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) && byOwner.get(owner).jobs.containsKey(job);
     }
 
+    /** A node for which this one has a copy of a job; null for none. */
+    NodeId ownerOf(JobId job) {
+        for (Map.Entry<NodeId, Kept> kept : byOwner.entrySet()) {
+            if (kept.getValue().jobs.containsKey(job)) {
+                return kept.getKey();
+            }
+        }
+        return null;
+    }
+
     /** Removes the copy of a job that this node is about to own, and returns the job. */
     JobCopy take(NodeId owner, JobCopy job) {
         remove(owner, job.id());

@@ -56,6 +56,7 @@ public final class JobStore {
     private final Set<String> claimedUnread = new HashSet<>();
 
     private Consumer<Job> onFound = job -> {};
+    private Consumer<Job> onInherited = job -> {};
     private Consumer<JobId> onInheritedEnded = job -> {};
     private long leftRows;
     private long chargedBytes;
@@ -208,6 +209,11 @@ public final class JobStore {
         onFound = action;
     }
 
+    /** Sets what gets each inherited job that enters the memory. */
+    public void onInherited(Consumer<Job> action) {
+        onInherited = action;
+    }
+
     /** Sets what gets each inherited job that is done here, or that an operator deletes or replaces. */
     public void onInheritedEnded(Consumer<JobId> action) {
         onInheritedEnded = action;
@@ -243,6 +249,9 @@ public final class JobStore {
             table.move(job, transition, held, null, 0);
         }
         replicator.onAdded(job);
+        if (job.isInherited) {
+            onInherited.accept(job);
+        }
         return job;
     }
 
