@@ -36,8 +36,7 @@ enum PlantedFault {
             "core/session/resume/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
     DRAIN_DROPS_INHERITED_LOGS(
             "core/replay/LogHandover", "offer(new Parcel(List.of(), List.of(log), false))", "unsent.size()"),
-    LOGS_LAST_15_SECONDS(
-            "core/replay/LogStore", "return clock.ago(limits.logAgeNs())", "return clock.ago(15_000_000_000L)"),
+    LOGS_LAST_15_SECONDS("core/replay/LogStore", ".ago(limits.logAgeNs())", ".ago(15_000_000_000L)"),
     DRAIN_DROPS_ITS_OWN_LOG("core/replay/LogHandover", "offer(new Parcel(attached, ownLog(), false));", ""),
     TOPIC_HAS_NO_WITNESS("core/replay/OriginNews", "witnesses.onAnnounced();", ""),
     RECOVERY_REPEATS_MESSAGES("core/replay/Cursor", "return isNew;", "return true;"),
