@@ -3,7 +3,6 @@ package io.nexusd.core.jobs.volumes;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.replication.Adoption;
 import io.nexusd.core.jobs.replication.Replication;
@@ -50,7 +49,6 @@ public final class JobVolumes implements Replication.Volumes {
 
     private final NotePeers peers;
     private final JobStore store;
-    private final JobDisk disk;
     private final Replication replication;
     private final Takeovers takeovers;
     private final Supplier<JobRules> rules;
@@ -70,7 +68,6 @@ public final class JobVolumes implements Replication.Volumes {
             JobParts parts, Replication replication, Adoption adoption, Takeovers takeovers, Supplier<JobRules> rules) {
         peers = parts.peers();
         store = parts.store();
-        disk = parts.disk();
         this.replication = replication;
         this.takeovers = takeovers;
         this.rules = rules;
