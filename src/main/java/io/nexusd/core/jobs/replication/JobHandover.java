@@ -458,7 +458,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     private void end(Parcel parcel) {
-
         parcel.holder()
                 .ifPresent(holder ->
                         toHolders.computeIfPresent(holder.getGroup(), (name, count) -> count == 1 ? null : count - 1));

@@ -65,7 +65,15 @@ final class Greetings {
 
     /** Greets a member, even if it should have the same greeting already. The sightings stay those of the first. */
     void begin(NodeId member) {
-        List<Sighting> sightings = volumes.sightings().stream()
+        VolumeHello last = byMember.computeIfAbsent(
+                member,
+                first -> VolumeHello.newBuilder().addAllSightings(sightings()).build());
+        byMember.put(member, last.toBuilder().clearVolume().build());
+        update(member);
+    }
+
+    private List<Sighting> sightings() {
+        return volumes.sightings().stream()
                 .map(seen -> seen.toBuilder()
                         .addAllFound(found.all().stream()
                                 .filter(head -> head.getVolume().equals(seen.getVolume()))
@@ -73,18 +81,6 @@ final class Greetings {
                                 .toList())
                         .build())
                 .toList();
-        byMember.put(
-                member,
-                byMember
-                        .getOrDefault(
-                                member,
-                                VolumeHello.newBuilder()
-                                        .addAllSightings(sightings)
-                                        .build())
-                        .toBuilder()
-                        .clearVolume()
-                        .build());
-        update(member);
     }
 
     void end(NodeId member) {
