@@ -83,6 +83,9 @@ public final class Standby {
     /** Null unless a former standby keeps it. */
     private Part longest;
 
+    /** The last member that has acknowledged a snapshot; null for none. */
+    private NodeId counted;
+
     private long serial;
     private long acknowledged;
     private long progressNs;
@@ -198,7 +201,10 @@ public final class Standby {
         }
     }
 
-    /** Each member that declines a snapshot keeps its beginning. The shorter ones add nothing, and take the room of other owners. */
+    /**
+     * Each member that declines a snapshot keeps its beginning. The shorter ones add nothing, and take the room of other owners. That of the
+     * last standby stays, because the others do not know that confirmations have counted theirs, and may evict them.
+     */
     private void keepLongest(Part part) {
         if (part.size() == 0) {
             return;
@@ -211,7 +217,10 @@ public final class Standby {
                 && !other.member().equals(part.member());
         longest = isComparable && other.size() >= part.size() ? other : part;
         if (isComparable && other.size() != part.size()) {
-            peers.send((other.size() < part.size() ? other : part).member(), source.releaseNote());
+            NodeId shorter = (other.size() < part.size() ? other : part).member();
+            if (!shorter.equals(counted)) {
+                peers.send(shorter, source.releaseNote());
+            }
         }
     }
 
@@ -220,6 +229,7 @@ public final class Standby {
         progressNs = peers.clock().nowNs();
         if (sent.isComplete() && !isSynced) {
             isSynced = true;
+            counted = node;
             releaseFormer();
         }
     }

@@ -342,19 +342,9 @@ class ReplicationTest extends JobFixture {
     @CsvSource({"5, 3, b", "3, 5, a"})
     void shouldReleaseTheShorterOfTwoDeclinedSnapshots(int first, int second, String released) {
         add(job());
-        replication.onVerdict(
-                peer,
-                Wire.Verdict.newBuilder()
-                        .setSerial(notes(peer).get(0).getSerial())
-                        .setKeptJobs(first)
-                        .build());
+        declineKeeping(peer, first);
         NodeId other = server("b");
-        replication.onVerdict(
-                other,
-                Wire.Verdict.newBuilder()
-                        .setSerial(notes(other).get(0).getSerial())
-                        .setKeptJobs(second)
-                        .build());
+        declineKeeping(other, second);
         assertThat(Stream.of(peer, other)
                         .filter(member -> sentTo(member).stream().anyMatch(Note::getDiscard)))
                 .containsExactly(new NodeId(released));
@@ -378,12 +368,7 @@ class ReplicationTest extends JobFixture {
     @Test
     void shouldKeepDeclinedReplicasThatAreFewerThanReleasedOnes() {
         add(job());
-        replication.onVerdict(
-                peer,
-                Wire.Verdict.newBuilder()
-                        .setSerial(notes(peer).get(0).getSerial())
-                        .setKeptJobs(5)
-                        .build());
+        declineKeeping(peer, 5);
         NodeId other = server("b");
         replication.onVerdict(
                 other,
@@ -393,14 +378,29 @@ class ReplicationTest extends JobFixture {
                         .build());
         add(job());
 
-        replication.onVerdict(
-                other,
-                Wire.Verdict.newBuilder()
-                        .setSerial(notes(other).get(0).getSerial())
-                        .setKeptJobs(1)
-                        .build());
+        declineKeeping(other, 1);
 
         assertThat(sentTo(peer)).anyMatch(Note::getDiscard);
         assertThat(sentTo(other)).noneMatch(Note::getDiscard);
+    }
+
+    @Test
+    void shouldKeepTheReplicasThatConfirmationsHaveCountedBesideALongerPart() {
+        synchronize();
+        add(job());
+        declineKeeping(peer, 1);
+
+        declineKeeping(server("b"), 5);
+
+        assertThat(sentTo(peer)).noneMatch(Note::getDiscard);
+    }
+
+    private void declineKeeping(NodeId member, int jobs) {
+        replication.onVerdict(
+                member,
+                Wire.Verdict.newBuilder()
+                        .setSerial(notes(member).get(0).getSerial())
+                        .setKeptJobs(jobs)
+                        .build());
     }
 }
