@@ -61,8 +61,8 @@ public final class Transfer<P> {
 
         void onReturned(P parcel);
 
-        /** A lost receiver may have taken a parcel. {@link #onReturned} follows. */
-        default void onUnanswered(P parcel, NodeId receiver) {}
+        /** A lost receiver may have taken the parcel of an attempt. {@link #onReturned} follows. */
+        default void onUnanswered(P parcel, NodeId receiver, long id) {}
     }
 
     /** One attempt to move a parcel. */
@@ -229,7 +229,7 @@ public final class Transfer<P> {
             }
             if (!peers.isMember(entry.getKey()) || cargo.isLost(entry.getKey(), nowNs - lane.progressNs)) {
                 failedNs.put(entry.getKey(), nowNs);
-                lane.shipments.values().forEach(sent -> cargo.onUnanswered(sent.parcel, entry.getKey()));
+                lane.shipments.forEach((id, sent) -> cargo.onUnanswered(sent.parcel, entry.getKey(), id));
                 lane.rewind();
                 lane.waiting.forEach(cargo::onReturned);
                 return true;

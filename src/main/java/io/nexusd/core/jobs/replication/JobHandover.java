@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         }
     }
 
+    private record Attempt(NodeId heir, long id) {}
+
     private final NotePeers peers;
     private final JobDisk disk;
     private final Replication replication;
@@ -87,8 +90,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** By their former owner, the jobs that wait for a link to it. */
     private final Map<NodeId, List<Job>> returning = new HashMap<>();
 
-    /** The jobs of a drain that a silent heir may have started or replicated, with that heir. */
-    private final Map<JobId, NodeId> unanswered = new HashMap<>();
+    /** The jobs of a drain that a silent heir may have started or replicated, with the attempt. */
+    private final Map<JobId, Attempt> unanswered = new LinkedHashMap<>();
 
     private long sendBackNs;
     private long retryNs;
@@ -415,7 +418,12 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     @Override
     public void onPlaced(Parcel parcel, NodeId receiver) {
-        List<Job> jobs = parcel.open();
+        removePlaced(parcel.open(), receiver);
+        parcel.ids().forEach(store.ids()::remove);
+        end(parcel);
+    }
+
+    private void removePlaced(List<Job> jobs, NodeId receiver) {
         effects.forwarded(receiver, (int)
                 jobs.stream().filter(job -> job.state() != State.LEASED).count());
         // A disk that fails now may recover, and then outlasts a lower rank.
@@ -423,15 +431,13 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (!unanswered.isEmpty()) {
             withdrawFromSilent(jobs, receiver);
         }
-        parcel.ids().forEach(store.ids()::remove);
-        end(parcel);
     }
 
     private void withdrawFromSilent(List<Job> placed, NodeId receiver) {
         Map<NodeId, List<JobId>> byHeir = placed.stream()
                 .map(job -> job.id)
                 .filter(unanswered::containsKey)
-                .collect(Collectors.groupingBy(unanswered::remove));
+                .collect(Collectors.groupingBy(job -> unanswered.remove(job).heir()));
         byHeir.remove(receiver);
         if (!peers.placement().isSidecar(peers.self())) {
             byHeir.forEach((heir, jobs) -> HandedJobs.announce(peers, heir, jobs));
@@ -439,9 +445,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     @Override
-    public void onUnanswered(Parcel parcel, NodeId receiver) {
+    public void onUnanswered(Parcel parcel, NodeId receiver, long id) {
         if (peers.isDraining(peers.self())) {
-            parcel.open().forEach(job -> unanswered.put(job.id, receiver));
+            parcel.open().forEach(job -> unanswered.put(job.id, new Attempt(receiver, id)));
         }
     }
 
@@ -467,8 +473,22 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     public void onAnswer(NodeId from, long id, boolean isTaken) {
         if (isTaken) {
             transfer.onConfirmed(from, id);
+            onLateAnswer(new Attempt(from, id));
         } else {
             transfer.onDeclined(from, id);
+        }
+    }
+
+    /** An heir that was passed over has the jobs, and the next one may not answer in time either. */
+    private void onLateAnswer(Attempt attempt) {
+        if (unanswered.containsValue(attempt)) {
+            removePlaced(
+                    unanswered.keySet().stream()
+                            .filter(job -> unanswered.get(job).equals(attempt))
+                            .map(store::get)
+                            .filter(job -> job != null && !job.mayRun())
+                            .toList(),
+                    attempt.heir());
         }
     }
 

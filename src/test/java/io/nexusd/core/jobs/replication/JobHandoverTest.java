@@ -251,4 +251,20 @@ class JobHandoverTest extends DispatchFixture {
         handover.hurry();
         assertThat(parcels(peer)).hasSize(1);
     }
+
+    @Test
+    void shouldTakeTheLateAnswerOfAnHeirThatWasPassedOver() {
+        disk.isOn = false;
+        admit(job());
+        List<Note> first = drainTo(peer);
+        NodeId other = server("other");
+        handover.hurry();
+        pass(2 * SECOND);
+        assertThat(parcels(other)).hasSize(1);
+
+        answer(peer, first, true);
+
+        assertThat(handover.advance()).isFalse();
+        assertThat(effects.forwarded).isOne();
+    }
 }
