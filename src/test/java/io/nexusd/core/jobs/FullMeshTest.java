@@ -4,6 +4,7 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
@@ -470,5 +471,34 @@ class FullMeshTest {
         mesh.pass(15 * SECOND);
 
         assertThat(back.work()).hasSize(30).doesNotContainAnyElementsOf(running);
+    }
+
+    @ParameterizedTest(name = "the heir returns: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOneOwnerOfJobsThatAnHeirHasSpilledBeforeItWasKilled(boolean returns) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode heir = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        heir.publish(8);
+        MeshNode draining = mesh.withDisk("c");
+        draining.publish(5);
+        mesh.afterInput = node -> heir.isFrozen |=
+                heir.node.open() > 8 && heir.disk.rows(Table.SPILLED_JOBS).size() == 5;
+        mesh.beginDrain(draining);
+        assertThat(heir.node.open()).isEqualTo(13);
+        assertThat(draining.node.open()).isEqualTo(5);
+
+        mesh.disconnect(heir);
+        mesh.pass(SECOND);
+        assertThat(standby.work()).hasSize(5);
+        mesh.kill(heir, draining);
+        if (returns) {
+            mesh.restart(heir);
+        }
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(8);
     }
 }

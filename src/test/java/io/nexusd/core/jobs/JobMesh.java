@@ -95,6 +95,16 @@ final class JobMesh {
         }
         settle();
     }
+    /** The links to a node break, and it stays a member. */
+    void disconnect(MeshNode node) {
+        for (MeshNode other : besides(node)) {
+            other.discardNotesOf(node);
+            TestPeers.setLinked(other.peers, node.id, false);
+            other.isAwake = true;
+        }
+        settle();
+    }
+
     /** Loses the notes between two nodes, which then start again with each other. */
     void reset(MeshNode one, MeshNode other) {
         one.discardNotesOf(other);

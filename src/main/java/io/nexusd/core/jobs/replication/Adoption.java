@@ -17,7 +17,6 @@ import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.core.jobs.store.Room;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillRow;
-import io.nexusd.core.jobs.store.SpillStamp;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -167,12 +166,11 @@ public final class Adoption {
             }
             RunId run = new RunId(Table.withId(note.getSpilledTables(i)).orElseThrow(), job.group(), note.getVolume());
             rows.putSpilled(run, note.getSpilledRows(i), job);
-            copies.twins(owner)
-                    .onSpilled(
-                            job.id(),
-                            copies.has(owner, job.id()),
-                            new SpillRow(run, note.getSpilledRows(i)),
-                            SpillStamp.of(run.table(), job));
+            copies.onSpilled(
+                    owner,
+                    job,
+                    new SpillRow(run, note.getSpilledRows(i)),
+                    peers.clock().nowNs());
         }
         if (isKept && note.getReceipt() != 0) {
             peers.send(owner, Note.newBuilder().setCopied(Verdict.newBuilder().setReceipt(note.getReceipt())));

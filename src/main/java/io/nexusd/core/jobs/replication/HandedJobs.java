@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.core.jobs.store.ReplicaRows;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
@@ -31,12 +32,14 @@ final class HandedJobs {
     private final NotePeers peers;
     private final JobStore store;
     private final StandbyCopies copies;
+    private final ReplicaRows rows;
     private final Map<NodeId, Deque<JobId>> bySender = new LinkedHashMap<>();
 
     HandedJobs(JobParts parts, StandbyCopies copies) {
         peers = parts.peers();
         store = parts.store();
         this.copies = copies;
+        rows = new ReplicaRows(parts);
     }
 
     /** Disk and standby of this node have these jobs of a draining one, which never takes them back. */
@@ -74,6 +77,10 @@ final class HandedJobs {
 
     /** Removes the replicas of jobs that an heir has named, or the jobs that they have become. */
     void onAnnounced(NodeId sender, List<JobId> jobs) {
+        // One that is in reach may have got them again since.
+        if (!peers.isReachable(sender)) {
+            copies.twins(sender).takeInherited(jobs).forEach(rows::removeTaken);
+        }
         for (JobId id : jobs) {
             copies.remove(sender, id);
             Job job = store.get(id);

@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.OrderKey;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillRow;
+import io.nexusd.core.jobs.store.SpillStamp;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
@@ -268,6 +269,16 @@ final class StandbyCopies {
         return byOwner.keySet().stream()
                 .filter(owner -> byOwner.get(owner).hasKeys)
                 .toList();
+    }
+
+    /** The replica of a spilled job was written. */
+    void onSpilled(NodeId owner, JobCopy job, SpillRow row, long nowNs) {
+        long stamp = SpillStamp.of(row.run().table(), job);
+        boolean hasCopy = has(owner, job.id());
+        twins(owner).onSpilled(job.id(), hasCopy, row, stamp);
+        if (!hasCopy && !job.id().source().equals(owner.value())) {
+            twins(owner).onInherited(job.id(), row, stamp, nowNs);
+        }
     }
 
     TwinRows twins(NodeId owner) {
