@@ -14,6 +14,7 @@ import io.nexusd.proto.admin.RetireResponse;
 import io.nexusd.sim.load.Simulated;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +181,38 @@ class SidecarStateSimulationTest {
 
         assertThat(visits.come(3).leave().ofName).hasSize(300).doesNotHaveDuplicates();
         assertThat(visits.ofDevice).hasSize(300);
+    }
+
+    @ParameterizedTest(name = "disks {0}, killed {1}")
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void shouldKeepALargeMessageOnceForTheManySessionsOfASidecar(boolean hasDisks, boolean isKilled) {
+        Simulation sim = mesh(hasDisks, "sidecar").up();
+        List<String> ids = numbers(0, 120);
+        for (String id : ids) {
+            MqttDevice device = sim.mqtt(2);
+            device.connect(id);
+            device.subscribe("firmware");
+            device.disconnect();
+        }
+        sim.publisher(2).publish("firmware", 2, 1_000_000).awaitConfirmed();
+        // By then the log has lost them.
+        sim.run(ofSeconds(75));
+
+        if (isKilled) {
+            sim.node(2).kill();
+        } else {
+            sim.node(2).stop();
+        }
+        sim.run(ofSeconds(15));
+
+        for (SimNode server : sim.select(0, 1)) {
+            assertThat(server.log()).noneMatch(line -> line.contains("memory for subscribers is short"));
+        }
+        for (String id : List.of(ids.get(0), ids.get(60), ids.get(119))) {
+            MqttDevice device = sim.mqtt(3);
+            assertThat(device.connect(id).isSessionPresent()).isTrue();
+            sim.await("the messages of " + id, () -> device.texts().size() == 2);
+        }
     }
 
     @Test

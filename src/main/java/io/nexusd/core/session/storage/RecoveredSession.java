@@ -2,7 +2,6 @@ package io.nexusd.core.session.storage;
 
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Storage.Row;
-import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.NameStates;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.model.Bytes;
@@ -46,8 +45,7 @@ public final class RecoveredSession {
             Envelope message = Optional.ofNullable(shared.get(reference.number() - Journal.FIRST_MESSAGE))
                     .flatMap(Row::message)
                     .orElseThrow(() -> new IllegalArgumentException("a message is missing"));
-            queue.add(
-                    new Queued(EnvelopeEncoder.withHead(message), SessionRowCodec.retainedRequest(reference.state())));
+            queue.add(new Queued(message, SessionRowCodec.retainedRequest(reference.state())));
         }
         queue.sort(Comparator.comparingLong(queued -> queued.message().number()));
         original = head.epoch();

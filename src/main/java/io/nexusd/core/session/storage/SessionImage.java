@@ -3,6 +3,7 @@ package io.nexusd.core.session.storage;
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Range;
 import io.nexusd.bus.Storage.Row;
+import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.notes.Wire.Title;
@@ -95,7 +96,18 @@ public final class SessionImage {
      * @throws IllegalArgumentException for rows that no valid node writes
      */
     public RecoveredSession recover(String key, OptionalLong downMs) {
+        of(key).tailMap(Journal.FIRST_MESSAGE).keySet().forEach(row -> addHead(row - Journal.FIRST_MESSAGE));
         return new RecoveredSession(key, of(key), of(StoredMessages.KEY), downMs);
+    }
+
+    /** Gives a message the form in which sessions hold it. That copies the payload, so it is done once for all of them. */
+    private void addHead(long number) {
+        Row row = of(StoredMessages.KEY).get(number);
+        if (row != null
+                && row.message().filter(message -> message.encoded().isEmpty()).isPresent()) {
+            put(new Row(
+                    row.table(), row.key(), number, row.state(), row.message().map(EnvelopeEncoder::withHead)));
+        }
     }
 
     private NavigableMap<Long, Row> of(String key) {
