@@ -10,12 +10,19 @@ import java.nio.file.attribute.PosixFilePermissions;
 
 /** The permissions of files with secrets. */
 public final class FilePermissions {
+    /** The kubelet replaces the files of a volume together, through this link. */
+    private static final String KUBELET_LINK = "..data";
+
     private FilePermissions() {}
 
-    /** Whether every user of the host can read a file; false where the file system has no such permissions. */
+    /**
+     * Whether every user of the host can read a file; false where the file system has no such permissions. Only the containers that mount a
+     * Secret of Kubernetes reach its files, whatever their mode.
+     */
     public static boolean isReadableByOthers(Path path) {
         try {
-            return Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ);
+            return Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ)
+                    && !Files.isSymbolicLink(path.resolveSibling(KUBELET_LINK));
         } catch (IOException | UnsupportedOperationException e) {
             return false;
         }
