@@ -107,12 +107,7 @@ public final class OriginLog {
         return isNew;
     }
 
-    /** Adds a part of a log that another node hands over. The messages of a topic come in order. */
-    public void inherit(Bequest part, long maxBytes, long nowNs) {
-        inherit(part, 0, maxBytes, nowNs);
-    }
-
-    /** The same without the messages up to a number. */
+    /** Adds the messages after a number from a part of a log that another node hands over. The messages of a topic come in order. */
     public void inherit(Bequest part, long afterNumber, long maxBytes, long nowNs) {
         List<Packed> blocks = PackedCodec.decode(part.getBlocksList(), nowNs);
         part.getEvictedMap().forEach((filter, number) -> {

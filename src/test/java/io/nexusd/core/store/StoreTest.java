@@ -191,13 +191,14 @@ class StoreTest {
                 .toList();
 
         OriginLog heir = new OriginLog(new Store("n"));
-        parts.forEach(part -> heir.inherit(part, MIB, 0));
+        parts.forEach(part -> heir.inherit(part, 0, MIB, 0));
         OriginLog heirOfOlder = new OriginLog(new Store("n"));
         heirOfOlder.inherit(
                 Bequest.newBuilder()
                         .setOrigin("n")
                         .addAllBlocks(PackedCodec.encode(byTopic, 0))
                         .build(),
+                0,
                 MIB,
                 0);
 
