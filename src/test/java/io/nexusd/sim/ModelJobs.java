@@ -61,6 +61,7 @@ final class ModelJobs {
 
     private boolean mayBePaused;
     private boolean isRecovering;
+    private boolean isRetryDue;
 
     private ModelJobs(Simulation sim, Random random, String name, String topic) {
         this.sim = sim;
@@ -76,7 +77,8 @@ final class ModelJobs {
         ModelJobs model = new ModelJobs(sim, random, GROUP, TOPIC);
         for (int i = 0; i < 2; i++) {
             model.publishers.add(sim.publisher(sim.anyOrder(random)));
-            model.startWorker(GROUP, 8).givesUp(job -> random.nextInt(20) == 0 && model.givenUp.add(job));
+            model.startWorker(GROUP, 8)
+                    .givesUp(job -> random.nextInt(20) == 0 && !model.isRecovering && model.givenUp.add(job));
         }
         return model;
     }
@@ -180,7 +182,8 @@ final class ModelJobs {
     void recover() {
         isRecovering = true;
         if (names.size() == 1 && operator.connect()) {
-            if (!mayBePaused && random.nextBoolean()) {
+            isRetryDue = !mayBePaused && !isRetryDue;
+            if (isRetryDue) {
                 retry();
             } else {
                 resume();
