@@ -40,7 +40,8 @@ final class OptionRules {
                 jobs.keySet().stream().filter(job -> starts(job).anyMatch(ns -> ns < earliestNs(job))));
         findings.report(
                 "duplicates that ran",
-                jobs.keySet().stream().filter(job -> job.isDuplicate() && group.runs.containsKey(job)));
+                jobs.keySet().stream()
+                        .filter(job -> job.isDuplicate() && group.runs.containsKey(job) && !hasHadTwoHolders(job)));
         findings.report("ids that were forgotten", pairs(Options::id, (first, later) -> isForgotten(first, later)));
         findings.report("overlapping runs of a key", overlaps());
         findings.report("jobs out of order", pairs(Options::key, (first, later) -> isOvertaken(first, later)));
@@ -58,6 +59,14 @@ final class OptionRules {
                                 .anyMatch(ns -> pause.contains(ns)
                                         && ns > effectiveNs(pause.fromNs())
                                         && isPromised(pause.fromNs(), ns))));
+    }
+
+    /** A holder that is cut off before its answer keeps the job, and the other side may have got the id from another publish. */
+    private boolean hasHadTwoHolders(Publication job) {
+        return excuses.apply(
+                "duplicate ran: a partition began during its publish",
+                sim.timeline.any(
+                        span -> servers.isPartition(span) && span.fromNs >= job.sentNs, job.sentNs, job.answeredNs));
     }
 
     private LongStream starts(Publication job) {
