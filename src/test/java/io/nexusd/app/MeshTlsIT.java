@@ -14,6 +14,7 @@ import io.nexusd.testkit.TestDaemon;
 import io.nexusd.testkit.TlsChanges;
 import io.nexusd.testkit.Traffic;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -38,6 +39,7 @@ class MeshTlsIT {
     @TempDir
     Path dir;
 
+    private final List<Integer> ports = new ArrayList<>();
     private final List<LiveFile> files = new ArrayList<>();
     private final List<TestDaemon> daemons = new ArrayList<>();
     private final List<Traffic> traffic = new ArrayList<>();
@@ -108,6 +110,18 @@ class MeshTlsIT {
     }
 
     @Test
+    void shouldNotReportAnAbandonedHandshakeAsUntrusted() throws IOException {
+        startPairWithTls();
+
+        try (Socket socket = new Socket("127.0.0.1", ports.get(0))) {
+            // The beginning of a ClientHello.
+            socket.getOutputStream().write(new byte[] {0x16, 3, 1, 2, 0, 1, 0, 1});
+        }
+
+        daemons.get(0).awaitLogged("reason=unfinished suppressed=0: TLS handshake failed");
+    }
+
+    @Test
     void shouldNarrowTheNamesOfNodesAlthoughTheReloadIsRejected() {
         TestCertificates certificates = startPairWithTls();
 
@@ -171,8 +185,7 @@ class MeshTlsIT {
     }
 
     private void startMesh(int nodes) {
-        List<Integer> ports =
-                IntStream.range(0, nodes).mapToObj(i -> FreePort.tcp()).toList();
+        IntStream.range(0, nodes).forEach(i -> ports.add(FreePort.tcp()));
         String peers = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         for (int i = 0; i < nodes; i++) {
             int app = FreePort.tcp();

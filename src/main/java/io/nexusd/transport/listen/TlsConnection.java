@@ -54,7 +54,7 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
                         .ifPresent(jdk -> jdk.onFailure(ctx.channel(), handshake.cause(), shared.handshakes()));
                 shared.closed(
                         ctx.channel(),
-                        Closed.UNTRUSTED,
+                        TlsFailures.isAbandoned(handshake.cause()) ? Closed.UNFINISHED : Closed.UNTRUSTED,
                         "TLS handshake failed: " + SafeText.excerpt(TlsFailures.text(handshake.cause())));
             }
         }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** The causes of failed TLS connections of a client. */
+/** The causes of failed TLS connections. */
 public final class TlsFailures {
     public static final String UNVERIFIABLE_KEY =
             "the daemon cannot verify the kind of key of this certificate; set tls.engine to auto or jdk there, or use RSA, P-256 or P-384";
@@ -24,10 +24,14 @@ public final class TlsFailures {
 
     /** Whether the server did not understand the TLS handshake: it answered in another protocol, closed the connection or was silent. */
     public static boolean isPlainAnswer(Throwable failure) {
+        return causes(failure).anyMatch(NotSslRecordException.class::isInstance) || isAbandoned(failure);
+    }
+
+    /** Whether the other side has closed the connection or was silent, instead of failing the handshake. */
+    public static boolean isAbandoned(Throwable failure) {
         return causes(failure).anyMatch(cause -> {
             String text = String.valueOf(cause.getMessage());
-            return cause instanceof NotSslRecordException
-                    || cause instanceof ClosedChannelException
+            return cause instanceof ClosedChannelException
                     || text.contains("closed while SSL/TLS handshake")
                     || text.contains("handshake timed out")
                     || (cause instanceof IOException && text.contains("reset"));
