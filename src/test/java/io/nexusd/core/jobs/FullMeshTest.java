@@ -501,4 +501,27 @@ class FullMeshTest {
 
         assertThat(mesh.open()).isEqualTo(8);
     }
+
+    @Test
+    void shouldAwaitAMissingHolderWhoseStandbyHasDrainedWithItsKeys() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode holder = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        MeshNode third = mesh.withDisk("c");
+        String first = holder.publish(1, JobHeaders.ORDER_KEY, "k").get(0);
+        mesh.kill(holder, standby, third);
+        MeshNode leaving = mesh.restart(standby);
+        MeshNode staying = mesh.restart(third);
+        mesh.drain(leaving);
+
+        staying.worker(GROUP, 1);
+        staying.submit("j/later", JobHeaders.ORDER_KEY, "k");
+        mesh.pass(10 * SECOND);
+        mesh.restart(holder);
+        mesh.restart(leaving);
+        mesh.pass(10 * SECOND);
+
+        assertThat(staying.running()).containsExactly(first);
+    }
 }

@@ -67,8 +67,8 @@ public final class KeyHolders {
         /** Whether this node has stored replicas of a holder, and leaves them alone because that may have run later. */
         boolean areWithheld(NodeId holder);
 
-        /** Whether a member has the data directory of an ended process. A failing disk may not have recorded that process itself. */
-        boolean hasSuccessor(NodeId process);
+        /** The member that has the data directory of an ended process. A failing disk may not have recorded that process itself. */
+        Optional<NodeId> successor(NodeId process);
 
         /** The processes whose data directories are not waited for. */
         List<String> dismissed();
@@ -208,9 +208,12 @@ public final class KeyHolders {
                                 ? List.of()
                                 : processes)
                 .addAllProcesses(keys.dismissed());
-        if (claim.node != null && (keys.hasSuccessor(claim.node) || replacesOnlyDirectory(claim))) {
+        Optional<NodeId> successor = Optional.ofNullable(claim.node).flatMap(keys::successor);
+        if (claim.node != null && (successor.isPresent() || replacesOnlyDirectory(claim))) {
             state.addProcesses(claim.node.value());
         }
+        // It has the keys, and the node that asks may not have met it yet.
+        successor.ifPresent(source -> state.addSources(source.value()));
         Stream.concat(Stream.ofNullable(claim.node).filter(peers::isMember), keys.replicated().stream())
                 .forEach(source -> state.addSources(source.value()));
         return state.build();

@@ -25,6 +25,7 @@ import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -132,8 +133,8 @@ public final class KeyedJobs {
         }
 
         @Override
-        public boolean hasSuccessor(NodeId process) {
-            return volumes.hasSuccessor(process);
+        public Optional<NodeId> successor(NodeId process) {
+            return volumes.successor(process);
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Sighting;
+import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.jobs.VolumeHello;
 import io.nexusd.proto.jobs.VolumeNote;
 import io.nexusd.proto.notes.Wire.Note;
@@ -125,7 +126,7 @@ final class Greetings {
                         .orElse(0L))
                 .setReplicated(isReplicated() || byMember.get(member).getReplicated())
                 .setStranding(peers.isDraining(peers.self())
-                        && (!isMemoryStored(replication::isStored) || singleCopies.getAsLong() > 0))
+                        && (!isMemoryStored(replication::isStored) || singleCopies.getAsLong() > 0 || hasKeysOfUnmet()))
                 .setRetiring(peers.isRetiring())
                 .setFailing(disk.isFailing())
                 .setReliesOnYou(volume.filter(known -> known.row.getHasReplicas() && hasOtherDisk(member))
@@ -136,6 +137,14 @@ final class Greetings {
             peers.send(
                     member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));
         }
+    }
+
+    /** Whether this directory has the replicas of keys whose holder is missing. */
+    private boolean hasKeysOfUnmet() {
+        return found.all().stream()
+                .filter(StoredReplicas::getHasKeys)
+                .map(replicas -> volumes.get(replicas.getVolume()))
+                .anyMatch(volume -> volume != null && !volume.wasSeen);
     }
 
     private boolean isMemoryStored(BooleanSupplier hasStandbyStored) {

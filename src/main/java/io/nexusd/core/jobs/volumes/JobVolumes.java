@@ -339,18 +339,23 @@ public final class JobVolumes implements Replication.Volumes {
                 .toList();
     }
 
-    /** The processes of the volumes that this node goes on without, except one whose end it has seen and whose directory may return. */
+    /**
+     * The processes of the volumes that this node goes on without. If it has seen one end whose directory may return, that is an exception, and so
+     * are the earlier ones if jobs or keys were left there.
+     */
     public Stream<String> dismissed() {
         return volumes.all().stream()
-                .filter(volume -> volume.isCleared)
+                .filter(volume -> volume.isCleared && !(volume.wasSeen && volume.row.getStranded()))
                 .flatMap(volume -> volume.processes().skip(volume.wasSeen && !volume.row.getReplaced() ? 1 : 0));
     }
 
-    /** Whether a member has the volume of an earlier process. */
-    public boolean hasSuccessor(NodeId process) {
+    /** The member that has the volume of an earlier process. */
+    public Optional<NodeId> successor(NodeId process) {
         return volumes.all().stream()
-                .anyMatch(volume -> volume.isPresent()
-                        && volume.row.getEarlierProcessesList().contains(process.value()));
+                .filter(volume -> volume.isPresent()
+                        && volume.row.getEarlierProcessesList().contains(process.value()))
+                .map(volume -> volume.node)
+                .findAny();
     }
 
     /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk. */

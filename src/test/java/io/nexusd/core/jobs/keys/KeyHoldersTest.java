@@ -21,6 +21,7 @@ import io.nexusd.proto.jobs.KeyState;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +38,7 @@ class KeyHoldersTest extends JobFixture {
         private boolean has;
         private boolean areOnDisk;
         private boolean isLoading;
+        private Optional<NodeId> successor = Optional.empty();
         private final Set<String> receivers = new HashSet<>();
 
         @Override
@@ -75,8 +77,8 @@ class KeyHoldersTest extends JobFixture {
         }
 
         @Override
-        public boolean hasSuccessor(NodeId process) {
-            return false;
+        public Optional<NodeId> successor(NodeId process) {
+            return successor;
         }
 
         @Override
@@ -168,6 +170,15 @@ class KeyHoldersTest extends JobFixture {
         pass(10);
         inquire(KeyState.newBuilder().addSources("self").addSources("peer"));
         assertThat(holders.isOwn(claim)).isTrue();
+    }
+
+    @Test
+    void shouldNameTheMemberThatHasTheDirectoryOfTheHolder() {
+        holders.learn(heldBy("ended", 1).build());
+        keys.successor = Optional.of(peer);
+
+        assertThat(holders.state(claim).getProcessesList()).containsExactly("ended");
+        assertThat(holders.state(claim).getSourcesList()).containsExactly("peer");
     }
 
     @Test
