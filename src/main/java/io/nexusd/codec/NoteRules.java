@@ -168,6 +168,7 @@ public final class NoteRules {
         if (note.hasHello()) {
             node(note.getHello().getVolume());
         }
+        note.getLoaded().getRowsList().forEach(hint -> spillTable(hint.getTable()));
         for (Hint hint : note.getHints().getHintsList()) {
             spillTable(hint.getTable());
             require(

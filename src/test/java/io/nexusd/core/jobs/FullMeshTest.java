@@ -524,4 +524,27 @@ class FullMeshTest {
 
         assertThat(staying.running()).containsExactly(first);
     }
+
+    @Test
+    void shouldKeepOneOwnerOfLoadedJobsWhoseSpilledReplicasAreAtAFormerStandby() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode former = mesh.withDisk("c");
+        owner.publish(10);
+        mesh.withDisk("b");
+        mesh.pass(2 * SECOND);
+        former.isFrozen = true;
+        assertThat(owner.work()).hasSize(10);
+
+        former.discardNotesOf(owner);
+        mesh.nodes.remove(owner);
+        former.thaw();
+        mesh.disconnect(owner);
+        mesh.kill(owner);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isZero();
+    }
 }

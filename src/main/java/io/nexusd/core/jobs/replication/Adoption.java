@@ -71,6 +71,7 @@ public final class Adoption {
     private final ParcelAnswers answers;
     private final TakeoverReports reports;
     private final Twins twins;
+    private final LoadNotices loads;
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
@@ -108,6 +109,7 @@ public final class Adoption {
 
         twins = new Twins(parts, copies, handover);
         handed = new HandedJobs(parts, copies);
+        loads = new LoadNotices(parts, copies);
         answers = new ParcelAnswers(parts, replication, copies, handed);
         vacancies = new Vacancies(parts, copies, replication.standby());
     }
@@ -388,6 +390,7 @@ public final class Adoption {
 
     public void passOnTakeovers() {
         handed.advance();
+        loads.advance();
         reports.advance();
     }
 

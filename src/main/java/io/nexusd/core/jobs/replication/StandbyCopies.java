@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** The copies that this node keeps of the jobs of others. Does no I/O. Not thread-safe. */
@@ -279,6 +280,10 @@ final class StandbyCopies {
         if (!hasCopy && !job.id().source().equals(owner.value())) {
             twins(owner).onInherited(job.id(), row, stamp, nowNs);
         }
+    }
+
+    void forEachTwins(BiConsumer<NodeId, TwinRows> action) {
+        byOwner.forEach((owner, kept) -> action.accept(owner, kept.twins));
     }
 
     TwinRows twins(NodeId owner) {

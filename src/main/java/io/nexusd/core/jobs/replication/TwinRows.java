@@ -39,6 +39,7 @@ final class TwinRows {
 
     private long loadedNs;
     private long inheritedNs;
+    private boolean isAnnounced;
 
     void onSpilled(JobId job, boolean hasCopy, SpillRow row, long stamp) {
         loaded.remove(row);
@@ -60,6 +61,21 @@ final class TwinRows {
     void onLoaded(SpillRow row, long stamp, long nowNs) {
         loaded.put(row, stamp);
         loadedNs = nowNs;
+        isAnnounced = false;
+    }
+
+    boolean hasUnannouncedLoads() {
+        return !isAnnounced && !loaded.isEmpty();
+    }
+
+    /** The rows that were loaded, as in {@link #byRun}. */
+    Map<RunId, SortedMap<Long, Long>> announceLoaded() {
+        isAnnounced = true;
+        return byRun(loadedTwins());
+    }
+
+    private Stream<Twin> loadedTwins() {
+        return loaded.entrySet().stream().map(row -> new Twin(row.getKey(), row.getValue()));
     }
 
     void onCopyRemoved(JobId job) {
@@ -89,9 +105,7 @@ final class TwinRows {
 
     /** The rows of each run, with their stamps. */
     Map<RunId, SortedMap<Long, Long>> byRun() {
-        return byRun(Stream.concat(
-                loaded.entrySet().stream().map(row -> new Twin(row.getKey(), row.getValue())),
-                spilled.values().stream()));
+        return byRun(Stream.concat(loadedTwins(), spilled.values().stream()));
     }
 
     private static Map<RunId, SortedMap<Long, Long>> byRun(Stream<Twin> twins) {

@@ -35,15 +35,19 @@ final class HintReader implements RowVisitor {
     void add(Volume volume, Hints note) {
         Deque<Hint> taken = new ArrayDeque<>();
         for (Hint hint : note.getHintsList()) {
-            RunId run = runOf(hint, volume.id);
             if (hint.getTaken()) {
                 taken.add(hint);
             } else {
-                parts.disk().delete(run.storedTable(), run.storedKey(), 1, hint.getThroughRow());
-                hint.getRowsList().forEach(one -> parts.disk().delete(run.storedTable(), run.storedKey(), one, one));
+                deleteReplicas(volume, hint);
             }
         }
         received.add(new Received(volume, taken, note.getThrough()));
+    }
+
+    void deleteReplicas(Volume owner, Hint hint) {
+        RunId run = runOf(hint, owner.id);
+        parts.disk().delete(run.storedTable(), run.storedKey(), 1, hint.getThroughRow());
+        hint.getRowsList().forEach(one -> parts.disk().delete(run.storedTable(), run.storedKey(), one, one));
     }
 
     private static RunId runOf(Hint hint, String volume) {

@@ -15,6 +15,7 @@ import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillPosition;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.jobs.LoadedRows;
 import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.jobs.VolumeHello;
 import io.nexusd.proto.jobs.VolumeNote;
@@ -208,7 +209,16 @@ public final class JobVolumes implements Replication.Volumes {
             }
             case HINTS -> volumes.of(from).ifPresent(volume -> reader.add(volume, note.getHints()));
             case APPLIED -> volumes.of(from).ifPresent(volume -> hints.onApplied(volume, note.getApplied()));
+            case LOADED -> volumes.of(from).ifPresent(volume -> onLoaded(note.getLoaded()));
             case KIND_NOT_SET -> {}
+        }
+    }
+
+    /** Replicas that are served already count as jobs, and stay. */
+    private void onLoaded(LoadedRows loaded) {
+        Volume owner = volumes.get(loaded.getVolume());
+        if (owner != null && !owner.isServed && !owner.isCounting) {
+            loaded.getRowsList().forEach(hint -> reader.deleteReplicas(owner, hint));
         }
     }
 
