@@ -55,6 +55,9 @@ public final class Adoption {
     /** An owner may have taken over a backlog beside its own, and each may exceed the limit by the margin for small groups. */
     private static final double COPIED_BACKLOGS = 2.25;
 
+    /** Submitted jobs spill only once they are confirmed, so they can exceed a small backlog many times. */
+    private static final long SUBMITTED_BYTES = 8 * 1024 * 1024;
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobStore store;
@@ -120,7 +123,7 @@ public final class Adoption {
             return;
         }
         twins.onReplicas(owner, jobs);
-        long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes();
+        long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes() + (note.getReceipt() == 0 ? 0 : SUBMITTED_BYTES);
         List<Job> returned = returnedBy(owner, jobs);
         long freed =
                 returned.stream().mapToLong(job -> Job.bytes(job.message())).sum();

@@ -94,7 +94,15 @@ class AdoptionTest extends DispatchFixture {
     }
 
     @Test
-    void shouldNeedAnotherStandbyUnlessItsDiskIsTheOnlyOther() {
+    void shouldKeepSubmittedJobsBeyondASmallBacklog() {
+        copy(peer, large(10));
+        NodeId owner = server("b");
+
+        assertThat(copy(owner, job())).isFalse();
+        assertThat(copy(owner, Copy.newBuilder().setReceipt(1), job()).getAccepted()).isTrue();
+    }
+
+    @Test void shouldNeedAnotherStandbyUnlessItsDiskIsTheOnlyOther() {
         copy(peer);
         assertThat(adoption.keepsNeededCopies(owner -> true)).isFalse();
         copy(peer, job);
