@@ -237,6 +237,11 @@ final class Checker {
     private void checkAccounts(SimNode node) {
         long unaccounted = node.unaccounted();
         if (unaccounted != 0) {
+            // The handler of a deleted job can end at any time, and the number of queued messages is up to a second old.
+            sim.run(Duration.ofSeconds(1));
+            unaccounted = node.unaccounted();
+        }
+        if (unaccounted != 0) {
             violations.add(unaccounted + " messages unaccounted for on " + node);
         }
         if (openJobs(node) != 0) {

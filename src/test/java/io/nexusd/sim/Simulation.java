@@ -342,11 +342,6 @@ public final class Simulation {
                 Checker.SETTLE);
         // Duplicates and false gaps can come after everything else.
         run(timeline.hasSilentEnd() ? Checker.LAST_NOTICE : Checker.SETTLE);
-        // The handler of a deleted job can end at any time, and the number of queued messages is up to a second old.
-        runUntil(
-                () -> nodes.stream().filter(SimNode::isUp).allMatch(node -> node.unaccounted() == 0),
-                Duration.ofSeconds(1),
-                Duration.ofSeconds(1));
         return new Checker(this, excuses).violations();
     }
 
