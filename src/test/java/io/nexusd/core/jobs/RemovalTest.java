@@ -81,7 +81,7 @@ class RemovalTest {
                         "Spill.release");
         assertThat(callers(JobStore.class, "transfer", "replace", "stow"))
                 .containsOnly(
-                        "JobHandover.onPlaced",
+                        "JobHandover.removePlaced",
                         "JobNode.takeStranded",
                         "JobTask.stepInMemory",
                         "JobChanges.moveDeferred",
