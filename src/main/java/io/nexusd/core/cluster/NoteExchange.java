@@ -1,5 +1,6 @@
 package io.nexusd.core.cluster;
 
+import java.util.function.Supplier;
 import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Gossip;
@@ -86,7 +87,7 @@ public final class NoteExchange {
     private boolean isAdvanceScheduled;
     private boolean isPolling;
     private boolean isWoken;
-    private boolean isOnlyTick;
+    private boolean isOnlyTick; private boolean isRestoring;
 
     public NoteExchange(Vertx vertx, Bus bus, NodeId self, SidecarGate gate, Runnable onAdvanced) {
         this.gate = gate;
@@ -165,8 +166,16 @@ public final class NoteExchange {
         new AlignedTimer(vertx, this::tick).every(TICK_MS);
     }
 
-    private void tick() {
-        scheduleAdvance();
+    /** Holds ticks and advances back while the protocols read the data directory. They would act on a part of it, and overwrite the rest. */
+    public Future<Void> whileRestoring(Supplier<Future<Void>> restore) {
+        isRestoring = true;
+        return restore.get().onSuccess(v -> {
+            isRestoring = false;
+            wake();
+        });
+    }
+
+    private void tick() { if (isRestoring) { return; } scheduleAdvance();
         for (Protocol protocol : protocols) {
             try {
                 protocol.tick();
@@ -254,8 +263,7 @@ public final class NoteExchange {
     }
 
     private void advance() {
-        isAdvanceScheduled = false;
-        isOnlyTick = !isWoken;
+        isAdvanceScheduled = false; if (isRestoring) { return; } isOnlyTick = !isWoken;
         isWoken = false;
         boolean waits = false;
         for (Protocol protocol : protocols) {

@@ -206,8 +206,7 @@ public final class RouterVerticle extends VerticleBase {
         listenToDrain(roaming);
         reaper = new AlignedTimer(vertx, this::reap);
         reaper.every(settings.delivery().ttlReaperIntervalMs());
-        return jobs.restore()
-                .compose(v -> roaming.restore())
+        return notes.whileRestoring(() -> jobs.restore().compose(v -> roaming.restore()))
                 .compose(v -> retained.load(
                         disk, () -> notes.when(() -> notes.peers().joining().isSettled(false))));
     }
