@@ -374,6 +374,13 @@ public final class JobNode {
         volumes.begin(restoration.generation());
     }
 
+    /** The waits for workers and other volumes begin anew, since none could reach this node while it read its directory. */
+    public void onStarted() {
+        grants.claims().onRestart(volumes.workers());
+        volumes.onStarted();
+        restoration.onStarted();
+    }
+
     /** The wall clock was set forward by this time, which may be negative. */
     public void onClockStep(long forwardMs) {
         clockSteps.onStep(forwardMs);

@@ -29,6 +29,9 @@ final class JobMesh {
     /** Runs after each input of a node. */
     Consumer<MeshNode> afterInput = node -> {};
 
+    /** The time that a node takes between reading its jobs and its first dial. */
+    long startMs;
+
     private int processes;
 
     /** Runs after this many further inputs of any nodes; null for none. */

@@ -82,7 +82,8 @@ final class MeshNode {
         if (disk.isOn) {
             restore();
         }
-        node.restoration().onStarted();
+        mesh.nowNs += mesh.startMs * 1_000_000;
+        node.onStarted();
         peers.joining().onFirstRoundDone();
     }
 

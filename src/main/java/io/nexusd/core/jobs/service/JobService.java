@@ -178,7 +178,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                 totals -> Future.succeededFuture(
                         GroupViews.load(totals, node.members().mayMissNodes())));
         bus.on(Lifecycle.STARTED, () -> {
-            node.restoration().onStarted();
+            node.onStarted();
             notes.wake();
         });
         bus.answer(Jobs.POLL, poll -> notes.ask(reply -> node.pollers().add(poll, reply)));

@@ -112,6 +112,11 @@ public final class JobVolumes implements Replication.Volumes {
         peers.members(Capability.VOLUMES).forEach(this::onReset);
     }
 
+    /** This node can be reached from now on. */
+    public void onStarted() {
+        volumes.onStarted();
+    }
+
     @Override
     public String ownId() {
         return volumes.ownId();

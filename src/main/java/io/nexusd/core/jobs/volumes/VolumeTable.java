@@ -73,6 +73,12 @@ final class VolumeTable {
         return continues;
     }
 
+    void onStarted() {
+        all().stream()
+                .filter(VolumeTable::isUnmet)
+                .forEach(volume -> volume.awaySinceNs = peers.clock().nowNs());
+    }
+
     String ownId() {
         return own.getLast().getVolume();
     }

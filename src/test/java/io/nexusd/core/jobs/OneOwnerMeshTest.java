@@ -1,0 +1,197 @@
+package io.nexusd.core.jobs;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.notes.Wire.Note;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A job keeps one owner when a fault interrupts its move to another node, table or group. */
+class OneOwnerMeshTest {
+    @Test
+    void shouldMergeJobsWhoseTakerHasEndedDuringThePartition() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode origin = mesh.server("a");
+        MeshNode taker = mesh.server("b");
+        mesh.server("c");
+        origin.publish(5);
+        mesh.isolate(origin);
+        mesh.pass(SECOND);
+        assertThat(taker.node.open()).isEqualTo(5);
+        mesh.kill(taker);
+        mesh.pass(SECOND);
+
+        mesh.connect(origin);
+        mesh.pass(SECOND);
+
+        assertThat(mesh.open()).isEqualTo(5);
+        mesh.check();
+    }
+
+    @Test
+    void shouldKeepOneOwnerWhenAnHeirIsKilledBeforeItsAnswer() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode draining = mesh.withDisk("a");
+        MeshNode heir = mesh.withDisk("b");
+        MeshNode standby = mesh.withDisk("c");
+        MeshNode next = mesh.withDisk("d");
+        draining.publish(5);
+        heir.disk.hangs = true;
+        mesh.beginDrain(draining);
+        MeshNode busy = mesh.sidecar("s");
+        busy.worker(GROUP, 1);
+        assertThat(busy.running()).hasSize(1);
+        standby.disk.full.add(GROUP);
+
+        mesh.kill(heir);
+        mesh.pass(SECOND);
+
+        assertThat(next.node.open()).isEqualTo(5);
+        assertThat(standby.figures().getWaiting()).isEqualTo(4);
+        assertThat(next.work()).hasSize(4).doesNotHaveDuplicates().doesNotContainAnyElementsOf(busy.running());
+    }
+
+    @ParameterizedTest(name = "it is done: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOneOwnerOfAJobThatLeftTheSpillWithoutAReplica(boolean isDone) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        owner.publish(10);
+        standby.node.onNote(owner.id, Note.newBuilder().setDiscard(true).build());
+        standby.isFrozen = true;
+        assertThat(owner.work()).hasSize(8);
+        mesh.pass(SECOND);
+        mesh.kill(owner);
+        standby.thaw();
+        standby.worker(GROUP, 0);
+        mesh.pass(2 * SECOND);
+        if (isDone) {
+            MeshNode sidecar = mesh.sidecar("s");
+            assertThat(sidecar.work()).hasSize(2);
+            mesh.kill(sidecar);
+        }
+
+        mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(isDone ? 0 : 2);
+    }
+
+    @ParameterizedTest(name = "its disk is full: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldMergeJobsWithIdsAfterAFreezeOfTheirOwner(boolean isFull) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        mesh.withDisk("b");
+        owner.publish(1, JobHeaders.DEDUP_ID, "x");
+        owner.isFrozen = true;
+        mesh.isolate(owner);
+        mesh.pass(7 * SECOND);
+        if (isFull) {
+            owner.disk.full.add(GROUP);
+        }
+
+        owner.thaw();
+        mesh.connect(owner);
+        if (isFull) {
+            owner.disk.full.clear();
+            mesh.pass(3 * SECOND);
+        }
+
+        assertThat(mesh.open()).isEqualTo(1);
+    }
+
+    @ParameterizedTest(name = "with the verb {0}")
+    @EnumSource(names = {"MOVE", "RETRY"})
+    void shouldStartNoSuccessorThatAKillCouldUndo(JobCommand.Verb verb) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        List<String> jobs = owner.publish(1);
+        JobCommand.Builder command = JobCommand.newBuilder().setVerb(verb).addGroups(GROUP);
+        if (verb == JobCommand.Verb.MOVE) {
+            command.addTargets(JobFixture.OTHER);
+        } else {
+            owner.work(GROUP, Result.FAILED);
+            command.setState(JobState.STATE_FAILED);
+        }
+        owner.worker(verb == JobCommand.Verb.MOVE ? JobFixture.OTHER : GROUP, 1);
+        owner.disk.hangs = true;
+
+        owner.begin(command);
+        mesh.pass(SECOND);
+        assertThat(owner.running()).isEmpty();
+
+        owner.disk.hangs = false;
+        mesh.pass(SECOND);
+        assertThat(owner.running()).isEqualTo(jobs);
+    }
+
+    @ParameterizedTest(name = "the heir returns: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOneOwnerOfJobsThatAnHeirHasSpilledBeforeItWasKilled(boolean returns) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode heir = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        heir.publish(8);
+        MeshNode draining = mesh.withDisk("c");
+        draining.publish(5);
+        mesh.afterInput = node -> heir.isFrozen |=
+                heir.node.open() > 8 && heir.disk.rows(Table.SPILLED_JOBS).size() == 5;
+        mesh.beginDrain(draining);
+        assertThat(heir.node.open()).isEqualTo(13);
+        assertThat(draining.node.open()).isEqualTo(5);
+
+        mesh.disconnect(heir);
+        mesh.pass(SECOND);
+        assertThat(standby.work()).hasSize(5);
+        mesh.kill(heir, draining);
+        if (returns) {
+            mesh.restart(heir);
+        }
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(8);
+    }
+
+    @Test
+    void shouldKeepOneOwnerOfLoadedJobsWhoseSpilledReplicasAreAtAFormerStandby() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode former = mesh.withDisk("c");
+        owner.publish(10);
+        mesh.withDisk("b");
+        mesh.pass(2 * SECOND);
+        former.isFrozen = true;
+        assertThat(owner.work()).hasSize(10);
+
+        former.discardNotesOf(owner);
+        mesh.nodes.remove(owner);
+        former.thaw();
+        mesh.disconnect(owner);
+        mesh.kill(owner);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isZero();
+    }
+}

@@ -1,0 +1,212 @@
+package io.nexusd.core.jobs;
+
+import static io.nexusd.core.jobs.JobFixture.GROUP;
+import static io.nexusd.core.jobs.JobFixture.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobOutcome.Result;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What servers wait for, and what they drop, when they return with their disks. */
+class RestartMeshTest {
+    @Test
+    void shouldAwaitTheReplicasOfAMissingNodeThatHasDoneItsJobs() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode first = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        MeshNode standby = mesh.withDisk("c");
+        first.publish(5);
+        mesh.kill(first);
+        mesh.pass(5 * SECOND);
+        assertThat(taker.work()).hasSize(5);
+        mesh.kill(taker, standby);
+
+        MeshNode returned = mesh.restart(first);
+        returned.worker(GROUP, 5);
+        mesh.pass(4 * SECOND);
+        mesh.restart(standby);
+        mesh.pass(8 * SECOND);
+
+        assertThat(returned.running()).isEmpty();
+        assertThat(mesh.open()).isZero();
+    }
+
+    @Test
+    void shouldAwaitTheStandbyOfAHolderWhoseDiskWasReplaced() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode holder = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        MeshNode third = mesh.withDisk("c");
+        String first = holder.publish(1, JobHeaders.ORDER_KEY, "k").get(0);
+        mesh.kill(holder, standby);
+        mesh.withDisk("a");
+        third.worker(GROUP, 1);
+
+        third.submit("j/later", JobHeaders.ORDER_KEY, "k");
+        mesh.pass(2 * SECOND);
+        mesh.restart(standby);
+        mesh.pass(10 * SECOND);
+
+        assertThat(third.running()).containsExactly(first);
+    }
+
+    @Test
+    void shouldDropOldReplicasWhoseOwnerIsTakenOverAfterTheRestart() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode former = mesh.withDisk("b");
+        MeshNode standby = mesh.withDisk("c");
+        owner.publish(5);
+        mesh.kill(former);
+        mesh.pass(SECOND);
+        mesh.nodes.remove(owner);
+        mesh.restart(former);
+
+        mesh.kill(owner);
+        mesh.withDisk("a");
+        mesh.pass(10 * SECOND);
+
+        assertThat(standby.node.open()).isEqualTo(5);
+        assertThat(mesh.open()).isEqualTo(5);
+    }
+
+    @Test
+    void shouldDropTheReplicasOfANodeThatDrainedWhileItsStandbyWasKilled() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode draining = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        mesh.withDisk("c");
+        draining.publish(5);
+        standby.isFrozen = true;
+        mesh.beginDrain(draining);
+        mesh.kill(standby);
+        mesh.drain(draining);
+
+        mesh.restart(standby);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(5);
+    }
+
+    @ParameterizedTest(name = "it returns: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldAwaitTheRestartOfAnOwnerThatHasRunSinceItsReplicas(boolean returns) {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode first = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        first.publish(5);
+        mesh.kill(first, standby);
+        MeshNode second = mesh.restart(first);
+        mesh.pass(7 * SECOND);
+        long worker = second.worker(GROUP, 1);
+        second.node.members().remove(worker);
+        second.end(Result.DONE, 0);
+        mesh.roomBytes = -1;
+        mesh.restart(standby);
+        mesh.kill(second);
+        mesh.roomBytes = Long.MAX_VALUE;
+        mesh.pass(10 * SECOND);
+
+        if (returns) {
+            mesh.restart(second);
+        }
+        mesh.pass(60 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(returns ? 4 : 5);
+    }
+
+    @Test
+    void shouldAskForARunningJobThatFollowsAnUnclaimedOneOnTheDisk() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode ending = mesh.sidecar("ending");
+        MeshNode staying = mesh.sidecar("staying");
+        ending.worker(GROUP, 30);
+        owner.publish(30);
+        staying.worker(GROUP, 1);
+        List<String> running = owner.publish(1);
+        assertThat(staying.running()).isEqualTo(running);
+        owner.disk.powerOff();
+        mesh.kill(owner, ending);
+
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode back = mesh.restart(owner);
+        mesh.pass(15 * SECOND);
+
+        assertThat(back.work()).hasSize(30).doesNotContainAnyElementsOf(running);
+    }
+
+    @Test
+    void shouldAwaitAMissingHolderWhoseStandbyHasDrainedWithItsKeys() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode holder = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        MeshNode third = mesh.withDisk("c");
+        String first = holder.publish(1, JobHeaders.ORDER_KEY, "k").get(0);
+        mesh.kill(holder, standby, third);
+        MeshNode leaving = mesh.restart(standby);
+        MeshNode staying = mesh.restart(third);
+        mesh.drain(leaving);
+
+        staying.worker(GROUP, 1);
+        staying.submit("j/later", JobHeaders.ORDER_KEY, "k");
+        mesh.pass(10 * SECOND);
+        mesh.restart(holder);
+        mesh.restart(leaving);
+        mesh.pass(10 * SECOND);
+
+        assertThat(staying.running()).containsExactly(first);
+    }
+
+    @Test
+    void shouldWaitForOtherServersAfterASlowStart() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        owner.publish(5);
+        mesh.kill(owner);
+        assertThat(taker.work()).hasSize(5);
+        mesh.nodes.remove(taker);
+        MeshNode sidecar = mesh.sidecar("s");
+        sidecar.worker(GROUP, 5);
+
+        mesh.startMs = 8 * SECOND;
+        mesh.restart(owner);
+        mesh.pass(2 * SECOND);
+
+        assertThat(sidecar.running()).isEmpty();
+    }
+
+    @Test
+    void shouldWaitForTheClaimsOfWorkersAfterASlowStart() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode ending = mesh.sidecar("ending");
+        ending.worker(GROUP, 1);
+        owner.publish(1);
+        mesh.kill(owner, ending);
+        MeshNode other = mesh.sidecar("other");
+        other.worker(GROUP, 1);
+
+        mesh.startMs = 8 * SECOND;
+        mesh.restart(owner);
+        mesh.pass(4 * SECOND);
+        assertThat(other.running()).isEmpty();
+
+        mesh.pass(10 * SECOND);
+        assertThat(other.running()).hasSize(1);
+    }
+}
