@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.RowStates;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
@@ -185,5 +186,27 @@ class OrderedSpillMeshTest {
         standby.census(Census.newBuilder().setAction(Action.PURGE));
         ids = holder.publish(2, ORDER_KEY, "k");
         assertRunInOrder(standby, GROUP);
+    }
+
+    @Test
+    void shouldFetchBesideASidecarThatHasHeldTheKeys() {
+        JobMesh own = new JobMesh();
+        own.rules.declare(JobFixture.GROUP, "");
+        own.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode last = own.server("a");
+        MeshNode sidecar = own.sidecar("s");
+        last.publish(1, JobHeaders.ORDER_KEY, "k");
+        own.drain(last);
+        MeshNode server = own.withDisk("b");
+        own.pass(2 * JobFixture.SECOND);
+        server.publish(40, JobHeaders.ORDER_KEY, "k");
+        assertThat(server.node.store().spilled()).isPositive();
+
+        for (int i = 0; i < 40 && own.open() > 0; i++) {
+            sidecar.work();
+            own.pass(JobFixture.SECOND);
+        }
+
+        assertThat(own.open()).isZero();
     }
 }

@@ -205,9 +205,13 @@ final class SpillFetches {
                     && answers.values().stream()
                             .allMatch(answer -> !answer.getUnsettled()
                                     && NodeId.all(answer.getSourcesList()).stream()
-                                            .allMatch(source -> asked.contains(source)
-                                                    || (peers.isMember(source)
-                                                            && !peers.has(source, Capability.ORDERED_SPILL))));
+                                            .allMatch(source -> asked.contains(source) || neverSpills(source)));
+        }
+
+        private boolean neverSpills(NodeId node) {
+            return peers.isMember(node)
+                    && (!peers.has(node, Capability.ORDERED_SPILL)
+                            || peers.placement().isSidecar(node));
         }
 
         private long least(ToLongFunction<SpillFetched> number) {
