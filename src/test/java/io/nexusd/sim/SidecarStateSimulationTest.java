@@ -7,7 +7,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttQoS;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.admin.RetireRequest;
 import io.nexusd.proto.admin.RetireResponse;
@@ -373,6 +375,28 @@ class SidecarStateSimulationTest {
         sim.run(ofSeconds(10));
 
         MqttDevice returned = sim.mqtt(3);
+        returned.connect("device");
+        sim.untilAsserted(() -> assertThat(returned.texts()).isEqualTo(numbers(0, 5)));
+    }
+
+    @Test
+    void shouldKeepWhatFollowsAFirstFilterThatWasCommittedWithoutAPosition() {
+        Simulation sim = new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(0).set("data.dir", "data").disk().setLatency(ofMillis(20));
+        sim.node(1).set("node.role", "sidecar");
+        sim.up().run(ofSeconds(15));
+        MqttDevice device = sim.mqtt(1);
+        device.connect("device");
+        device.send(MqttMessageBuilders.subscribe()
+                .messageId(1)
+                .addSubscription(MqttQoS.AT_LEAST_ONCE, "t")
+                .build());
+        sim.run(ofMillis(5));
+        sim.isolate(1);
+        sim.node(0).client().publishNumbers("t", 0, 5);
+        sim.run(ofSeconds(10));
+
+        MqttDevice returned = sim.mqtt(0);
         returned.connect("device");
         sim.untilAsserted(() -> assertThat(returned.texts()).isEqualTo(numbers(0, 5)));
     }

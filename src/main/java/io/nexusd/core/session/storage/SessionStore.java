@@ -73,6 +73,9 @@ public final class SessionStore {
     private long firstStartNs;
 
     private Optional<String> shortfall = Optional.empty();
+    /** The last floor, while no session needs it. */
+    private Optional<Position> unstoredFloor = Optional.empty();
+
     private long passedBytes;
     private boolean isNodeChanged;
     /** Null except during the load. */
@@ -155,6 +158,7 @@ public final class SessionStore {
         firstStartNs = System.nanoTime() - (node.uptimeMs() + 1) * 1_000_000;
         writes.onChanged();
         bus.on(Recovery.FLOOR, floor -> {
+            unstoredFloor = Optional.of(floor).filter(any -> journals.isEmpty());
             if (!journals.isEmpty()) {
                 journals.values().forEach(Journal::onFloor);
                 passedBytes = journals.values().stream()
@@ -198,6 +202,11 @@ public final class SessionStore {
     /** Begins to store a session, in place of an earlier one under its key. Without a disk it returns {@link Journal#NONE}. */
     public Journal open(String key) {
         delete(key);
+        if (unstoredFloor.isPresent()) {
+            // It stands in for the position of a session whose first filter is committed before that.
+            change(unstoredFloor, members());
+            unstoredFloor = Optional.empty();
+        }
         return disk == null ? Journal.NONE : add(key);
     }
 
