@@ -91,7 +91,7 @@ public final class Lifecycle {
     /** Follows HAND_OVER: gossip announces that the node leaves, dialer stops dialing, and the application port closes. Sent at most once. */
     @Flow(
             from = LAUNCH,
-            to = {MESH_DIALER, MESH_GOSSIP, CORE_ROUTING, LAUNCH})
+            to = {MESH_DIALER, MESH_GOSSIP, CORE_ROUTING, FRONTEND_ADMIN, LAUNCH})
     public static final Address<Void> LEAVING = new Address<>("lifecycle.leaving");
 
     /** Waits until every accepted publish is routed or the time has passed. */

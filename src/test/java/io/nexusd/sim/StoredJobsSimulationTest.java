@@ -387,4 +387,16 @@ class StoredJobsSimulationTest {
         lone.checkNothingLost();
         assertThat(events).isNotEmpty().noneMatch(SubscriptionEvent.Gap.class::isInstance);
     }
+
+    @Test
+    void shouldReportNoBlockedLoopWhileItsEndWaitsForTheDisk() {
+        Simulation sim = mesh(1, 1).declare("w", "j").up();
+        sim.node(0).disk().stall();
+        sim.publisher(0).publish("j", 1);
+        sim.node(0).drain();
+
+        sim.run(ofSeconds(25));
+
+        assertThat(sim.node(0).log()).noneMatch(line -> line.contains("event loops blocked"));
+    }
 }

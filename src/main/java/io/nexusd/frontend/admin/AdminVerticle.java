@@ -64,6 +64,7 @@ public final class AdminVerticle extends VerticleBase {
     private HttpViews views;
     private OwnSummary summary;
     private ConsoleFrontend console;
+    private boolean hasLeft;
     private List<String> loggedStuck = List.of();
     private boolean publishedReady;
 
@@ -112,6 +113,7 @@ public final class AdminVerticle extends VerticleBase {
             console.endStreams(StatusTexts.DRAINING);
             publishReadiness();
         });
+        bus.on(Lifecycle.LEAVING, () -> hasLeft = true);
         bus.on(Lifecycle.PONG, pong -> watchdog.present(pong.eventLoop()));
         bus.answer(Lifecycle.LIVENESS, () -> Future.succeededFuture(new Lifecycle.Liveness(watchdog.stuck())));
         Inspector inspector =
@@ -160,7 +162,10 @@ public final class AdminVerticle extends VerticleBase {
     }
 
     private void callTheRoll() {
-        watchdog.called();
+        // The loops stop answering while the end of the node waits for its disk.
+        if (!hasLeft) {
+            watchdog.called();
+        }
         onStuck(watchdog.stuck());
         bus.publish(Lifecycle.PING);
         summary.tick();
