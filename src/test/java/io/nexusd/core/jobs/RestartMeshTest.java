@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -208,5 +209,27 @@ class RestartMeshTest {
 
         mesh.pass(10 * SECOND);
         assertThat(other.running()).hasSize(1);
+    }
+
+    @Test
+    void shouldKeepTheReplicasOfJobsThatAFailingDiskLeavesToASidecar() {
+        JobMesh mesh = new JobMesh();
+        mesh.rules.declare(GROUP, "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        MeshNode sidecar = mesh.sidecar("s");
+        List<String> jobs = owner.publish(5);
+        mesh.beginDrain(standby);
+        owner.disk.failure = Optional.of("broken");
+        mesh.beginDrain(owner);
+        mesh.pass(SECOND);
+        assertThat(sidecar.node.open()).isEqualTo(5);
+
+        mesh.kill(owner, standby, sidecar);
+        mesh.withDisk("a");
+        MeshNode returned = mesh.restart(standby);
+        mesh.pass(70 * SECOND);
+
+        assertThat(returned.work()).containsExactlyInAnyOrderElementsOf(jobs);
     }
 }

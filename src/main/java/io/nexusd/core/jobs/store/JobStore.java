@@ -434,11 +434,10 @@ public final class JobStore {
         replicator.onRemoved(job);
     }
 
-    /** As {@link #transfer}, but leaves its row to the next process. */
+    /** As {@link #transfer}, but leaves its row and its replica to the next processes. */
     public void transferCopy(Job job) {
         leftRows++;
         table.close(job, Transition.REMOVE);
-        replicator.onRemoved(job);
     }
 
     /** The number of such rows. */
