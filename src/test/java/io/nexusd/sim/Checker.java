@@ -237,7 +237,8 @@ final class Checker {
     private void checkAccounts(SimNode node) {
         long unaccounted = node.unaccounted();
         if (unaccounted != 0) {
-            // The handler of a deleted job can end at any time, and the number of queued messages is up to a second old.
+            // The handler of a deleted job can end at any time, and the number of queued messages is up to a second
+            // old.
             sim.run(Duration.ofSeconds(1));
             unaccounted = node.unaccounted();
         }

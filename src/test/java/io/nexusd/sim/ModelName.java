@@ -28,7 +28,8 @@ final class ModelName {
     private final Random random;
     private final Publisher publisher;
     private final Set<Publication> received = new HashSet<>();
-    private long lastGapNs; private boolean isInterrupted;
+    private long lastGapNs;
+    private boolean isInterrupted;
 
     /** The moments at which a process has had the name for {@link #VISIT}. */
     private final NavigableSet<Long> visitsNs = new TreeSet<>();
@@ -74,7 +75,8 @@ final class ModelName {
 
     private CompletableFuture<?> come() {
         Application started = sim.application(sim.anyOrder(random));
-        process = started; isInterrupted = false;
+        process = started;
+        isInterrupted = false;
         Subscribe options = Subscribe.to(TOPIC)
                 .durable("model")
                 .awaitInterest(Subscriber.INTEREST_WAIT)
@@ -113,7 +115,10 @@ final class ModelName {
         if (event instanceof SubscriptionEvent.Gap || event instanceof SubscriptionEvent.Dropped) {
             lastGapNs = sim.world.nowNs();
         } else if (event instanceof SubscriptionEvent.Ended) {
-            sim.after(Duration.ZERO, () -> exit(at)); } else if (event instanceof SubscriptionEvent.Interrupted || event instanceof SubscriptionEvent.Resumed) { isInterrupted = event instanceof SubscriptionEvent.Interrupted; }
+            sim.after(Duration.ZERO, () -> exit(at));
+        } else if (event instanceof SubscriptionEvent.Interrupted || event instanceof SubscriptionEvent.Resumed) {
+            isInterrupted = event instanceof SubscriptionEvent.Interrupted;
+        }
     }
 
     private void exit(Application ending) {

@@ -1,6 +1,5 @@
 package io.nexusd.core.cluster;
 
-import java.util.function.Supplier;
 import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Gossip;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +87,8 @@ public final class NoteExchange {
     private boolean isAdvanceScheduled;
     private boolean isPolling;
     private boolean isWoken;
-    private boolean isOnlyTick; private boolean isRestoring;
+    private boolean isOnlyTick;
+    private boolean isRestoring;
 
     public NoteExchange(Vertx vertx, Bus bus, NodeId self, SidecarGate gate, Runnable onAdvanced) {
         this.gate = gate;
@@ -175,7 +176,11 @@ public final class NoteExchange {
         });
     }
 
-    private void tick() { if (isRestoring) { return; } scheduleAdvance();
+    private void tick() {
+        if (isRestoring) {
+            return;
+        }
+        scheduleAdvance();
         for (Protocol protocol : protocols) {
             try {
                 protocol.tick();
@@ -263,7 +268,11 @@ public final class NoteExchange {
     }
 
     private void advance() {
-        isAdvanceScheduled = false; if (isRestoring) { return; } isOnlyTick = !isWoken;
+        isAdvanceScheduled = false;
+        if (isRestoring) {
+            return;
+        }
+        isOnlyTick = !isWoken;
         isWoken = false;
         boolean waits = false;
         for (Protocol protocol : protocols) {

@@ -123,7 +123,9 @@ public final class Adoption {
             return;
         }
         twins.onReplicas(owner, jobs);
-        long allowed = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes() + (note.getReceipt() == 0 ? 0 : SUBMITTED_BYTES);
+        long allowed = (long) (backlogBytes * COPIED_BACKLOGS)
+                + copies.idBytes()
+                + (note.getReceipt() == 0 ? 0 : SUBMITTED_BYTES);
         List<Job> returned = returnedBy(owner, jobs);
         long freed =
                 returned.stream().mapToLong(job -> Job.bytes(job.message())).sum();

@@ -99,10 +99,12 @@ class AdoptionTest extends DispatchFixture {
         NodeId owner = server("b");
 
         assertThat(copy(owner, job())).isFalse();
-        assertThat(copy(owner, Copy.newBuilder().setReceipt(1), job()).getAccepted()).isTrue();
+        assertThat(copy(owner, Copy.newBuilder().setReceipt(1), job()).getAccepted())
+                .isTrue();
     }
 
-    @Test void shouldNeedAnotherStandbyUnlessItsDiskIsTheOnlyOther() {
+    @Test
+    void shouldNeedAnotherStandbyUnlessItsDiskIsTheOnlyOther() {
         copy(peer);
         assertThat(adoption.keepsNeededCopies(owner -> true)).isFalse();
         copy(peer, job);
