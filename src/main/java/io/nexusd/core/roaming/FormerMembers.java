@@ -19,12 +19,15 @@ final class FormerMembers {
     /** The time for which the origin log is kept for the sessions of members that are down. */
     private static final long PEAK_NS = TimeUnit.DAYS.toNanos(1);
 
+    private static final long MEETING_NS = 250_000_000L;
+
     private final NotePeers peers;
     private final long startedNs;
     private int count;
     private int peak;
     private long peakNs;
     private long confirmedNs;
+    private long missedNs;
     private boolean areBack;
 
     FormerMembers(NotePeers peers, Roaming.Members stored) {
@@ -33,13 +36,21 @@ final class FormerMembers {
         peak = stored.peak();
         startedNs = peers.clock().nowNs();
         confirmedNs = startedNs;
+        missedNs = startedNs - MEETING_NS;
         peakNs = startedNs;
     }
 
     /** Whether some are still expected. */
     boolean areMissing() {
-        areBack = areBack || present() >= count || peers.clock().nowNs() - startedNs >= EXPECTED_NS;
+        long nowNs = peers.clock().nowNs();
+        areBack = areBack || present() >= count || nowNs - startedNs >= EXPECTED_NS;
+        missedNs = areBack ? missedNs : nowNs;
         return !areBack;
+    }
+
+    /** The same for another node, which meets the last of them a moment after this one. */
+    boolean mayBeMissingElsewhere() {
+        return areMissing() || peers.clock().nowNs() - missedNs < MEETING_NS;
     }
 
     /** To be called about once a second. Returns the number to store, if it has changed. */

@@ -788,7 +788,7 @@ public final class RoamingNode {
                 && storedFor.isEmpty()
                 && former != null
                 && peers.placement().isBelow(asked.by())
-                && former.areMissing()) {
+                && former.mayBeMissingElsewhere()) {
             // A node without a disk does not know that servers have yet to return.
             return false;
         }
