@@ -358,8 +358,7 @@ final class RandomRun {
         Publisher publisher = sim.publisher(sim.nodes().indexOf(node));
         switch (random.nextInt(4)) {
             case 0 -> publisher.retain(STATE + publisher.name());
-            // The node has announced no such topic.
-            case 1 -> publisher.publish("news/" + publisher.name(), 3);
+            case 1 -> publisher.publish("news/0", 3);
             default -> publisher.publish(UNATTENDED, 3);
         }
         awaitAnswers(publisher);
