@@ -374,7 +374,7 @@ public final class JobNode {
         volumes.begin(restoration.generation());
     }
 
-    /** The waits for workers and other volumes begin anew, since none could reach this node while it read its directory. */
+    /** Restarts the timeouts for claims and for other volumes. The node was unreachable while it read its data directory. */
     public void onStarted() {
         grants.claims().onRestart(volumes.workers());
         volumes.onStarted();

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The replicas that an earlier process of this node had in memory, and its own jobs that another node has taken over. They are deleted when
@@ -114,6 +115,14 @@ final class FoundReplicas {
 
     Collection<StoredReplicas> all() {
         return byKey.values();
+    }
+
+    /** The replicas with ids or ordered jobs whose volume this process has not met. */
+    Stream<StoredReplicas> withheldKeys(VolumeTable volumes) {
+        return all().stream().filter(replicas -> {
+            Volume volume = volumes.get(replicas.getVolume());
+            return replicas.getHasKeys() && volume != null && !volume.wasSeen;
+        });
     }
 
     void delete(Predicate<StoredReplicas> isObsolete) {

@@ -8,7 +8,6 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Sighting;
-import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.jobs.VolumeHello;
 import io.nexusd.proto.jobs.VolumeNote;
 import io.nexusd.proto.notes.Wire.Note;
@@ -126,7 +125,9 @@ final class Greetings {
                         .orElse(0L))
                 .setReplicated(isReplicated() || byMember.get(member).getReplicated())
                 .setStranding(peers.isDraining(peers.self())
-                        && (!isMemoryStored(replication::isStored) || singleCopies.getAsLong() > 0 || hasKeysOfUnmet()))
+                        && (!isMemoryStored(replication::isStored)
+                                || singleCopies.getAsLong() > 0
+                                || found.withheldKeys(volumes).findAny().isPresent()))
                 .setRetiring(peers.isRetiring())
                 .setFailing(disk.isFailing())
                 .setReliesOnYou(volume.filter(known -> known.row.getHasReplicas() && hasOtherDisk(member))
@@ -137,14 +138,6 @@ final class Greetings {
             peers.send(
                     member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));
         }
-    }
-
-    /** Whether this directory has the replicas of keys whose holder is missing. */
-    private boolean hasKeysOfUnmet() {
-        return found.all().stream()
-                .filter(StoredReplicas::getHasKeys)
-                .map(replicas -> volumes.get(replicas.getVolume()))
-                .anyMatch(volume -> volume != null && !volume.wasSeen);
     }
 
     private boolean isMemoryStored(BooleanSupplier hasStandbyStored) {

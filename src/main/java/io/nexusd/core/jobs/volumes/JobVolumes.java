@@ -355,8 +355,8 @@ public final class JobVolumes implements Replication.Volumes {
     }
 
     /**
-     * The processes of the volumes that this node goes on without. If it has seen one end whose directory may return, that is an exception, and so
-     * are the earlier ones if jobs or keys were left there.
+     * The processes of the volumes that this node does not wait for. It still waits for a process that it saw end, unless the volume was replaced.
+     * If that process left jobs or keys behind, it waits for all processes of the volume.
      */
     public Stream<String> dismissed() {
         return volumes.all().stream()
@@ -382,11 +382,8 @@ public final class JobVolumes implements Replication.Volumes {
 
     /** Whether this node has ids or ordered jobs of an owner on its disk and has not met its volume since. */
     public boolean withholdsKeysOf(NodeId owner) {
-        return found.all().stream()
-                .anyMatch(replicas -> replicas.getHasKeys()
-                        && replicas.getOwner().equals(owner.value())
-                        && volumes.get(replicas.getVolume()) != null
-                        && !volumes.get(replicas.getVolume()).wasSeen);
+        return found.withheldKeys(volumes)
+                .anyMatch(replicas -> replicas.getOwner().equals(owner.value()));
     }
 
     /** An owner that has run since may have finished or deleted these jobs. Unless this node was its standby, it gets the time for a restart. */
