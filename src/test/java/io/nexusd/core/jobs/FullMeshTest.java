@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,13 @@ class FullMeshTest {
     private static final int JOB_BYTES = 130 * 1024;
     private static final int BACKLOG_JOBS = 24;
 
+    private final JobMesh mesh = new JobMesh();
+
+    @BeforeEach
+    void declare() {
+        mesh.rules.declare(GROUP, "");
+    }
+
     static LongStream seeds() {
         return Seeds.of(60);
     }
@@ -32,8 +40,6 @@ class FullMeshTest {
     @MethodSource("seeds")
     void shouldReplicateAllJobsThatFitIntoTheBacklogs(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
         mesh.roomBytes = mesh.rules.backlogBytes * 12 / 5;
         int size = random.nextInt(3, 6);
@@ -70,8 +76,6 @@ class FullMeshTest {
 
     @Test
     void shouldOfferNoSurplusToASidecar() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
         mesh.roomBytes = mesh.rules.backlogBytes * 12 / 5;
         List.of("a", "b", "c").forEach(name -> mesh.server(name).jobBytes = JOB_BYTES);
@@ -88,8 +92,6 @@ class FullMeshTest {
     @ParameterizedTest(name = "ordered: {0}, the heir loses its disk: {1}")
     @CsvSource({"false,false", "false,true", "true,false", "true,true"})
     void shouldKeepTwoDisksWhenADrainingNodeHasNoRoomForReplicas(boolean isOrdered, boolean isLost) {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode draining = mesh.withDisk("a");
         MeshNode heir = mesh.withDisk("b");
         List<String> jobs = isOrdered ? draining.publish(5, JobHeaders.ORDER_KEY, "k") : draining.publish(5);
@@ -114,8 +116,6 @@ class FullMeshTest {
     @ParameterizedTest
     @ValueSource(ints = {BACKLOG_JOBS * 3 / 4, BACKLOG_JOBS, 2 * BACKLOG_JOBS})
     void shouldKeepOneOwnerOfFullBacklogsOnDisksAfterAPartition(int jobsEach) {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
         mesh.roomBytes = mesh.rules.backlogBytes * 12 / 5;
         List.of("a", "b").forEach(name -> mesh.withDisk(name).jobBytes = JOB_BYTES);
@@ -133,8 +133,6 @@ class FullMeshTest {
 
     @Test
     void shouldHaveADoubledBacklogSpilledWhoseReplicasKeepOwnRowsOut() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
         MeshNode lost = mesh.withDisk("a");
         MeshNode taker = mesh.withDisk("b");
@@ -153,8 +151,6 @@ class FullMeshTest {
 
     @Test
     void shouldConfirmTheJobsOfADrainingNodeWhoseDiskFails() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode draining = mesh.withDisk("a");
         MeshNode heir = mesh.withDisk("b");
         draining.publish(5);
@@ -168,8 +164,6 @@ class FullMeshTest {
 
     @Test
     void shouldReplicateAMoveAtAStandbyWithoutRoom() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         List<String> jobs = owner.publish(5);
@@ -187,8 +181,6 @@ class FullMeshTest {
 
     @Test
     void shouldKeepThePartialSnapshotOfAnOwnerThatHasEndedUnnoticed() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
         MeshNode silent = mesh.server("a");
         silent.jobBytes = JOB_BYTES;

@@ -11,6 +11,7 @@ import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,10 +19,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job keeps one owner when a fault interrupts its move to another node, table or group. */
 class OneOwnerMeshTest {
+    private final JobMesh mesh = new JobMesh();
+
+    @BeforeEach
+    void declare() {
+        mesh.rules.declare(GROUP, "");
+    }
+
     @Test
     void shouldMergeJobsWhoseTakerHasEndedDuringThePartition() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode origin = mesh.server("a");
         MeshNode taker = mesh.server("b");
         mesh.server("c");
@@ -41,8 +47,6 @@ class OneOwnerMeshTest {
 
     @Test
     void shouldKeepOneOwnerWhenAnHeirIsKilledBeforeItsAnswer() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode draining = mesh.withDisk("a");
         MeshNode heir = mesh.withDisk("b");
         MeshNode standby = mesh.withDisk("c");
@@ -66,8 +70,6 @@ class OneOwnerMeshTest {
     @ParameterizedTest(name = "it is done: {0}")
     @ValueSource(booleans = {false, true})
     void shouldKeepOneOwnerOfAJobThatLeftTheSpillWithoutAReplica(boolean isDone) {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
         MeshNode owner = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
@@ -95,8 +97,6 @@ class OneOwnerMeshTest {
     @ParameterizedTest(name = "its disk is full: {0}")
     @ValueSource(booleans = {false, true})
     void shouldMergeJobsWithIdsAfterAFreezeOfTheirOwner(boolean isFull) {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         mesh.withDisk("b");
         owner.publish(1, JobHeaders.DEDUP_ID, "x");
@@ -120,8 +120,6 @@ class OneOwnerMeshTest {
     @ParameterizedTest(name = "with the verb {0}")
     @EnumSource(names = {"MOVE", "RETRY"})
     void shouldStartNoSuccessorThatAKillCouldUndo(JobCommand.Verb verb) {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         List<String> jobs = owner.publish(1);
         JobCommand.Builder command = JobCommand.newBuilder().setVerb(verb).addGroups(GROUP);
@@ -146,8 +144,6 @@ class OneOwnerMeshTest {
     @ParameterizedTest(name = "the heir returns: {0}")
     @ValueSource(booleans = {false, true})
     void shouldKeepOneOwnerOfJobsThatAnHeirHasSpilledBeforeItWasKilled(boolean returns) {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
         MeshNode heir = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
@@ -174,8 +170,6 @@ class OneOwnerMeshTest {
 
     @Test
     void shouldKeepOneOwnerOfLoadedJobsWhoseSpilledReplicasAreAtAFormerStandby() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
         MeshNode owner = mesh.withDisk("a");
         MeshNode former = mesh.withDisk("c");

@@ -8,16 +8,22 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What servers wait for, and what they drop, when they return with their disks. */
 class RestartMeshTest {
+    private final JobMesh mesh = new JobMesh();
+
+    @BeforeEach
+    void declare() {
+        mesh.rules.declare(GROUP, "");
+    }
+
     @Test
     void shouldAwaitTheReplicasOfAMissingNodeThatHasDoneItsJobs() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode first = mesh.withDisk("a");
         MeshNode taker = mesh.withDisk("b");
         MeshNode standby = mesh.withDisk("c");
@@ -39,8 +45,6 @@ class RestartMeshTest {
 
     @Test
     void shouldAwaitTheStandbyOfAHolderWhoseDiskWasReplaced() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode holder = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         MeshNode third = mesh.withDisk("c");
@@ -59,8 +63,6 @@ class RestartMeshTest {
 
     @Test
     void shouldDropOldReplicasWhoseOwnerIsTakenOverAfterTheRestart() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         MeshNode former = mesh.withDisk("b");
         MeshNode standby = mesh.withDisk("c");
@@ -80,8 +82,6 @@ class RestartMeshTest {
 
     @Test
     void shouldDropTheReplicasOfANodeThatDrainedWhileItsStandbyWasKilled() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode draining = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         mesh.withDisk("c");
@@ -100,8 +100,6 @@ class RestartMeshTest {
     @ParameterizedTest(name = "it returns: {0}")
     @ValueSource(booleans = {false, true})
     void shouldAwaitTheRestartOfAnOwnerThatHasRunSinceItsReplicas(boolean returns) {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode first = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         first.publish(5);
@@ -127,8 +125,6 @@ class RestartMeshTest {
 
     @Test
     void shouldAskForARunningJobThatFollowsAnUnclaimedOneOnTheDisk() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         MeshNode ending = mesh.sidecar("ending");
         MeshNode staying = mesh.sidecar("staying");
@@ -149,8 +145,6 @@ class RestartMeshTest {
 
     @Test
     void shouldAwaitAMissingHolderWhoseStandbyHasDrainedWithItsKeys() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode holder = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         MeshNode third = mesh.withDisk("c");
@@ -172,8 +166,6 @@ class RestartMeshTest {
 
     @Test
     void shouldWaitForOtherServersAfterASlowStart() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         MeshNode taker = mesh.withDisk("b");
         owner.publish(5);
@@ -192,8 +184,6 @@ class RestartMeshTest {
 
     @Test
     void shouldWaitForTheClaimsOfWorkersAfterASlowStart() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         MeshNode ending = mesh.sidecar("ending");
         ending.worker(GROUP, 1);
@@ -213,8 +203,6 @@ class RestartMeshTest {
 
     @Test
     void shouldKeepTheReplicasOfJobsThatAFailingDiskLeavesToASidecar() {
-        JobMesh mesh = new JobMesh();
-        mesh.rules.declare(GROUP, "");
         MeshNode owner = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         MeshNode sidecar = mesh.sidecar("s");
