@@ -245,7 +245,7 @@ final class Causes {
                 && timeline.any(
                         span -> reach.isPartition(span)
                                 && device.machines.stream().anyMatch(span::touches),
-                        late.sentNs - REDIAL_NS,
+                        late.sentNs,
                         arrivalNs);
     }
 
