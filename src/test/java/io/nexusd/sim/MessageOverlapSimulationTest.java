@@ -462,4 +462,30 @@ class MessageOverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldDeliverWhatALogHasBeforeWhatAMergedSessionHasStored() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(1).set("data.dir", "data");
+        sim.select(0, 2).forEach(node -> node.set("node.role", "sidecar"));
+        MqttDevice device = sim.up().mqtt(0);
+        device.connect("device");
+        device.subscribe("t");
+        sim.run(ofSeconds(1));
+        sim.node(2).client().publish("t", "before the cut");
+        Fault cut = sim.isolate(0);
+        sim.run(ofSeconds(7));
+        sim.node(1).kill();
+        sim.run(ofSeconds(6));
+        sim.node(2).client().publish("t", "in the log");
+        sim.node(1).start();
+        sim.run(ofSeconds(1));
+        sim.node(2).client().publish("t", "stored");
+        sim.slow(sim.select(0), sim.select(2), Duration.ofMillis(20));
+
+        cut.end();
+
+        sim.await("all messages", () -> device.texts().size() == 3);
+        assertThat(device.texts()).containsExactly("before the cut", "in the log", "stored");
+    }
 }

@@ -141,6 +141,12 @@ public final class Lanes {
         return !lanes.isEmpty() && lanes.values().stream().anyMatch(lane -> lane.state != State.AWAY);
     }
 
+    /** Whether the log of a message is being read, and has not been read up to it. */
+    public boolean isBehind(Envelope message) {
+        Lane lane = lanes.get(message.source());
+        return lane != null && lane.state == State.BEHIND && lane.through < message.number();
+    }
+
     /** Whether a live message would overtake earlier ones of its origin. The lane reads it later. */
     public boolean isPremature(Envelope message) {
         Lane lane = lanes.isEmpty() ? null : lanes.get(message.source());

@@ -94,7 +94,7 @@ public final class HeldSubscription {
             QueuedMessage own = new QueuedMessage(envelope, 0, QueuedMessage.Kind.LIVE, true, nowNs);
             // Even a message behind the position may come again: the log of an origin that returns is read from its
             // absence on.
-            mailbox.addEarly(journal.isOn() ? journal.share(own) : own);
+            mailbox.addMerged(journal.isOn() ? journal.share(own) : own);
         }
         SubscriberSink sink = session.sink();
         mailbox.sortPassed(Comparator.comparingLong(

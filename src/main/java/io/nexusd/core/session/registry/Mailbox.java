@@ -150,6 +150,16 @@ public final class Mailbox {
         }
     }
 
+    /** Adds a message of another copy of the session. It waits for the earlier ones of a log that is being read. */
+    public void addMerged(QueuedMessage message) {
+        if (catchUp.willMerge(message.envelope()) && queue.offerIfRoom(message)) {
+            catchUp.onStored(message.envelope());
+            meters.targets(1);
+        } else {
+            addEarly(message);
+        }
+    }
+
     /** Skips a message if it comes from a log or a link, because the subscription has it already. */
     public void anticipate(Envelope message) {
         catchUp.anticipate(message);

@@ -446,6 +446,14 @@ public final class CatchUp {
         storedThrough = Math.max(storedThrough, message.number());
     }
 
+    /** Whether a message that is queued now gets its place among those that a log is about to yield. */
+    public boolean willMerge(Envelope message) {
+        return cursor != null
+                && !anticipates(message)
+                && cursor.from(message.source()) < message.number()
+                && (state.isReplay() || lanes.isBehind(message));
+    }
+
     /** Whether a message is left to a log that is out of reach. A stored one is not, because that log may never return. */
     private boolean awaitsLog(Envelope message) {
         if (!lanes.isPremature(message)) {
