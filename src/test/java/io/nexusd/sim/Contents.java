@@ -67,11 +67,7 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
     private static boolean isReleased(Simulation sim, Daemon holder, NodeId owner) {
         return sim.daemons.values().stream()
                 .filter(daemon -> daemon.hasId(owner.value()))
-                .flatMap(daemon -> Stores.of(daemon.host, "JobStore").stream())
-                .map(store -> field(field(store, "replicator"), "standby"))
-                .anyMatch(standby -> (boolean) field(standby, "areFormerReleased")
-                        && ((Set<?>) field(standby, "former"))
-                                .contains(holder.node().id()));
+                .anyMatch(daemon -> daemon.storeWatch.hasReleased(holder));
     }
 
     static Set<Object> sessions(Daemon daemon) {

@@ -35,7 +35,7 @@ final class Daemon {
     final Host host;
     final long startNs;
     private final Simulation sim;
-    private final StoreWatch storeWatch;
+    final StoreWatch storeWatch;
     private final Future<Node> started;
     private Timeline.Span draining;
 
