@@ -25,6 +25,10 @@ import java.util.stream.Stream;
 public final class FakeDisk implements JobDisk {
     public boolean isOn = true;
     public boolean hangs;
+
+    /** The tables that cannot be read. */
+    public final Set<Table> unreadable = new HashSet<>();
+
     public Optional<String> failure = Optional.empty();
     /** The groups whose shares are full; the empty name stands for replicas. */
     public final Set<String> full = new HashSet<>();
@@ -164,7 +168,8 @@ public final class FakeDisk implements JobDisk {
         List<Row> page = of(table, key).tailMap(afterNumber, false).values().stream()
                 .limit(3)
                 .toList();
-        callbacks.add(() -> reply.accept(Optional.of(page).filter(rows -> !isFailing())));
+        callbacks.add(
+                () -> reply.accept(Optional.of(page).filter(rows -> !isFailing() && !unreadable.contains(table))));
     }
 
     @Override

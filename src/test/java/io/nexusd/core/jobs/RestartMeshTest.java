@@ -4,8 +4,12 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.JobCodec;
 import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.notes.Wire;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -219,5 +223,34 @@ class RestartMeshTest {
         mesh.pass(70 * SECOND);
 
         assertThat(returned.work()).containsExactlyInAnyOrderElementsOf(jobs);
+    }
+
+    @Test
+    void shouldAdoptStoredReplicasOfJobsThatAnotherVolumeHasRemoved() {
+        MeshNode first = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("c");
+        first.publish(1);
+        mesh.kill(first, standby);
+        standby.disk.unreadable.add(Table.JOB_REPLICAS);
+        MeshNode second = mesh.restart(standby);
+        MeshNode owner = mesh.withDisk("b");
+        owner.publish(5);
+        List<JobOutcome> removals = owner.node.store().all().stream()
+                .map(job -> new JobOutcome(job.id, Result.DONE))
+                .toList();
+        mesh.kill(owner, second);
+        MeshNode adopter = mesh.restart(second);
+
+        // The first volume says so if it returns with rows of these jobs, and learns that they were taken over.
+        Wire.Copy.Builder copy = Wire.Copy.newBuilder()
+                .setVolume(first.id.value())
+                .addAllOutcomes(JobCodec.encodeOutcomes(removals, 0).getOutcomesList());
+        adopter.node.onNote(
+                mesh.withDisk("d").id, Wire.Note.newBuilder().setCopy(copy).build());
+        adopter.disk.unreadable.clear();
+        mesh.skip(JobFixture.HOUR);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(6);
     }
 }

@@ -36,7 +36,10 @@ final class FoundReplicas {
     private static final int PAGE_BYTES = 512 * 1024;
     private static final int MAX_REMOVED = 32_768;
     private static final int MAX_TAKERS = 32;
-    private static final int ENTRY_BYTES = 128;
+    private static final int ENTRY_BYTES = 224;
+
+    /** Says nothing about the replicas of other volumes, since the job may have moved there. */
+    private record Removed(String volume, JobId job) {}
 
     private final JobParts parts;
     private final JobDisk disk;
@@ -44,7 +47,7 @@ final class FoundReplicas {
     private final Adoption adoption;
     private final Map<String, StoredReplicas> byKey = new LinkedHashMap<>();
     /** The jobs from before this process that their owner has removed since. With more rows than memory, it may never have newer replicas of all. */
-    private final Set<JobId> removed = BoundedMap.newSet(MAX_REMOVED);
+    private final Set<Removed> removed = BoundedMap.newSet(MAX_REMOVED);
 
     /** The questions of returning owners. They would load the jobs that are being adopted, so they get their answers afterwards. */
     private final Map<NodeId, Wire.Note> questions = new LinkedHashMap<>();
@@ -151,7 +154,7 @@ final class FoundReplicas {
             JobCodec.decodeOutcomes(note.getOutcomesList(), 0).stream()
                     .filter(outcome -> outcome.result() == JobOutcome.Result.DONE
                             && outcome.job().number() < startedAt)
-                    .forEach(outcome -> removed.add(outcome.job()));
+                    .forEach(outcome -> removed.add(new Removed(note.getVolume(), outcome.job())));
         }
     }
 
@@ -206,10 +209,11 @@ final class FoundReplicas {
         long nowNs = parts.peers().clock().nowNs();
         row = page.isEmpty() ? 0 : page.get(page.size() - 1).number();
         if (!hasAllJobs) {
+            String volume = byKey.get(adopting).getVolume();
             adoption.adoptStored(page.stream()
                     .filter(one -> one.message().isPresent())
                     .map(rows::job)
-                    .filter(job -> !removed.contains(job.id()))
+                    .filter(job -> !removed.contains(new Removed(volume, job.id())))
                     .toList());
             disk.delete(Table.JOB_REPLICAS, adopting, 0, row);
             hasAllJobs = page.isEmpty();
