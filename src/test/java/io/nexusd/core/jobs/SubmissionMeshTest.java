@@ -392,4 +392,18 @@ class SubmissionMeshTest {
         assertThat(back.work()).containsExactlyInAnyOrderElementsOf(jobs);
         assertThat(alone.open()).isZero();
     }
+
+    @Test
+    void shouldWithdrawAnInheritedJobWhoseSubmissionItRefuses() {
+        mesh.rules.minCopies = 2;
+        sidecar.node.setRules(mesh.rules.get());
+        owner.disk.hangs = true;
+        List<Acceptance> answer = sidecar.submit("j/1");
+        assertThat(standby.replicas()).isOne();
+
+        mesh.kill(owner);
+
+        assertThat(reason(sidecar.await(answer))).isEqualTo(Intake.NO_STANDBY);
+        assertThat(mesh.open()).isZero();
+    }
 }

@@ -4,6 +4,7 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.context.JobRules;
+import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.keys.KeyClaim;
@@ -174,6 +175,9 @@ public final class Submitted {
         /** By order key, the verdict on its first job that was not taken. The later ones get the same. */
         private final Map<String, Verdict> stopped = new HashMap<>();
 
+        /** The jobs that this node had before. */
+        private final List<JobId> known = new ArrayList<>(0);
+
         private final long withdrawalsBefore = withdrawals;
         private long row;
 
@@ -230,6 +234,7 @@ public final class Submitted {
             boolean isKnown = store.get(job.id()) != null;
             if (isKnown) {
                 store.keep(store.get(job.id()));
+                known.add(job.id());
             }
             return isKnown;
         }
@@ -334,6 +339,7 @@ public final class Submitted {
                 entries.forEach(ids::remove);
                 submissions.forEach(submission -> raiseMark(submission.getSequence(), false));
                 withdrawals++;
+                withdrawKnown();
             }
             for (int i = 0; i < submissions.size(); i++) {
                 boolean reliesOnEarlier =
@@ -349,6 +355,14 @@ public final class Submitted {
             verdicts.setCopies(outcome.copies().nodes())
                     .setDisks(outcome.copies().disks());
             batch.pace(this::answer);
+        }
+
+        /** The sender turns to another server with a keyless job, which would run at both. */
+        private void withdrawKnown() {
+            known.stream()
+                    .map(store::get)
+                    .filter(job -> !isKeyed && job != null && job.state() != Job.State.LEASED && !job.isLeaving())
+                    .forEach(job -> store.drop(job, Removal.UNCONFIRMED));
         }
 
         void answer() {
