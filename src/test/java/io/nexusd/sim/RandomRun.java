@@ -356,13 +356,18 @@ final class RandomRun {
                 ? Optional.of(sim.slow(List.of(node), others, ofMillis(random.nextInt(20, 300))))
                 : Optional.empty();
         Publisher publisher = sim.publisher(sim.nodes().indexOf(node));
-        switch (random.nextInt(4)) {
+        int kind = random.nextInt(4);
+        switch (kind) {
             case 0 -> publisher.retain(STATE + publisher.name());
             case 1 -> publisher.publish("news/0", 3);
             default -> publisher.publish(UNATTENDED, 3);
         }
         awaitAnswers(publisher);
         delay.ifPresent(Fault::end);
+        if (delay.isPresent() && kind == 1) {
+            // The kernel of a killed process would still deliver the announcement.
+            others.forEach(other -> sim.resetConnections(node, other));
+        }
         return node.daemon();
     }
 
