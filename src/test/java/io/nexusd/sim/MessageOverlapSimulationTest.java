@@ -488,4 +488,23 @@ class MessageOverlapSimulationTest {
         sim.await("all messages", () -> device.texts().size() == 3);
         assertThat(device.texts()).containsExactly("before the cut", "in the log", "stored");
     }
+
+    @Test
+    void shouldServeAnInheritedLogThatArrivesBeforeTheGreetingOfItsSender() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
+        Subscriber subscriber = sim.up().subscriber("t", 0);
+        // The drain of its node waits for an heir.
+        sim.mqtt(1).connect("device");
+        sim.node(0).kill();
+        sim.run(ofSeconds(6));
+        sim.publisher(2).publish("t", 3).awaitConfirmed().application().close();
+        sim.node(2).stop();
+        sim.node(1).drain();
+        sim.run(ofSeconds(1));
+
+        sim.node(0).start();
+
+        sim.await("the messages", () -> subscriber.messages().size() == 3);
+    }
 }

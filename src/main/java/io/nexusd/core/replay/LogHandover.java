@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -171,6 +172,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         if (parcel.logs().contains(logs.own())) {
             heirsOfOwn.add(receiver);
         }
+        origins.news().introduce(receiver, inheritedIn(parcel));
         Deque<Iterator<Bequest>> sources = new ArrayDeque<>();
         if (!parcel.attachment().isEmpty()) {
             sources.add(parcel.attachment().iterator());
@@ -204,6 +206,14 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
                 return new Transfer.Piece(List.of(note), bytes == 0 ? PART_BYTES / 8 : bytes);
             }
         };
+    }
+
+    private List<Origin> inheritedIn(Parcel parcel) {
+        return logs.inherited().entrySet().stream()
+                .filter(log -> parcel.logs().contains(log.getValue()))
+                .map(log -> origins.get(log.getKey()))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     @Override

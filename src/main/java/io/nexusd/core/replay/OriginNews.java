@@ -104,6 +104,15 @@ final class OriginNews {
                         : ownStatus(Occasion.INTRODUCTION));
     }
 
+    /** Precedes the logs of origins on their way to an heir, which may not have been greeted yet and cannot serve a log without its origin. */
+    void introduce(NodeId heir, List<Origin> bequeathed) {
+        if (!bequeathed.isEmpty()) {
+            peers.send(
+                    heir,
+                    status(Occasion.NEWS, bequeathed.stream().map(this::fact).toList()));
+        }
+    }
+
     /** False if {@link #brief} has nothing for any member. */
     boolean mayBrief() {
         return briefings.mayHaveAny();
