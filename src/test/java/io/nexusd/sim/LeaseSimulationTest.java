@@ -50,6 +50,13 @@ class LeaseSimulationTest {
         desk = new JobDesk(sim.up(), 2);
     }
 
+    private void startOneServer() {
+        sim = JobDesk.mesh(8, 3, false).set("jobs.groups", "w/j/#");
+        sim.node(0).set("data.dir", "data");
+        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
+        desk = new JobDesk(sim.up(), 0);
+    }
+
     private void put(String text, String key) {
         sim.node(0)
                 .client()
@@ -119,10 +126,7 @@ class LeaseSimulationTest {
     @ParameterizedTest(name = "{0}, worker at {1}")
     @CsvSource({"drain, 1", "kill, 1", "drain, 0", "kill, 0"})
     void shouldLeaveThemThereWhenTheOnlyServerRestarts(String how, int ofWorker) {
-        sim = JobDesk.mesh(8, 3, false).set("jobs.groups", "w/j/#");
-        sim.node(0).set("data.dir", "data");
-        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar"));
-        desk = new JobDesk(sim.up(), 0);
+        startOneServer();
         worker(ofSeconds(45), ofWorker);
         putThree();
         worker(ofSeconds(1), 2);
@@ -431,5 +435,19 @@ class LeaseSimulationTest {
         sim.run(ofSeconds(60));
 
         assertThat(runs).containsExactly("start job", "end job");
+    }
+
+    @ParameterizedTest(name = "jobs of {0} s")
+    @ValueSource(ints = {10, 120})
+    void shouldKeepClaimsThroughALongAbsenceOfTheOnlyServer(int seconds) {
+        startOneServer();
+        worker(ofSeconds(seconds), 0, 1);
+        putThree();
+
+        sim.node(0).kill();
+        sim.run(ofSeconds(100));
+        sim.node(0).start();
+
+        assertThatEachRanOnceInOrder();
     }
 }

@@ -46,7 +46,7 @@ public final class LeaseCalls {
         private final int size;
         private final long claimant;
         private final Consumer<LeaseVerdict> reply;
-        private final long untilNs = peers.clock().nowNs() + TIMEOUT_NS;
+        private long untilNs = peers.clock().nowNs() + TIMEOUT_NS;
 
         /** The serials of the requests that are not answered. */
         private final Map<NodeId, Long> asked = new HashMap<>();
@@ -210,7 +210,12 @@ public final class LeaseCalls {
             return false;
         }
         long nowNs = peers.clock().nowNs();
+        boolean lacksServer = peers.placement().lacksServer();
         for (Call call : List.copyOf(calls)) {
+            if (lacksServer && call.claimant != NO_WORKER) {
+                // No caller waits, and nobody else can tell the server on its return that the job has run.
+                call.untilNs = nowNs + TIMEOUT_NS;
+            }
             if (call.untilNs - nowNs <= 0
                     || (call.claimant != NO_WORKER
                             && workers.find(call.claimant).isEmpty())) {
