@@ -8,6 +8,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
@@ -187,5 +188,24 @@ class OneOwnerMeshTest {
         mesh.pass(10 * SECOND);
 
         assertThat(mesh.open()).isZero();
+    }
+
+    @Test
+    void shouldNotCarryOutAMoveThatHasWaitedThroughAFreeze() {
+        MeshNode frozen = mesh.server("a");
+        MeshNode taker = mesh.server("b");
+        List<String> jobs = frozen.publish(5);
+        frozen.isFrozen = true;
+        JobProgress progress = taker.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.MOVE)
+                .addGroups(GROUP)
+                .addTargets(JobFixture.OTHER));
+        assertThat(progress.getSilentNodesList()).containsExactly("a");
+        mesh.pass(2 * SECOND);
+
+        frozen.thaw();
+        mesh.pass(2 * SECOND);
+
+        assertThat(taker.work()).containsExactlyElementsOf(jobs);
     }
 }

@@ -73,6 +73,7 @@ public final class JobOperations {
     private final Polls<Boolean> polls;
     private final Map<String, Operation> operations = new LinkedHashMap<>();
     private final Map<String, Part> tasks = new LinkedHashMap<>();
+    private boolean isThawing;
 
     public JobOperations(JobParts parts, Pauses pauses, JobChanges changes, Supplier<List<String>> away) {
         this.away = away;
@@ -81,6 +82,11 @@ public final class JobOperations {
         this.pauses = pauses;
         peers = parts.peers();
         polls = new Polls<>(peers, true, TIMEOUT_NS, MAX_OPEN);
+    }
+
+    /** After a freeze, a standby may have the jobs of this node. A job that moved on one side only would stay doubled. */
+    public void setThawing(boolean lasts) {
+        isThawing = lasts;
     }
 
     /** Begins a command under its unique id, or asks for its progress. */
@@ -165,7 +171,7 @@ public final class JobOperations {
     private void onCommand(NodeId author, JobControl question) {
         JobCommand command = question.getCommand();
         Part known = tasks.get(command.getOperation());
-        if (known != null || (tasks.size() < 2 * MAX_OPEN && isValid(command))) {
+        if (known != null || (tasks.size() < 2 * MAX_OPEN && isValid(command) && !isOutdated(command))) {
             pauses.apply(author, command.getPausesList());
             tasks.put(
                     command.getOperation(),
@@ -175,6 +181,11 @@ public final class JobOperations {
                             question,
                             peers.clock().nowNs()));
         }
+    }
+
+    /** Its author has reported this node as silent, so the operator may have given other commands since. */
+    private boolean isOutdated(JobCommand command) {
+        return isThawing && peers.clock().sinceNs(command.getIssued()) > TIMEOUT_NS;
     }
 
     private static boolean isValid(JobCommand command) {
@@ -221,7 +232,9 @@ public final class JobOperations {
     /** Returns whether the task can be forgotten. */
     private boolean advanceTask(Map.Entry<String, Part> entry, Predicate<RunId> isCurrent) {
         Part part = entry.getValue();
-        part.task().advance(isCurrent);
+        if (!isThawing) {
+            part.task().advance(isCurrent);
+        }
         long waitedNs = peers.clock().nowNs() - part.askedNs();
         if (part.question() == null || (!part.task().isEnded() && waitedNs < REPORT_NS)) {
             return part.task().isEnded() && waitedNs > KEPT_NS;

@@ -159,4 +159,17 @@ class JobOperationsTest extends DispatchFixture {
         assertThat(operations.pins(RunId.own(Table.FAILED_JOBS, GROUP))).isTrue();
         assertThat(operations.pins(RunId.own(Table.FAILED_JOBS, OTHER))).isFalse();
     }
+
+    @Test
+    void shouldChangeNoJobWhileItsNodeThaws() {
+        admit(2, GROUP);
+        operations.setThawing(true);
+        submit(command(Verb.DELETE));
+        assertThat(store.all()).hasSize(2);
+
+        operations.setThawing(false);
+        advance();
+
+        assertThat(store.all()).isEmpty();
+    }
 }
