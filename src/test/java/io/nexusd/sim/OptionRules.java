@@ -58,7 +58,10 @@ final class OptionRules {
                                 .flatMapToLong(this::starts)
                                 .anyMatch(ns -> pause.contains(ns)
                                         && ns > effectiveNs(pause.fromNs())
-                                        && isPromised(pause.fromNs(), ns))));
+                                        && isPromised(pause.fromNs(), ns)
+                                        && !excuses.apply(
+                                                "pause: a server that had missed it returned alone",
+                                                !servers.isKnown(pause.fromNs(), ns)))));
     }
 
     /** A holder that is cut off before its answer keeps the job, and the other side may have got the id from another publish. */

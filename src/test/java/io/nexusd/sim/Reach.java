@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.world.World;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -232,6 +233,22 @@ final class Reach {
                 .mapToLong(next -> next.startNs)
                 .min()
                 .orElse(Timeline.OPEN);
+    }
+
+    /** Whether what the daemons learned at one moment can have reached one that runs at a later one, by a link or on its disk. */
+    boolean isKnown(long sinceNs, long atNs) {
+        List<Daemon> informed = new ArrayList<>();
+        for (Daemon next : daemons) {
+            if (next.startNs <= atNs
+                    && (next.startNs <= sinceNs
+                            ? next.endNs > sinceNs && next.stopNs > sinceNs
+                            : informed.stream()
+                                    .anyMatch(earlier -> earlier.endNs > next.startNs
+                                            || (earlier.ip.equals(next.ip) && earlier.diskLostNs > next.startNs)))) {
+                informed.add(next);
+            }
+        }
+        return informed.stream().anyMatch(daemon -> daemon.endNs >= atNs);
     }
 
     /** Whether a daemon had neither the data of an earlier one nor a running peer to learn from. */
