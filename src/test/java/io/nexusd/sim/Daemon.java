@@ -7,10 +7,12 @@ import io.nexusd.bus.Bus;
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.EffectiveConfig;
 import io.nexusd.config.LoadResult;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.launch.Node;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.world.Host;
+import io.nexusd.sim.world.Stores;
 import io.nexusd.sim.world.World;
 import io.vertx.core.Future;
 import java.lang.reflect.Field;
@@ -173,9 +175,20 @@ final class Daemon {
 
     private Contents withoutCopies(Contents contents) {
         return sim.daemons.values().stream()
-                .filter(other -> other.end == null)
+                .filter(other -> other.end == null && !other.hasLeft())
                 .map(other -> other.isSidecar ? Contents.of(sim, other).logsOnly() : Contents.of(sim, other))
                 .reduce(contents, Contents::without);
+    }
+
+    /** Whether no running daemon has it as a member. It then only awaits its last acknowledgements. */
+    private boolean hasLeft() {
+        return draining != null
+                && started.succeeded()
+                && sim.daemons.values().stream()
+                        .filter(other -> other != this && other.endNs >= sim.world.nowNs())
+                        .flatMap(other -> Stores.of(other.host, "JobStore").stream())
+                        .map(store -> (NotePeers) Stores.field(Stores.field(store, "replicator"), "peers"))
+                        .noneMatch(peers -> peers.isMember(node().id()));
     }
 
     long backlogBytes() {
