@@ -107,8 +107,16 @@ final class Causes {
             // A node that is reported as lost may publish on behind a partition, and end there.
             return gap.atNs() >= message.sentNs || (gap.isOfLostNode() && message.origin.end != null);
         }
-        return gap.atNs() >= message.sentNs
+        return (gap.atNs() >= message.sentNs || hasStayedLost(gap, message.origin))
                 && (gap.source().isEmpty() || reach.mayNotKnow(gap.reporter(), message.origin, gap.atNs()));
+    }
+
+    /** A node that has never met an origin reports it without a name, and learns no more if that one ends behind the partition. */
+    private boolean hasStayedLost(Gap gap, Daemon origin) {
+        return gap.source().isEmpty()
+                && origin.end != null
+                && origin.startNs < gap.reporter().startNs
+                && reach.isApart(origin.ip, gap.reporter().ip, gap.reporter().startNs, origin.endNs);
     }
 
     /** The origin ended behind a partition, without a word to the subscription since its first matching message. */
