@@ -76,6 +76,7 @@ class RemovalTest {
                         "JobTask.change",
                         "JobChanges.moveDeferred",
                         "Batch.settle",
+                        "Decision.withdrawKnown",
                         "Intake.dropLate",
                         "Spill.jobOf",
                         "Spill.release");

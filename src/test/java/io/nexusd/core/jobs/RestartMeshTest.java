@@ -253,4 +253,16 @@ class RestartMeshTest {
 
         assertThat(mesh.open()).isEqualTo(6);
     }
+
+    @Test
+    void shouldStoreItsProcessBeforeItsFirstJob() {
+        MeshNode owner = mesh.withDisk("a");
+        assertThat(owner.disk.rows(Table.PROCESSES)).allMatch(row -> row.state().isEmpty());
+
+        mesh.withDisk("b");
+
+        assertThat(owner.disk.rows(Table.PROCESSES))
+                .map(row -> row.state().toUtf8String())
+                .containsExactly(owner.id.value());
+    }
 }

@@ -37,7 +37,7 @@ public final class Restoration {
     private final Takeovers takeovers;
     private final Polls<Succeeded> polls;
 
-    /** The earlier processes of the directory that had a standby, by generation. */
+    /** The earlier processes of the directory that may have had a standby, by generation. */
     private final NavigableMap<Long, NodeId> predecessors = new TreeMap<>();
 
     private long generation = 1;
@@ -139,9 +139,9 @@ public final class Restoration {
         isQuestionDue = true;
     }
 
-    /** To be called in the turn in which a standby may have been chosen, so that one commit has this row and the first replicated jobs. */
+    /** Notes this process as soon as a member could be its standby. The commit of its first jobs may begin before one is chosen. */
     public void noteStandby() {
-        if (!isRegistered && disk.isOn() && store.replicator().node().isPresent()) {
+        if (!isRegistered && disk.isOn() && store.replicator().canCopy()) {
             isRegistered = true;
             disk.put(Table.PROCESSES, "", generation, Bytes.utf8(peers.self().value()), null);
         }
