@@ -507,4 +507,46 @@ class MessageOverlapSimulationTest {
 
         sim.await("the messages", () -> subscriber.messages().size() == 3);
     }
+
+    @ParameterizedTest(name = "they have met: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldReplayWhatALateClockHasNumberedToASubscriberOfAnotherNode(boolean haveMet) {
+        Simulation sim = new Simulation(1, 3).up();
+        Fault absence = sim.subscriber("t", 2, 0).application().pause();
+        sim.node(0).stepWallClock(ofHours(-1));
+        Fault cut = sim.isolate(0);
+        sim.node(0).kill().start();
+        sim.publisher(0).publish("t", 1).awaitConfirmed();
+        if (haveMet) {
+            cut.end();
+            sim.awaitMesh().run(ofSeconds(5));
+        }
+        sim.node(2).kill();
+        cut.end();
+        sim.awaitMesh();
+
+        absence.end();
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldNotRepeatWhatALateClockHasNumberedWhenItsReaderMovesThere() {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.run(ofSeconds(100));
+        Subscriber subscriber = sim.subscriber("t", 2, 0);
+        sim.node(0).stepWallClock(ofHours(-1));
+        Fault cut = sim.isolate(0);
+        sim.node(0).kill().start();
+        sim.publisher(0).publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(20));
+        cut.end();
+        sim.await("the message", () -> !subscriber.messages().isEmpty());
+        // The floor of the position then lies within the jump of the clock.
+        sim.run(ofSeconds(65));
+
+        sim.node(2).stop();
+
+        sim.checkNothingLost();
+    }
 }

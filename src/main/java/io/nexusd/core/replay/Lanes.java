@@ -92,6 +92,11 @@ public final class Lanes {
         lanes.get(origin).isOfStranger = true;
     }
 
+    /** Moves the position to the end of a lane when that is closed. */
+    public void markSkipping(String origin) {
+        lanes.get(origin).skips = true;
+    }
+
     public boolean isStranger(String origin) {
         return lanes.get(origin).isOfStranger;
     }

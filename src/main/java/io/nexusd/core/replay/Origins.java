@@ -399,7 +399,7 @@ final class Origins {
                 .forEach(origin -> ids.add(origin.id));
         boolean followsRestart = !origins.containsKey(position.home());
         // This node has begun with a clock that was behind.
-        boolean isOwnLogNewer = followsRestart && clock.hasSkipped(position.floor());
+        boolean isOwnLogNewer = !position.home().equals(own.id) && clock.hasSkipped(position.floor());
         return new Surveyed(List.copyOf(ids), forgottenThrough <= position.floor(), followsRestart, isOwnLogNewer);
     }
 

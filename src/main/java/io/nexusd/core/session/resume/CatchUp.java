@@ -253,6 +253,10 @@ public final class CatchUp {
         if (isNewLoss) {
             journal.onGap(origin, after);
         }
+        if (!found.messages().isEmpty() && found.messages().get(0).number() <= cursor.floor()) {
+            // The floor would replace so low a number, and an origin whose clock was behind would then replay its log.
+            lanes.markSkipping(origin);
+        }
         if (journal.isOn() && found.progress() == Progress.SEALED) {
             completed = completed == null ? new HashSet<>() : completed;
             completed.add(origin);
