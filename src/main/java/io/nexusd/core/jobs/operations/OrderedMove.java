@@ -33,7 +33,10 @@ final class OrderedMove {
         horizons = parts.store().horizons();
         maxBytes = Math.max(backlogBytes, parts.store().keyQueues().jobBytes()) + backlogBytes / 2;
         progressNs = parts.peers().clock().nowNs();
-        moved.stream().filter(group -> horizons.get(group) != null).forEach(groups::add);
+        // With a disk, the first jobs may spill while the move waits.
+        moved.stream()
+                .filter(group -> horizons.get(group) != null || parts.disk().isOn())
+                .forEach(groups::add);
         groups.forEach(horizons::beginMove);
     }
 

@@ -55,4 +55,15 @@ class OrderedMoveTest extends JobFixture {
         raise(1);
         assertBeyond(9 * SECOND, move::isStalled);
     }
+
+    @Test
+    void shouldAwaitJobsThatSpillAfterItsBeginning() {
+        disk.isOn = true;
+        OrderedMove early = new OrderedMove(parts, List.of(OTHER), 5, bytes(2));
+        store.horizons().obtain(OTHER).reset();
+
+        early.next(job -> true);
+
+        assertThat(early.isEnded()).isFalse();
+    }
 }
