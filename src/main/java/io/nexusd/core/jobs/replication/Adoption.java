@@ -81,6 +81,9 @@ public final class Adoption {
 
     private boolean isThawing;
 
+    /** Until then, submitted jobs may be among the copies, whichever note comes next. */
+    private long submittedUntilNs;
+
     /** The size of the jobs of draining nodes that went to the disk alone. These nodes divide their jobs by it. */
     private long spilledBytes;
 
@@ -98,6 +101,7 @@ public final class Adoption {
         store = parts.store();
         disk = parts.disk();
         this.room = room;
+        submittedUntilNs = peers.clock().nowNs();
         this.grants = grants;
         this.attempts = attempts;
         this.takeovers = takeovers;
@@ -123,18 +127,18 @@ public final class Adoption {
             return;
         }
         twins.onReplicas(owner, jobs);
+        long nowNs = peers.clock().nowNs();
+        submittedUntilNs = note.getReceipt() == 0 ? submittedUntilNs : nowNs + NotePeers.PATIENCE_NS;
         long allowed = (long) (backlogBytes * COPIED_BACKLOGS)
                 + copies.idBytes()
-                + (note.getReceipt() == 0 ? 0 : SUBMITTED_BYTES);
+                + (submittedUntilNs - nowNs > 0 ? SUBMITTED_BYTES : 0);
         List<Job> returned = returnedBy(owner, jobs);
         long freed =
                 returned.stream().mapToLong(job -> Job.bytes(job.message())).sum();
         long maxBytes = copies.bytes() + freed + Math.min(roomBytes, allowed - copies.bytes());
         boolean yields = vacancies.yields(owner);
         boolean mayAskOthers = !yields && !disk.isOn() && copies.expects(owner, note);
-        boolean isKept = !isSidecarOfServers()
-                && !yields
-                && copies.apply(owner, note, jobs, maxBytes, peers.clock().nowNs());
+        boolean isKept = !isSidecarOfServers() && !yields && copies.apply(owner, note, jobs, maxBytes, nowNs);
         if (isKept) {
             returned.forEach(job -> store.drop(job, Removal.MOVED));
             vacancies.onAccepted(owner);

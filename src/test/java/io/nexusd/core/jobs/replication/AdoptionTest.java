@@ -101,6 +101,9 @@ class AdoptionTest extends DispatchFixture {
         assertThat(copy(owner, job())).isFalse();
         assertThat(copy(owner, Copy.newBuilder().setReceipt(1), job()).getAccepted())
                 .isTrue();
+        assertThat(copy(owner, job())).isTrue();
+        pass(5 * SECOND);
+        assertThat(copy(owner, job())).isFalse();
     }
 
     @Test
