@@ -210,7 +210,7 @@ public final class Intake {
                     ? Optional.of(NO_STANDBY)
                     : outcome.failure();
             for (Job job : unconfirmed) {
-                if (job.state() == Job.State.UNCONFIRMED && failure.isPresent()) {
+                if (job.state() == Job.State.UNCONFIRMED && failure.isPresent() && !job.isMerged()) {
                     store.drop(job, Removal.UNCONFIRMED);
                 } else if (job.state() == Job.State.UNCONFIRMED) {
                     store.confirm(job);

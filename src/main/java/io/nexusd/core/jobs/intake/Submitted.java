@@ -361,7 +361,8 @@ public final class Submitted {
         private void withdrawKnown() {
             known.stream()
                     .map(store::get)
-                    .filter(job -> !isKeyed && job != null && job.state() != Job.State.LEASED && !job.isLeaving())
+                    .filter(job -> !isKeyed && job != null && !job.isMerged())
+                    .filter(job -> job.state() != Job.State.LEASED && !job.isLeaving())
                     .forEach(job -> store.drop(job, Removal.UNCONFIRMED));
         }
 

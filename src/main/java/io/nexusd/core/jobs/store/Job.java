@@ -92,6 +92,9 @@ public final class Job implements Replica {
 
     /** Whether that owner may have given it up. */
     boolean isKept;
+    /** Whether another owner has given up its own job for this one, so that a failed publish must not withdraw it. */
+    boolean isMerged;
+
     /** Whether another owner has admitted it, so that it takes no room from new jobs. */
     boolean isInherited;
 
@@ -144,6 +147,10 @@ public final class Job implements Replica {
 
     public boolean isInherited() {
         return isInherited;
+    }
+
+    public boolean isMerged() {
+        return isMerged;
     }
 
     public boolean isKept() {

@@ -131,6 +131,7 @@ public final class JobStore {
             effects.entered(1);
             insert(copy, Transition.ADOPT, mayRun ? State.UNCERTAIN : null, 0).takenFrom = takenFrom;
         } else {
+            known.isMerged = true;
             known.takenFrom = Objects.equals(known.takenFrom, takenFrom) ? takenFrom : null;
             // The other node may have taken it over from the present row, and is about to delete its own.
             rows.store(known);

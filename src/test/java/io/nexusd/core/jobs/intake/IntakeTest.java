@@ -90,6 +90,21 @@ class IntakeTest extends JobFixture {
     }
 
     @Test
+    void shouldNotWithdrawAJobThatAnotherOwnerHasSentBackMeanwhile() {
+        JobCopy job = job();
+        Intake.Batch batch = intake.begin();
+        batch.add(job, false, true);
+        batch.confirm(confirmations::add);
+        store.adopt(job, false, null);
+
+        disk.failure = Optional.of("broken");
+        disk.answer();
+
+        assertThat(confirmations).map(Intake.Confirmation::failure).containsExactly(Optional.of("broken"));
+        assertThat(store.get(job.id()).state()).isEqualTo(Job.State.WAITING);
+    }
+
+    @Test
     void shouldSlowASoleReceiversPublisherUntilThereIsRoom() {
         List<Job> jobs = nearlyFill();
         assertThat(publish(job(), false)).isEqualTo(Admission.QUEUED);
