@@ -549,4 +549,25 @@ class MessageOverlapSimulationTest {
 
         sim.checkNothingLost();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5})
+    void shouldHandASessionToTheOneMemberThatHasTakenTheLog(int heir) {
+        Simulation sim = new Simulation(1, 7)
+                .set("mqtt.port", SimNode.MQTT_PORT)
+                .set("mesh.full-mesh-limit", 2)
+                .up();
+        sim.mqtt(0).connect("device");
+        sim.publisher(0).publish("t", 1).awaitConfirmed();
+        sim.cutOneWay(
+                sim.select(0, heir),
+                sim.nodes().stream()
+                        .skip(1)
+                        .filter(node -> node != sim.node(heir))
+                        .toList());
+
+        sim.node(0).stop();
+
+        assertThat(sim.node(0).log()).noneMatch(line -> line.contains("what=sessions"));
+    }
 }

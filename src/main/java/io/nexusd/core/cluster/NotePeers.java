@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -43,6 +44,7 @@ public final class NotePeers {
         private boolean isSuspected;
         private Optional<Long> refusedNs = Optional.empty();
         private boolean isDraining;
+        private OptionalLong confirmedNs = OptionalLong.empty();
 
         Peer(NodeIdentity identity, long joinedNs) {
             this.identity = identity;
@@ -213,6 +215,16 @@ public final class NotePeers {
         } else {
             protocols.accept(from, note);
         }
+    }
+
+    /** A member has confirmed a parcel of any kind, so both directions work. */
+    void onConfirmed(NodeId id, long nowNs) {
+        find(id).ifPresent(peer -> peer.confirmedNs = OptionalLong.of(nowNs));
+    }
+
+    boolean hasConfirmedSince(NodeId id, long sinceNs) {
+        return find(id).filter(peer -> peer.confirmedNs.orElse(sinceNs) - sinceNs > 0)
+                .isPresent();
     }
 
     /** Whether the greeting for a member has what this node knows about others. */

@@ -114,7 +114,11 @@ public final class Transfer<P> {
     /** Above the serials of other notes, which nodes of release 0.2 compare with it. */
     private long lastId = 1L << 40;
 
+    /** When a receiver was last lost. */
+    private long lostNs;
+
     public Transfer(NotePeers peers, Cargo<P> cargo) {
+        lostNs = peers.clock().nowNs() - 2 * STALLED_NS;
         this.peers = peers;
         this.cargo = cargo;
     }
@@ -133,9 +137,11 @@ public final class Transfer<P> {
     public void place(Predicate<NodeId> suits, Supplier<P> parcels) {
 
         long nowNs = peers.clock().nowNs();
-        List<NodeId> receivers = peers.placement().heirs(suits, cargo.isStored()).stream()
+        List<NodeId> candidates = peers.placement().heirs(suits, cargo.isStored()).stream()
                 .filter(member -> nowNs - failedNs.getOrDefault(member, nowNs - RETRY_NS) >= RETRY_NS
                         && !(lanes.containsKey(member) && nowNs - lanes.get(member).progressNs > STALLED_NS))
+                .toList();
+        List<NodeId> receivers = preferProven(candidates, nowNs).stream()
                 .limit(peers.isSparse() ? SPARSE_RECEIVERS : Long.MAX_VALUE)
                 .toList();
         while (!receivers.isEmpty()) {
@@ -149,6 +155,17 @@ public final class Transfer<P> {
             send(receiver, parcel);
             pump(receiver, lanes.get(receiver));
         }
+    }
+
+    /** Behind a cut most members are silent, and a drain has no time to await several of them in turn. */
+    private List<NodeId> preferProven(List<NodeId> members, long nowNs) {
+        if (nowNs - lostNs > STALLED_NS) {
+            return members;
+        }
+        List<NodeId> proven = members.stream()
+                .filter(member -> peers.hasConfirmedSince(member, nowNs - NotePeers.PATIENCE_NS))
+                .toList();
+        return proven.isEmpty() ? members : proven;
     }
 
     private long load(NodeId member) {
@@ -188,6 +205,7 @@ public final class Transfer<P> {
         long bytes = shipment.unconfirmedBytes.remove();
         lane.unconfirmedBytes -= bytes;
         lane.progressNs = peers.clock().nowNs();
+        peers.onConfirmed(receiver, lane.progressNs);
         loads.merge(receiver, bytes, Long::sum);
         if (shipment.unconfirmedBytes.isEmpty() && !shipment.unsent.hasNext()) {
             lane.shipments.remove(id);
@@ -229,6 +247,7 @@ public final class Transfer<P> {
             }
             if (!peers.isMember(entry.getKey()) || cargo.isLost(entry.getKey(), nowNs - lane.progressNs)) {
                 failedNs.put(entry.getKey(), nowNs);
+                lostNs = nowNs;
                 lane.shipments.forEach((id, sent) -> cargo.onUnanswered(sent.parcel, entry.getKey(), id));
                 lane.rewind();
                 lane.waiting.forEach(cargo::onReturned);
