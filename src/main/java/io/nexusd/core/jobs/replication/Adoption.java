@@ -557,7 +557,13 @@ public final class Adoption {
     }
 
     private void confirm(NodeId owner, long serial, List<JobCopy> jobs) {
-        answers.whenKept(owner, jobs, isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes));
+        Consumer<Boolean> reply = isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes);
+        if (!peers.placement().hasDisk(owner) && jobs.stream().anyMatch(job -> OrderKey.of(job.message()) != null)) {
+            // Ordered jobs go to an heir only in the last second of a drain, which is too short to await a standby.
+            disk.whenCommitted(failure -> reply.accept(failure.isEmpty()));
+        } else {
+            answers.whenKept(owner, jobs, reply);
+        }
     }
 
     private void answer(NodeId owner, long serial, boolean isTaken, long bytesOnDisk) {

@@ -353,4 +353,11 @@ class AdoptionTest extends DispatchFixture {
         adoption.onTakeOver(peer, 1);
         assertThat(tookOver().getOwnedBytes()).isEqualTo(JOB_BYTES);
     }
+
+    @Test
+    void shouldAnswerTheLastAttemptOfADrainWithoutAwaitingItsStandby() {
+        standby.lags = true;
+
+        assertThat(takes(PLENTY, ordered("k", 1))).isTrue();
+    }
 }
