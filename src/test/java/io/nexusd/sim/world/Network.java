@@ -109,6 +109,10 @@ public final class Network {
         return turnedOff.contains(to) || rules(from, to).stream().anyMatch(rule -> rule.dropsAll);
     }
 
+    boolean isDelayed(InetAddress from, InetAddress to) {
+        return rules(from, to).stream().anyMatch(rule -> rule.delayNs > 0);
+    }
+
     boolean canDial(InetAddress from, InetAddress to) {
         return !isCut(from, to) && !isCut(to, from) && rules(from, to).stream().noneMatch(rule -> rule.dropsDials);
     }

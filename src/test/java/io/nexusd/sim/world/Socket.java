@@ -9,6 +9,9 @@ final class Socket {
     /** What may be on its way or unread. */
     private static final int WINDOW_BYTES = 512 * 1024;
 
+    /** On a path with a delay, Linux doubles the window in each round trip, up to the default limit of {@code tcp_wmem}. */
+    private static final int MAX_WINDOW_BYTES = 4 * 1024 * 1024;
+
     /** The time for which the kernel retransmits what a closed socket has left. */
     private static final long ORPHAN_NS = 60_000 * World.MS;
 
@@ -22,6 +25,7 @@ final class Socket {
     private final Queue<Packet> sent = new ArrayDeque<>();
     private Socket peer;
     private int room = WINDOW_BYTES;
+    private int window = WINDOW_BYTES;
     private int readBytes;
     private long closedNs = -1;
     private boolean isCarrying;
@@ -68,7 +72,11 @@ final class Socket {
             readBytes += bytes.length;
         }
         if (readBytes >= WINDOW_BYTES / 8) {
-            int freed = readBytes;
+            int growth = world.network().isDelayed(remote.getAddress(), local.getAddress())
+                    ? Math.min(readBytes, MAX_WINDOW_BYTES - window)
+                    : 0;
+            window += growth;
+            int freed = readBytes + growth;
             readBytes = 0;
             send(() -> {
                 peer.room += freed;
