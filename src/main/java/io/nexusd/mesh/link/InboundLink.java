@@ -99,6 +99,7 @@ final class InboundLink {
     private long heardMonoMs = MonotonicClock.nowMs();
     private int unroutedBatches;
     private boolean isResting;
+    private boolean carriesBulk;
     /** The last note, until it is acknowledged; otherwise 0. */
     private long unacknowledgedNote;
 
@@ -352,6 +353,11 @@ final class InboundLink {
     private void onNote(LinkNote note) {
         long sequence = note.getSequence();
         int bytes = note.getNote().size();
+        if (bytes > MAX_CONTROL_BYTES && !carriesBulk) {
+            // Handovers and snapshots have deadlines. Messages are not worth the further frames.
+            carriesBulk = true;
+            call.updateWindowPromptly();
+        }
         unacknowledgedNote = sequence;
         if (shared.sequences().record(peer.id(), sequence, 1) == 0) {
             flowControl.route(

@@ -6,6 +6,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.transport.http2.DirectWrites;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.http2.UnfinishedRequests;
+import io.nexusd.transport.http2.WindowUpdates;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -252,6 +253,11 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
     /** Lets messages be valid only until their receiver returns, if that runs on the event loop of the connection. */
     public void reuseMemory() {
         reader.reuseMemory();
+    }
+
+    /** Lets the client fill the whole window in each round trip. To be called on the event loop of the connection. */
+    public void updateWindowPromptly() {
+        WindowUpdates.sendPromptly(request);
     }
 
     /** Sets the handler for the end of the request. */
