@@ -570,4 +570,16 @@ class MessageOverlapSimulationTest {
 
         assertThat(sim.node(0).log()).noneMatch(line -> line.contains("what=sessions"));
     }
+
+    @Test
+    void shouldSendALargeLogAheadOnceTheJobsHaveLeft() {
+        Simulation sim = new Simulation(1, 2).up();
+        sim.subscriber("slow", 0).application().pause();
+        sim.publisher(0).publish("slow", 80, 64 * 1024).awaitConfirmed();
+        sim.slow(sim.select(0), sim.select(1), Duration.ofMillis(300));
+
+        sim.node(0).stop();
+
+        assertThat(sim.node(0).log()).noneMatch(line -> line.contains("the origin log"));
+    }
 }

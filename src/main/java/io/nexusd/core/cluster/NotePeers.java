@@ -77,6 +77,7 @@ public final class NotePeers {
     private boolean isRestricted;
     private boolean areAllEqual;
     private boolean isRetiring;
+    private boolean hasJobsToSend;
     private boolean isDraining;
 
     /** Creates an empty table whose notes go to {@code post}, which must not keep the bytes of their messages. */
@@ -303,6 +304,15 @@ public final class NotePeers {
     /** The data directory of this node will be deleted after its drain. */
     public void onRetiring() {
         isRetiring = true;
+    }
+
+    /** Whether this node drains, and has yet to send more jobs than one note carries. */
+    public boolean hasJobsToSend() {
+        return hasJobsToSend;
+    }
+
+    public void setJobsToSend(boolean hasAny) {
+        hasJobsToSend = hasAny;
     }
 
     public boolean isRetiring() {

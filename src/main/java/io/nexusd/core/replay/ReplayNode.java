@@ -479,7 +479,7 @@ public final class ReplayNode {
     private boolean maySendLogsAhead() {
         return origins.own().sealedAt > lastNumber
                 && clock.nowNs() - origins.own().endedNs > SLOW_DRAIN_NS
-                && (peers.rank(peers.self()) != Rank.SERVER || bytes() <= SMALL_LOG_BYTES);
+                && (peers.rank(peers.self()) != Rank.SERVER || bytes() <= SMALL_LOG_BYTES || !peers.hasJobsToSend());
     }
 
     private void trim() {

@@ -139,6 +139,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
             }
             return movesUp;
         }
+        peers.setJobsToSend(store.bytes() > PARCEL_BYTES);
         if (!store.isEmpty()) {
             // Ordered jobs go to the holder of their group instead. As a last resort, an heir passes them on.
             transfer.place(
