@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +58,9 @@ final class Daemon {
 
     /** The part of that which no other running daemon held at its end. Of a sidecar, only logs count as copies. */
     Contents heldAlone = Contents.NONE;
+
+    /** What it held when a cut or a freeze of its machine began. */
+    final Set<Publication> heldAtPartitions = new HashSet<>();
 
     /** When its data directory was destroyed. */
     long diskLostNs = Timeline.OPEN;

@@ -58,7 +58,8 @@ final class LeaseCauses {
                 || excuses.apply(
                         "repeated job: it moved during a partition, and kept two owners",
                         timeline.any(
-                                divides.and(span -> hasMoved(group, holders, span)),
+                                divides.or(span -> cutsOffAHolder(span, job))
+                                        .and(span -> hasMoved(group, holders, span)),
                                 job.sentNs - SETTLE_NS,
                                 next.startNs()))
                 || excuses.apply(
@@ -84,6 +85,12 @@ final class LeaseCauses {
                                                 .anyMatch(ended -> span.touches(ended.ip) || holders.contains(ended)),
                                 job.sentNs,
                                 reportedNs));
+    }
+
+    private boolean cutsOffAHolder(Span span, Publication job) {
+        return reach.isPartition(span)
+                && reach.daemons().stream()
+                        .anyMatch(daemon -> span.touches(daemon.ip) && daemon.heldAtPartitions.contains(job));
     }
 
     /** The lease of the later run is the older one, and has ended during the freeze. */

@@ -241,6 +241,12 @@ public final class Simulation {
     }
 
     Fault fault(String name, Timeline.Span span, Runnable repair) {
+        if (span.kind == Kind.CUT || span.kind == Kind.PAUSE) {
+            daemons.values().stream()
+                    .filter(daemon -> daemon.end == null && span.touches(daemon.ip))
+                    .forEach(daemon -> daemon.heldAtPartitions.addAll(
+                            Contents.of(this, daemon).messages()));
+        }
         Fault fault = new Fault(this, name, span, repair);
         faults.add(fault);
         return fault;
