@@ -5,6 +5,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
@@ -207,5 +208,29 @@ class OneOwnerMeshTest {
         mesh.pass(2 * SECOND);
 
         assertThat(taker.work()).containsExactlyElementsOf(jobs);
+    }
+
+    @Test
+    void shouldKeepOneOwnerWhenADrainingStandbyTakesOverAheadOfItsSuccessor() {
+        MeshNode owner = mesh.server("a");
+        MeshNode draining = mesh.server("b");
+        MeshNode successor = mesh.server("c");
+        MeshNode heir = mesh.server("d");
+        owner.publish(5);
+        draining.isFrozen = true;
+        mesh.beginDrain(draining);
+        // Its release has not arrived.
+        draining.discardNotesOf(owner);
+        mesh.nodes.remove(owner);
+        mesh.nodes.forEach(node -> TestPeers.refuse(node.peers, owner.id));
+        TestPeers.setLinked(draining.peers, successor.id, false);
+        draining.isFrozen = false;
+        mesh.drain(draining);
+        mesh.pass(SECOND);
+        heir.run(JobCommand.newBuilder().setVerb(JobCommand.Verb.DELETE).addGroups(GROUP));
+
+        mesh.kill(owner);
+
+        assertThat(mesh.open()).isZero();
     }
 }

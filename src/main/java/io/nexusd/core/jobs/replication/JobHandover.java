@@ -427,10 +427,23 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     private void removePlaced(List<Job> jobs, NodeId receiver) {
         effects.forwarded(receiver, (int)
                 jobs.stream().filter(job -> job.state() != State.LEASED).count());
+        announceTaken(jobs);
         // A disk that fails now may recover, and then outlasts a lower rank.
         jobs.forEach(disk.isOn() && peers.placement().isBelow(receiver) ? store::transferCopy : store::transfer);
         if (!unanswered.isEmpty()) {
             withdrawFromSilent(jobs, receiver);
+        }
+    }
+
+    /** A draining node takes over before the owner counts as dead. That one may have had a second standby, which has yet to do so. */
+    private void announceTaken(List<Job> placed) {
+        if (peers.isDraining(peers.self()) && !peers.placement().isSidecar(peers.self())) {
+            placed.stream()
+                    .filter(job -> job.takenFrom().filter(peers::isRefused).isPresent())
+                    .collect(Collectors.groupingBy(
+                            job -> job.takenFrom().orElseThrow(),
+                            Collectors.mapping(job -> job.id, Collectors.toList())))
+                    .forEach((owner, jobs) -> HandedJobs.announce(peers, owner, jobs));
         }
     }
 
