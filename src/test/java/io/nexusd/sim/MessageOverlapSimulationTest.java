@@ -262,12 +262,16 @@ class MessageOverlapSimulationTest {
         assertThat(subscriber.gaps()).isEqualTo(ofTheFreeze);
     }
 
-    @Test
-    void shouldNotRepeatMessagesWhenASessionInMemoryAbsorbsThatOfASidecar() {
+    @ParameterizedTest(name = "its node has started alone: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldNotRepeatMessagesWhenASessionInMemoryAbsorbsThatOfASidecar(boolean isNew) {
         Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
         sim.node(2).set("node.role", "sidecar");
         sim.up().run(ofSeconds(2));
         Fault cut = sim.isolate(0);
+        if (isNew) {
+            sim.node(0).kill().start();
+        }
         sim.run(Checker.SETTLE);
         MqttDevice first = sim.mqtt(2);
         first.connect("d");

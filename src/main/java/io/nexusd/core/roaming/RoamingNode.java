@@ -675,7 +675,11 @@ public final class RoamingNode {
                 silentSinceNs.keySet().forEach(node -> peers.send(node, RivalEpochs.note(List.of(epoch))));
             }
         }
-        frontend.onDecided(new Decided(search.claim.id(), outcome, epoch, hasMetStore));
+        frontend.onDecided(new Decided(
+                search.claim.id(),
+                outcome,
+                epoch,
+                hasMetStore || peers.joining().isMissingItsMesh()));
         return true;
     }
 
