@@ -163,7 +163,11 @@ final class ModelName {
                 && dueNs - message.sentNs < LOGGED_NS
                 && servers.isUndivided(0, dueNs)
                 && servers.ended(0, dueNs).stream().allMatch(server -> hasPassedOnTheName(all, server));
-        long lastVisitNs = Objects.requireNonNullElse(visitsNs.floor(message.sentNs), 0L);
+        // A visit without a server leaves the name in the memory of a sidecar.
+        long lastVisitNs = visitsNs.headSet(message.sentNs, true).descendingSet().stream()
+                .filter(ns -> servers.daemons().stream().anyMatch(server -> server.startNs <= ns && ns < server.endNs))
+                .findFirst()
+                .orElse(0L);
         boolean hasName = servers.daemons().stream()
                 .filter(daemon -> daemon.endNs >= lastVisitNs && daemon.stopNs <= message.sentNs)
                 .allMatch(daemon -> servers.hasSaved(daemon) || hasPassedOnTheName(all, daemon));
