@@ -298,6 +298,20 @@ class SidecarStateSimulationTest {
         sim.publisher(2).publish("t/a", 1).retain("state").awaitConfirmed();
     }
 
+    @Test
+    void shouldStoreSessionsAgainSoonAfterTheDisksHaveRecovered() {
+        Simulation sim = mesh().up();
+        Visits visits = halfDone(sim);
+        sim.select(0, 1).forEach(server -> server.disk().setFailing(true));
+        sim.publisher(2).publish("t/a", 1).awaitAnswers();
+        sim.run(ofSeconds(1));
+        sim.select(0, 1).forEach(server -> server.disk().setFailing(false));
+        sim.run(ofSeconds(3));
+
+        assertThat(sim.mqtt(2).connect("new").connectReturnCode()).isEqualTo(MqttConnectReturnCode.CONNECTION_ACCEPTED);
+        assertThat(visits.come(2).leave().ofDevice).containsAll(numbers(0, 10));
+    }
+
     @ParameterizedTest(name = "{0} nodes, one way {1}")
     @CsvSource({"4, false", "4, true", "9, false"})
     void shouldReportSidecarsThatCannotReachEachOther(int size, boolean isOneWay) {

@@ -75,6 +75,9 @@ final class KeptSessions {
     /** The holders of which no change is missing since their last snapshot. */
     private final Set<NodeId> following = new HashSet<>();
 
+    /** The holders that were declined while the disk was failing. They would not ask again for ten seconds. */
+    private final Set<NodeId> awaitingDisk = new HashSet<>();
+
     KeptSessions(NotePeers peers, Disk disk, MemoryBudget budget, RoamingNode node, RoamingNode.Frontend frontend) {
         this.peers = peers;
         this.disk = disk;
@@ -195,6 +198,9 @@ final class KeptSessions {
     }
 
     private void answer(NodeId holder, long serial, boolean isAccepted) {
+        if (!isAccepted && disk.isFailing()) {
+            awaitingDisk.add(holder);
+        }
         peers.send(
                 holder,
                 Note.newBuilder()
@@ -212,6 +218,7 @@ final class KeptSessions {
     void onDown(NodeId holder, RemovalReason reason) {
         open.remove(holder);
         following.remove(holder);
+        awaitingDisk.remove(holder);
         if (reason == RemovalReason.DISMISSED) {
             release(holder);
         }
@@ -299,10 +306,17 @@ final class KeptSessions {
         }
     }
 
-    /** To be called about once a second. Repeats the commits of takeovers that have failed. */
+    /** To be called about once a second. Repeats the commits of takeovers that have failed, and invites the declined holders. */
     void tick() {
         if (!disk.isFailing()) {
             replicas.values().forEach(replica -> replica.isOrphaned = false);
+            // Earlier releases ignore a verdict with this serial.
+            Verdict vacancy = Verdict.newBuilder()
+                    .setSerial(Long.MAX_VALUE)
+                    .setVacancy(Verdict.Vacancy.FREED)
+                    .build();
+            awaitingDisk.forEach(holder -> peers.send(holder, Note.newBuilder().setSessionsStored(vacancy)));
+            awaitingDisk.clear();
         }
     }
 

@@ -74,7 +74,9 @@ final class RemoteJournal implements Standby.Source {
     }
 
     void onVerdict(NodeId from, Verdict verdict) {
-        if (verdict.getSerial() == 0 && verdict.getAccepted()) {
+        if (verdict.getVacancy() != Verdict.Vacancy.NO_VACANCY) {
+            standby.onVacancy(from, false);
+        } else if (verdict.getSerial() == 0 && verdict.getAccepted()) {
             standby.onStaleReplica(from);
         } else {
             standby.onVerdict(from, verdict);
