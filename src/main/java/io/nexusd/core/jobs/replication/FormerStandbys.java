@@ -39,6 +39,9 @@ final class FormerStandbys {
 
     private final Deque<JobOutcome> removals = new ArrayDeque<>();
 
+    /** The removals of those jobs. A silent member keeps its replicas instead, because a whole backlog would pile up in its link. */
+    private final Deque<JobOutcome> replaced = new ArrayDeque<>();
+
     FormerStandbys(NotePeers peers, Standby standby, Supplier<Replication.Volumes> volumes) {
         this.peers = peers;
         this.standby = standby;
@@ -62,7 +65,7 @@ final class FormerStandbys {
     void onRemoved(JobId job, boolean wasSent) {
         Replica.Spilled row = stowing.isEmpty() ? null : stowing.remove(job);
         if (wasSent && !standby.hasAcknowledged(0)) {
-            removals.add(new JobOutcome(job, Result.DONE));
+            (row == null ? removals : replaced).add(new JobOutcome(job, Result.DONE));
             if (row != null) {
                 rows.add(row);
             }
@@ -77,12 +80,17 @@ final class FormerStandbys {
     }
 
     void sendRemovals() {
-        while (!removals.isEmpty()) {
+        sendRemovals(replaced, peers::isReachable);
+        sendRemovals(removals, any -> true);
+    }
+
+    private void sendRemovals(Deque<JobOutcome> jobs, Predicate<NodeId> takesThem) {
+        while (!jobs.isEmpty()) {
             Copy.Builder note = Copy.newBuilder()
                     .addAllOutcomes(JobCodec.encodeOutcomes(
-                                    Job.takeForNote(removals), peers.clock().nowNs())
+                                    Job.takeForNote(jobs), peers.clock().nowNs())
                             .getOutcomesList());
-            send(note, member -> peers.has(member, Capability.JOB_LEASES));
+            send(note, takesThem.and(member -> peers.has(member, Capability.JOB_LEASES)));
         }
     }
 
@@ -97,7 +105,9 @@ final class FormerStandbys {
         Copy.Builder note = Copy.newBuilder().setVolume(volumes.get().ownId());
         send(
                 SpilledCopies.encode(page, note, peers.clock().nowNs()),
-                member -> volumes.get().stores(member) && volumes.get().onSending(member));
+                member -> peers.isReachable(member)
+                        && volumes.get().stores(member)
+                        && volumes.get().onSending(member));
     }
 
     private void send(Copy.Builder note, Predicate<NodeId> takesIt) {

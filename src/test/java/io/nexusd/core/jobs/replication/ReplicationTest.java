@@ -328,6 +328,20 @@ class ReplicationTest extends JobFixture {
     }
 
     @Test
+    void shouldLeaveASilentFormerStandbyItsReplicasOfSpilledJobs() {
+        Job job = add(job());
+        synchronize();
+        TestPeers.setLinked(peers, peer, false);
+        replication.advance();
+
+        replication.onStowing(
+                new Replica.Spilled(RunId.own(Table.SPILLED_JOBS, GROUP), 1, job.copy(), SpillPosition.START));
+        replication.onRemoved(job);
+
+        assertThat(notes(peer)).isEmpty();
+    }
+
+    @Test
     void shouldNotResendASpilledJobWhoseRowIsGone() {
         synchronize();
         addSpilled(1, job());
