@@ -81,8 +81,8 @@ public final class Adoption {
 
     private boolean isThawing;
 
-    /** Until then, submitted jobs may be among the copies, whichever note comes next. */
-    private long submittedUntilNs;
+    /** Whether submitted jobs have taken the copies beyond their usual limit. The margin lasts until they are within it again. */
+    private boolean hasSubmitted;
 
     /** The size of the jobs of draining nodes that went to the disk alone. These nodes divide their jobs by it. */
     private long spilledBytes;
@@ -101,7 +101,7 @@ public final class Adoption {
         store = parts.store();
         disk = parts.disk();
         this.room = room;
-        submittedUntilNs = peers.clock().nowNs();
+
         this.grants = grants;
         this.attempts = attempts;
         this.takeovers = takeovers;
@@ -127,18 +127,18 @@ public final class Adoption {
             return;
         }
         twins.onReplicas(owner, jobs);
-        long nowNs = peers.clock().nowNs();
-        submittedUntilNs = note.getReceipt() == 0 ? submittedUntilNs : nowNs + NotePeers.PATIENCE_NS;
-        long allowed = (long) (backlogBytes * COPIED_BACKLOGS)
-                + copies.idBytes()
-                + (submittedUntilNs - nowNs > 0 ? SUBMITTED_BYTES : 0);
+        long usual = (long) (backlogBytes * COPIED_BACKLOGS) + copies.idBytes();
+        hasSubmitted = note.getReceipt() != 0 || (hasSubmitted && copies.bytes() > usual);
+        long allowed = usual + (hasSubmitted ? SUBMITTED_BYTES : 0);
         List<Job> returned = returnedBy(owner, jobs);
         long freed =
                 returned.stream().mapToLong(job -> Job.bytes(job.message())).sum();
         long maxBytes = copies.bytes() + freed + Math.min(roomBytes, allowed - copies.bytes());
         boolean yields = vacancies.yields(owner);
         boolean mayAskOthers = !yields && !disk.isOn() && copies.expects(owner, note);
-        boolean isKept = !isSidecarOfServers() && !yields && copies.apply(owner, note, jobs, maxBytes, nowNs);
+        boolean isKept = !isSidecarOfServers()
+                && !yields
+                && copies.apply(owner, note, jobs, maxBytes, peers.clock().nowNs());
         if (isKept) {
             returned.forEach(job -> store.drop(job, Removal.MOVED));
             vacancies.onAccepted(owner);

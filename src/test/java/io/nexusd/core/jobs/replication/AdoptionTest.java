@@ -102,7 +102,8 @@ class AdoptionTest extends DispatchFixture {
         assertThat(copy(owner, Copy.newBuilder().setReceipt(1), job()).getAccepted())
                 .isTrue();
         assertThat(copy(owner, job())).isTrue();
-        pass(5 * SECOND);
+        adoption.onDiscard(peer);
+        copy(peer, large(10));
         assertThat(copy(owner, job())).isFalse();
     }
 
