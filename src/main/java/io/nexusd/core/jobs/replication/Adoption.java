@@ -101,7 +101,6 @@ public final class Adoption {
         store = parts.store();
         disk = parts.disk();
         this.room = room;
-
         this.grants = grants;
         this.attempts = attempts;
         this.takeovers = takeovers;
