@@ -1,7 +1,6 @@
 package io.nexusd.transport.http2;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -9,7 +8,6 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.nexusd.transport.EventLoops;
-import io.nexusd.transport.NettyChannels;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.function.BooleanSupplier;
@@ -37,16 +35,13 @@ public final class DirectReads extends Http2FrameListenerDecorator {
      * @param onData gets bytes that are valid until it returns
      */
     public static void apply(HttpServerRequest request, BooleanSupplier isReady, Handler<ByteBuf> onData) {
-        Channel channel = NettyChannels.of(request.connection());
-        Http2ConnectionHandler frames =
-                channel == null ? null : channel.pipeline().get(Http2ConnectionHandler.class);
-        Http2Stream stream = frames == null ? null : frames.connection().stream((int) request.streamId());
-        if (stream != null) {
+        RequestStream.of(request).ifPresent(open -> {
+            Http2ConnectionHandler frames = open.frames();
             DirectReads reads =
                     frames.decoder().frameListener() instanceof DirectReads present ? present : new DirectReads(frames);
             frames.decoder().frameListener(reads);
-            stream.setProperty(reads.key, new Reader(isReady, EventLoops.inPresentContext(onData)));
-        }
+            open.stream().setProperty(reads.key, new Reader(isReady, EventLoops.inPresentContext(onData)));
+        });
     }
 
     @Override
