@@ -24,9 +24,11 @@ import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Verdict;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -92,6 +94,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     /** The jobs of a drain that a silent heir may have started or replicated, with the attempt. */
     private final Map<JobId, Attempt> unanswered = new LinkedHashMap<>();
+
+    /** Null before a drain; then the jobs that no standby had, in the order of the snapshot. */
+    private Deque<Job> uncopied;
 
     private long sendBackNs;
     private long retryNs;
@@ -221,7 +226,10 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     /** Null if no job can leave at present. */
     private Parcel nextParcel(Predicate<Job> mayLeave) {
-        List<Job> jobs = collect(RESTING, mayLeave);
+        List<Job> jobs = takeUncopied(mayLeave);
+        if (jobs.isEmpty()) {
+            jobs = collect(RESTING, mayLeave);
+        }
         if (jobs.isEmpty() && isShortOfTime) {
             jobs = collect(List.of(State.BLOCKED), mayLeave);
         }
@@ -230,6 +238,26 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         }
         jobs.forEach(store::send);
         return jobs.isEmpty() ? null : new Parcel(Optional.empty(), jobs, List.of());
+    }
+
+    /** The jobs that would end with this node go first. Parcels start at the far end of a snapshot, so that the two carry different jobs. */
+    private List<Job> takeUncopied(Predicate<Job> mayLeave) {
+        if (uncopied == null && peers.isDraining(peers.self()) && !isStored()) {
+            uncopied = new ArrayDeque<>(store.select(job -> !replication.hasSent(job)));
+        }
+        List<Job> parcel = new ArrayList<>();
+        for (int room = PARCEL_BYTES; uncopied != null && !uncopied.isEmpty(); uncopied.removeLast()) {
+            Job job = uncopied.getLast();
+            if (RESTING.contains(job.state()) && !job.isLeaving() && !replication.hasSent(job) && mayLeave.test(job)) {
+                room -= job.noteBytes();
+                if (room < 0 && !parcel.isEmpty()) {
+                    break;
+                }
+                parcel.add(job);
+            }
+        }
+        Collections.reverse(parcel);
+        return parcel;
     }
 
     private List<Job> collect(List<State> states, Predicate<Job> mayLeave) {
@@ -544,6 +572,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     public long bytes() {
-        return 2L * HandedJobs.JOB_BYTES * unanswered.size();
+        return 2L * HandedJobs.JOB_BYTES * unanswered.size()
+                + (uncopied == null ? 0 : (long) Long.BYTES * uncopied.size());
     }
 }

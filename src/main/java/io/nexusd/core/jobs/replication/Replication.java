@@ -250,6 +250,11 @@ public final class Replication implements Replicator, Standby.Source {
         return false;
     }
 
+    /** Whether the present standby has got a job. */
+    boolean hasSent(Job job) {
+        return job.serial <= sentSerial;
+    }
+
     /** Whether the next process of a member will find its data directory. */
     boolean returnsWithDisk(NodeId member) {
         return isEnabled && volumes.get().keepsVolume(member);
