@@ -89,7 +89,7 @@ final class Daemon {
         LoadResult result = ConfigLoader.parse(new String[0], environment, NOWHERE);
         if (result instanceof LoadResult.Loaded loaded
                 && loaded.warnings().stream()
-                        .noneMatch(warning -> warning.toString().contains("unknown"))) {
+                        .noneMatch(warning -> warning.toString().contains("not the name of a key"))) {
             return loaded.config();
         }
         throw new IllegalArgumentException(
