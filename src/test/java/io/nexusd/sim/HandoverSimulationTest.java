@@ -242,6 +242,37 @@ class HandoverSimulationTest {
         sim.checkNothingLost();
     }
 
+    @Test
+    void shouldUseTheWindowOfTcpInADrainAcrossASlowLink() {
+        Simulation sim = new Simulation(1, 2)
+                .set("jobs.standby", false)
+                .declare("w", "j/#")
+                .up();
+        sim.publisher(0).publish("j/x", 220, 64 << 10).awaitConfirmed();
+        sim.slow(sim.select(0), sim.select(1), ofMillis(500));
+        sim.run(ofSeconds(5));
+
+        sim.node(0).stop();
+        sim.worker("w", "j/#", 1);
+        sim.checkNothingLost();
+    }
+    /** The drain ends before either the snapshot or the parcels could carry all jobs. */
+    @Test
+    void shouldHandOverFirstWhatTheSnapshotHasNotReached() {
+        Simulation sim = new Simulation(1, 3).declare("w", "j/#").up();
+        sim.node(1).stop();
+        sim.node(2).stop();
+        sim.publisher(0).publish("j/x", 240, 64 << 10).awaitConfirmed();
+        for (SimNode heir : sim.select(1, 2)) {
+            sim.limitRate(sim.node(0), heir, 1_000_000);
+            heir.start();
+        }
+        sim.run(ofSeconds(3));
+
+        sim.node(0).stop();
+        sim.worker("w", "j/#", 1);
+        sim.checkNothingLost();
+    }
     /** The heir was frozen, so it takes the holder for a member until the drain is over. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})

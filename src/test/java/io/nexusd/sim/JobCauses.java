@@ -55,7 +55,19 @@ final class JobCauses {
                         : excuses.apply(
                                         "lost job: its last holder drained alone",
                                         reach.hasDrainedAlone(last) || wasLeftAlone(last, ended))
-                                || excuses.apply("lost job: no heir had room", lacksRoom(last)));
+                                || excuses.apply("lost job: no heir had room", lacksRoom(last))
+                                || excuses.apply(
+                                        "lost job: TCP could not carry the backlog in the time of a drain",
+                                        exceedsPaths(last)));
+    }
+
+    private boolean exceedsPaths(Daemon drained) {
+        long bytes = drained.held.messages().stream()
+                .filter(job -> sim.ledger.groups.values().stream().anyMatch(group -> group.isOwed(job)))
+                .mapToLong(job -> job.bytes)
+                .sum();
+        // Messages and gossip share the links.
+        return bytes > 0.9 * reach.capacityBytes(drained);
     }
 
     /** The other holder has stopped during the drain, and was the only heir. */

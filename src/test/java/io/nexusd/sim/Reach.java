@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.Timeline.Kind;
+import io.nexusd.sim.world.Network;
 import io.nexusd.sim.world.World;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -198,6 +199,25 @@ final class Reach {
             }
         }
         return true;
+    }
+
+    /** The most that the windows of TCP let a drain send to the daemons that ran at its end. */
+    double capacityBytes(Daemon drained) {
+        return daemons.stream()
+                .filter(heir -> heir.startNs < drained.endNs && heir.endNs > drained.endNs)
+                .mapToDouble(heir -> capacityBytes(drained, heir))
+                .sum();
+    }
+
+    private double capacityBytes(Daemon drained, Daemon heir) {
+        long roundTripNs = timeline.spans().stream()
+                .filter(span -> span.isBetween(drained.ip, heir.ip)
+                        && span.fromNs <= drained.stopNs
+                        && span.toNs >= drained.endNs)
+                .mapToLong(span -> span.roundTripNs)
+                .sum();
+        long linkedNs = Math.max(drained.stopNs, heir.startNs + ROUND_TRIPS / 2 * roundTripNs);
+        return roundTripNs == 0 ? Double.POSITIVE_INFINITY : Network.bytesIn((drained.endNs - linkedNs) / roundTripNs);
     }
 
     /** Whether a delay has left a new daemon no time yet for its links with another one. */

@@ -29,6 +29,9 @@ public final class NotePeers {
     /** The longest wait for a node that should answer soon. It covers two attempts to dial. */
     public static final long PATIENCE_NS = 5_000_000_000L;
 
+    /** A member that takes longer to confirm something gets a window as large as that of its link. */
+    static final long DISTANT_NS = 100_000_000L;
+
     private static final int MAX_REMEMBERED = 8192;
 
     private static final class Peer {

@@ -26,6 +26,7 @@ public final class Standby {
     private static final int LEVEL_WEIGHT = 32;
 
     private static final int WINDOW = 8;
+    private static final int DISTANT_SNAPSHOT_WINDOW = 20;
     private static final long DECLINED_NS = 10_000_000_000L;
     private static final int MAX_FORMER = 64;
 
@@ -86,6 +87,7 @@ public final class Standby {
     /** The last member that has acknowledged a snapshot; null for none. */
     private NodeId counted;
 
+    private int window = WINDOW;
     private long serial;
     private long acknowledged;
     private long progressNs;
@@ -176,7 +178,7 @@ public final class Standby {
 
     /** Sends what the window allows. */
     public void flush() {
-        while (exists() && unacknowledged.size() < WINDOW && (isFirst || source.hasUnsent())) {
+        while (exists() && unacknowledged.size() < window && (isFirst || source.hasUnsent())) {
             progressNs = unacknowledged.isEmpty() ? peers.clock().nowNs() : progressNs;
             Sent sent = source.send(node, ++serial, isFirst);
             isFirst = false;
@@ -226,6 +228,11 @@ public final class Standby {
 
     private void onAcknowledged(Sent sent) {
         acknowledged = sent.through();
+        if (sent.isComplete()) {
+            window = WINDOW;
+        } else if (peers.clock().nowNs() - progressNs > NotePeers.DISTANT_NS) {
+            window = DISTANT_SNAPSHOT_WINDOW;
+        }
         progressNs = peers.clock().nowNs();
         if (sent.isComplete() && !isSynced) {
             isSynced = true;
@@ -267,6 +274,7 @@ public final class Standby {
         }
         former.remove(next);
         node = next;
+        window = WINDOW;
         isFirst = true;
         isSynced = false;
         unacknowledged.clear();

@@ -27,6 +27,9 @@ public final class Transfer<P> {
     /** The unconfirmed bytes for each receiver. */
     private static final int WINDOW_BYTES = 1024 * 1024;
 
+    /** Distant receivers that have confirmed a piece share this instead, if they are few. */
+    private static final int DISTANT_WINDOW_BYTES = 4 * 1024 * 1024;
+
     /** Each receiver that is no neighbour needs a link. */
     private static final int SPARSE_RECEIVERS = 8;
 
@@ -87,6 +90,7 @@ public final class Transfer<P> {
 
         private long unconfirmedBytes;
         private long progressNs;
+        private boolean isDistant;
 
         boolean hasUnsent() {
             return sending != null || !waiting.isEmpty();
@@ -147,8 +151,7 @@ public final class Transfer<P> {
         while (!receivers.isEmpty()) {
             NodeId receiver = Collections.min(receivers, Comparator.comparingLong(this::load));
             Lane<P> lane = lanes.get(receiver);
-            P parcel =
-                    lane == null || (!lane.hasUnsent() && lane.unconfirmedBytes < WINDOW_BYTES) ? parcels.get() : null;
+            P parcel = lane == null || (!lane.hasUnsent() && hasRoom(lane)) ? parcels.get() : null;
             if (parcel == null) {
                 return;
             }
@@ -180,8 +183,12 @@ public final class Transfer<P> {
         });
     }
 
+    private boolean hasRoom(Lane<P> lane) {
+        return lane.unconfirmedBytes < Math.max(WINDOW_BYTES, lane.isDistant ? DISTANT_WINDOW_BYTES / lanes.size() : 0);
+    }
+
     private void pump(NodeId receiver, Lane<P> lane) {
-        while (lane.hasUnsent() && lane.unconfirmedBytes < WINDOW_BYTES) {
+        while (lane.hasUnsent() && hasRoom(lane)) {
             if (lane.sending == null) {
                 P parcel = lane.waiting.remove();
                 lane.sending = new Shipment<>(parcel, cargo.pieces(parcel, receiver, ++lastId));
@@ -204,6 +211,7 @@ public final class Transfer<P> {
         }
         long bytes = shipment.unconfirmedBytes.remove();
         lane.unconfirmedBytes -= bytes;
+        lane.isDistant |= peers.clock().nowNs() - lane.progressNs > NotePeers.DISTANT_NS;
         lane.progressNs = peers.clock().nowNs();
         peers.onConfirmed(receiver, lane.progressNs);
         loads.merge(receiver, bytes, Long::sum);

@@ -61,6 +61,9 @@ final class InboundLink {
 
     private static final long ACTIVITY_REPORT_MS = 500;
 
+    /** Below this round trip, the usual window carries more than 25 MiB in a second. */
+    private static final long NEAR_US = 20_000;
+
     /** The limit for frames other than batches: hellos, heartbeats and queries. */
     private static final int MAX_CONTROL_BYTES = 64 * 1024;
 
@@ -100,6 +103,7 @@ final class InboundLink {
     private int unroutedBatches;
     private boolean isResting;
     private boolean carriesBulk;
+    private boolean isNear;
     /** The last note, until it is acknowledged; otherwise 0. */
     private long unacknowledgedNote;
 
@@ -353,10 +357,10 @@ final class InboundLink {
     private void onNote(LinkNote note) {
         long sequence = note.getSequence();
         int bytes = note.getNote().size();
-        if (bytes > MAX_CONTROL_BYTES && !carriesBulk) {
+        if (bytes > MAX_CONTROL_BYTES && !isNear && !carriesBulk) {
             // Handovers and snapshots have deadlines. Messages are not worth the further frames.
             carriesBulk = true;
-            call.updateWindowPromptly();
+            call.widenWindow();
         }
         unacknowledgedNote = sequence;
         if (shared.sequences().record(peer.id(), sequence, 1) == 0) {
@@ -412,6 +416,7 @@ final class InboundLink {
             long sentNs = BatchReader.sentOnPeersClockNs(frame.getSentMonoUs(), frame.getSentAtMs());
             if (received.roundTripUs().isPresent()) {
                 transit.measure(received.roundTripUs().getAsLong() * 1000, sentNs, nowNs);
+                isNear = received.roundTripUs().getAsLong() < NEAR_US;
             }
             transit.ofFrame(sentNs, nowNs);
             reportedMonoMs = heardMonoMs;

@@ -255,9 +255,9 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
         reader.reuseMemory();
     }
 
-    /** Lets the client fill the whole window in each round trip. To be called on the event loop of the connection. */
-    public void updateWindowPromptly() {
-        WindowUpdates.sendPromptly(request);
+    /** Lets the client fill the window of the connection in each round trip. To be called on the event loop of the connection. */
+    public void widenWindow() {
+        WindowUpdates.widen(request);
     }
 
     /** Sets the handler for the end of the request. */

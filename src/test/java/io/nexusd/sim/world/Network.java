@@ -143,4 +143,9 @@ public final class Network {
         stalled.forEach(retry -> world.after(world.timing.nextLong(RETRANSMIT_NS), retry));
         stalled.clear();
     }
+
+    /** What a new connection with a delay carries in some round trips. */
+    public static long bytesIn(long roundTrips) {
+        return Socket.bytesIn(roundTrips);
+    }
 }

@@ -3,6 +3,7 @@ package io.nexusd.sim.world;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.stream.LongStream;
 
 /** One end of a TCP connection, as the kernel has it. Packets keep their order, and wait during a cut. */
 final class Socket {
@@ -185,5 +186,11 @@ final class Socket {
         if (isCarrying) {
             world.after(sent.peek().dueNs - world.nowNs(), this::carry);
         }
+    }
+
+    static long bytesIn(long roundTrips) {
+        return LongStream.iterate(WINDOW_BYTES, bytes -> Math.min(2 * bytes, MAX_WINDOW_BYTES))
+                .limit(Math.max(0, roundTrips))
+                .sum();
     }
 }
