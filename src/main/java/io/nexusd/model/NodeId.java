@@ -11,10 +11,14 @@ public record NodeId(String value) implements Comparable<NodeId> {
 
     public NodeId {
         Objects.requireNonNull(value);
-        if (value.isEmpty() || value.length() > MAX_LENGTH) {
+        if (!isValid(value)) {
             throw new IllegalArgumentException(
                     "instance UUID has " + value.length() + " characters; 1 to " + MAX_LENGTH + " are allowed");
         }
+    }
+
+    public static boolean isValid(String value) {
+        return !value.isEmpty() && value.length() <= MAX_LENGTH;
     }
 
     public static NodeId random() {

@@ -389,6 +389,7 @@ public final class JobNode {
     /** A member was added to the table of peers. */
     public void onUp(NodeId peer) {
         members.onUp(peer);
+        adoption.onUp(peer);
         room.ordered().review();
         volumes.onReset(peer);
         keyed.holders().onChanged(peer, true);

@@ -202,4 +202,27 @@ class FullMeshTest {
                 .filteredOn(job -> jobs.contains(job.message().messageId()))
                 .hasSizeGreaterThanOrEqualTo((int) (replicaBytes / JOB_BYTES));
     }
+
+    /** Two heirs have such jobs, and only one of them can be the standby of the owner. */
+    @Test
+    void shouldMergeTheJobsThatATakerHasPassedOnWithThoseOfTheirOwner() {
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        MeshNode owner = mesh.server("a");
+        MeshNode taker = mesh.server("b");
+        owner.jobBytes = JOB_BYTES;
+        owner.publish(6);
+        mesh.isolate(owner);
+        mesh.nodes.remove(owner);
+        List<MeshNode> heirs = List.of(mesh.server("c"), mesh.server("d"));
+        mesh.drain(taker);
+        assertThat(heirs).allMatch(heir -> heir.node.open() > 0);
+        mesh.nodes.add(owner);
+        mesh.connect(owner);
+
+        mesh.pass(5 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(6);
+        assertThat(owner.node.open()).isEqualTo(6);
+        mesh.check();
+    }
 }

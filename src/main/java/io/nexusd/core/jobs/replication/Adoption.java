@@ -317,6 +317,10 @@ public final class Adoption {
         }
     }
 
+    public void onUp(NodeId member) {
+        twins.onUp(member);
+    }
+
     public void onDown(NodeId owner, RemovalReason reason) {
         reports.onDown(owner);
         answers.onDown(owner);

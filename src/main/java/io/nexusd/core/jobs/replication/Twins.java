@@ -1,11 +1,13 @@
 package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Merges the jobs that have got two owners, whatever the cause. A standby that has the replica of a job which it has inherited itself hands its own
- * to the other owner. Does no I/O. Not thread-safe.
+ * Merges the jobs that have got two owners, whatever the cause. A node that has inherited a job hands it to the other owner if it has
+ * the replica of that one, or if that one has admitted the job and still runs. Does no I/O. Not thread-safe.
  */
 final class Twins {
     /** A handover or the end of a partition removes one of the two within this time. */
@@ -22,6 +24,7 @@ final class Twins {
 
     private final NotePeers peers;
     private final JobStore store;
+    private final JobDisk disk;
     private final StandbyCopies copies;
     private final JobHandover handover;
 
@@ -31,13 +34,40 @@ final class Twins {
     Twins(JobParts parts, StandbyCopies copies, JobHandover handover) {
         peers = parts.peers();
         store = parts.store();
+        disk = parts.disk();
         this.copies = copies;
         this.handover = handover;
         store.onInherited(job -> {
-            if (copies.ownerOf(job.id) != null) {
+            if (rivalOf(job) != null) {
                 suspect(job);
             }
         });
+    }
+
+    /** The other owner of an inherited job; null if none is known. */
+    private NodeId rivalOf(Job job) {
+        NodeId owner = copies.ownerOf(job.id);
+        return owner == null && !disk.isOn() ? originOf(job) : owner;
+    }
+
+    /** Without disks and keys, a job leaves the node that has admitted it only in a drain or for a higher rank. A taker gives back its own. */
+    private NodeId originOf(Job job) {
+        NodeId origin = NodeId.isValid(job.id.source()) ? new NodeId(job.id.source()) : peers.self();
+        return peers.isMember(origin)
+                        && !peers.isDraining(origin)
+                        && !peers.placement().isBelow(origin)
+                        && !origin.equals(job.takenFrom().orElse(null))
+                        && !JobOptions.of(job.message().unpack()).isKeyed()
+                ? origin
+                : null;
+    }
+
+    /** A node that has returned from a partition has the jobs that its taker has passed on. */
+    void onUp(NodeId member) {
+        if (store.hasInherited()) {
+            store.select(job -> job.isInherited() && job.id.source().equals(member.value()) && rivalOf(job) != null)
+                    .forEach(this::suspect);
+        }
     }
 
     private void suspect(Job job) {
@@ -71,8 +101,8 @@ final class Twins {
         Map<NodeId, List<Job>> byOwner = new LinkedHashMap<>();
         suspects.entrySet().removeIf(suspect -> {
             Job job = store.get(suspect.getKey());
-            NodeId owner = copies.ownerOf(suspect.getKey());
-            if (job == null || owner == null || job.isLeaving()) {
+            NodeId owner = job == null ? null : rivalOf(job);
+            if (owner == null || job.isLeaving()) {
                 return true;
             }
             boolean isDue = peers.clock().nowNs() - suspect.getValue() >= patienceNs(owner)
