@@ -180,6 +180,11 @@ public final class NotePeers {
         return neighbours.contains(id);
     }
 
+    public boolean hasJustJoined(NodeId id) {
+        return find(id).filter(peer -> clock.nowNs() - peer.joinedNs < PATIENCE_NS)
+                .isPresent();
+    }
+
     /** Whether a member may not have greeted this node, and may have no link to it. */
     public boolean isOnDemand(NodeId id) {
         Peer peer = peers.get(id);

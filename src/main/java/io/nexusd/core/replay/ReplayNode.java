@@ -307,7 +307,8 @@ public final class ReplayNode {
 
     /** The routes to a member have changed. To be called before messages are forwarded by them. */
     public void onInterest(NodeId id, List<String> filters) {
-        if (routed.add(id)) {
+        boolean isFirst = routed.add(id);
+        if (isFirst) {
             ungreeted.put(id, clock.nowNs());
         }
         // A member that wants none of the topics of this node has missed nothing. Its first interest may be an outdated
@@ -315,6 +316,13 @@ public final class ReplayNode {
         if (ungreeted.containsKey(id) && (peers.wantsAll(id) || origins.own().mayMatch(filters))) {
             ungreeted.remove(id);
             news.greet(id);
+        }
+        if (isFirst
+                && peers.isOnDemand(id)
+                && !peers.hasJustJoined(id)
+                && origins.own().mayMatch(filters)) {
+            // It expects no greeting, and so cannot tell that its interest was unknown here.
+            peers.send(id, Note.newBuilder().setHole(true));
         }
         logs.onInterest(id);
     }
