@@ -190,6 +190,43 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldSendADeviceWhatAStrangerHasNumberedWithALateClock() {
+        Simulation sim =
+                new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT).up();
+        MqttDevice device = sim.mqtt(0);
+        device.connect("device");
+        device.subscribe("t");
+        sim.node(1).stepWallClock(ofHours(-1));
+        Fault cut = sim.isolate(1);
+        sim.node(1).kill().start();
+        sim.publisher(1).publish("t", 1).awaitConfirmed();
+
+        cut.end();
+
+        sim.await("the message", () -> device.texts().size() == 1);
+    }
+
+    /** The clock of the new mesh is behind the last message that the subscriber has got, but not behind the floor of its position. */
+    @Test
+    void shouldReplayWhatARestartedMeshHasNumberedWithALateClock() {
+        Simulation sim = new Simulation(1, 1).up();
+        Subscriber subscriber = sim.subscriber("t", 0);
+        sim.run(ofSeconds(20));
+        sim.publisher(0).publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        Fault absence = subscriber.application().pause();
+        sim.node(0).stop();
+        sim.node(0).stepWallClock(ofSeconds(-25));
+        sim.node(0).start();
+        sim.publisher(0).publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(10));
+
+        absence.end();
+
+        sim.await("both messages", () -> subscriber.messages().size() == 2);
+    }
+
+    @Test
     void shouldAskTheLastNodeThatAnswersANewOneForASession() {
         Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
 

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The {@link Position} of a subscription while it receives messages. Not thread-safe. */
 public final class Cursor {
@@ -33,6 +34,9 @@ public final class Cursor {
     private final Map<String, Lost> lost = new BoundedMap<>(MAX_LOST);
 
     private final long start;
+    /** The highest reading of the clock in the position with which it began. */
+    private final long latest;
+
     private long floor;
     /** The origin of the last message, and its entry; most messages follow one of the same origin. */
     private String origin = "";
@@ -45,6 +49,8 @@ public final class Cursor {
         reported = new HashMap<>(position.reported());
         stated = new HashMap<>(position.numbers());
         stated.forEach(this::advance);
+        latest = Stream.concat(stated.values().stream(), reported.values().stream())
+                .reduce(start, Math::max);
     }
 
     /** Moves past a number; false if the subscription has it already. */
@@ -157,6 +163,14 @@ public final class Cursor {
     /** Whether the subscription is new enough for an interruption. */
     public boolean isConcerned(Interrupted event) {
         return start >= event.begunAfter();
+    }
+
+    public long start() {
+        return start;
+    }
+
+    public long latest() {
+        return latest;
     }
 
     public long floor() {

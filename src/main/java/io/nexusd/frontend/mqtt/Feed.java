@@ -106,6 +106,9 @@ final class Feed implements SubscriberSink {
             return begun.match;
         }
         FilterSet.Match match = filters.match(message, session.sender());
+        if (match == null && subscription.precedesStart(message)) {
+            match = filters.matchUndated(message, session.sender());
+        }
         if (begun == null) {
             return match;
         }

@@ -67,6 +67,15 @@ final class FilterSet {
 
     /** Null if the client does not want the message. */
     Match match(QueuedMessage message, String sender) {
+        return match(message, sender, true);
+    }
+
+    /** The same for a message whose number does not tell which filters existed when it was published. */
+    Match matchUndated(QueuedMessage message, String sender) {
+        return match(message, sender, message.kind() == QueuedMessage.Kind.RETAINED);
+    }
+
+    private Match match(QueuedMessage message, String sender, boolean isDated) {
         int qos = -1;
         boolean isStored = message.kind() == QueuedMessage.Kind.RETAINED;
         boolean isCorrection = isStored && message.sequence() == CORRECTION;
@@ -74,7 +83,7 @@ final class FilterSet {
         List<Integer> identifiers = List.of();
         List<Filter> matching = matching(message.envelope().topic());
         for (Filter filter : retain ? requesting(matching, message.sequence()) : matching) {
-            if ((isCorrection || filter.isDue(message)) && !filter.isOwn(message, sender)) {
+            if ((isCorrection || !isDated || filter.isDue(message)) && !filter.isOwn(message, sender)) {
                 qos = Math.max(qos, filter.qos());
                 retain |= filter.retainAsPublished() && message.envelope().retain();
                 if (filter.identifier() != 0) {

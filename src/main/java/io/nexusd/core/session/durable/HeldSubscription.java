@@ -134,6 +134,11 @@ public final class HeldSubscription {
         session.mailbox().releaseAll(System.nanoTime());
     }
 
+    /** Whether the number of a message is older than all that this subscription reads, as those of a node with a late clock are. */
+    public boolean precedesStart(QueuedMessage message) {
+        return message.envelope().number() <= session.mailbox().start();
+    }
+
     /** The number of messages that wait for the sink or for their acknowledgements. */
     public int waiting() {
         return session.mailbox().queued() + session.mailbox().inFlight();

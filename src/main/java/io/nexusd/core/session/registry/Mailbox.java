@@ -620,4 +620,9 @@ public final class Mailbox {
         return new Counts(
                 queue.limit(), queue.dropped(), queue.expired(), acknowledged == null ? 0 : acknowledged.redelivered());
     }
+
+    /** See {@link CatchUp#start}. */
+    public long start() {
+        return catchUp.start();
+    }
 }

@@ -234,7 +234,7 @@ public final class CatchUp {
                 new Read(origin, options.filters(), after, outlet.pageBytes(lanes.size()), awayNs, isFromStart),
                 found -> {
                     if (found.progress() == Progress.LIVE
-                            && found.through() < after - SKEW_NS
+                            && found.through() < Math.max(after, cursor.latest()) - SKEW_NS
                             && !cursor.names(origin)) {
                         // The mesh has restarted with an earlier clock, so the whole log is newer than the position.
                         cursor.rewind(origin, 0);
@@ -570,6 +570,11 @@ public final class CatchUp {
 
     public boolean hasPosition() {
         return cursor != null;
+    }
+
+    /** The floor of the position with which it began or last resumed; 0 without one. */
+    public long start() {
+        return cursor == null ? 0 : cursor.start();
     }
 
     /** The floor of the position; 0 without one. */
