@@ -225,7 +225,8 @@ final class Causes {
                 && loss.holders().size() == 1;
         return !hasItsDisk
                 && ((holder.wasKilled() && holder.endNs <= loss.noticedNs())
-                        || (holder.stopNs <= loss.noticedNs() && servers.hasDrainedAlone(holder)));
+                        || (holder.stopNs <= loss.noticedNs()
+                                && (servers.hasDrainedAlone(holder) || servers.hasSavedAlone(holder))));
     }
 
     /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there, on a slow link or for its dial. */

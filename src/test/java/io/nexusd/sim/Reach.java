@@ -175,6 +175,14 @@ final class Reach {
         return isAloneFrom(daemon.stopNs, daemon);
     }
 
+    /** Whether a drain has left its state on its disk, and so had no reason to wait for a daemon that had not started before it. */
+    boolean hasSavedAlone(Daemon drained) {
+        return hasSaved(drained)
+                && daemons.stream()
+                        .noneMatch(other ->
+                                other != drained && other.startNs < drained.stopNs && other.endNs > drained.stopNs);
+    }
+
     /** Whether the last possible heir was killed during a drain. */
     boolean hasLostItsHeir(Daemon drained) {
         return daemons.stream()
