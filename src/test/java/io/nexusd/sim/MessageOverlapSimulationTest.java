@@ -329,6 +329,41 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldKeepTheOrderWhenLiveMessagesAndTheSessionOfASidecarArriveTogether() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.select(0, 1).forEach(node -> node.set("data.dir", "data"));
+        sim.node(2).set("node.role", "sidecar");
+        sim.up().run(ofSeconds(2));
+        MqttDevice first = sim.mqtt(2);
+        first.connect("d");
+        first.subscribe("t");
+        first.subscribe("u");
+        first.disconnect();
+        MqttDevice other = sim.mqtt(1);
+        other.connect("other");
+        other.subscribe("t");
+        GrpcClient publisher = sim.node(2).client();
+        publisher.publish("t", "0");
+        sim.run(ofSeconds(1));
+        Fault cut = sim.cut(sim.select(2), sim.select(1));
+        publisher.publish("t", "1");
+        MqttDevice second = sim.mqtt(1);
+        second.connect("d");
+        sim.run(ofSeconds(1));
+        second.disconnect();
+        // Only the session brings this one, since the sidecar has not learned that the other node wants it.
+        publisher.publish("u", "2");
+
+        cut.end();
+        sim.run(ofSeconds(10));
+        MqttDevice third = sim.mqtt(1);
+        third.connect("d");
+        sim.run(ofSeconds(10));
+
+        assertThat(third.texts()).containsExactly("1", "2");
+    }
+
+    @Test
     void shouldHandALogOverAgainWhenItsHeirIsKilledDuringTheDrain() {
         Simulation sim = new Simulation(1, 4).declare("w", "j");
         sim.node(0).set("data.dir", "data");

@@ -79,8 +79,7 @@ final class ClientFilters {
     /** Adds the subscriptions of an earlier copy of the session that the client may still have, and the messages that this one lacks. */
     void merge(List<Filter> filters, List<Envelope> messages, Optional<Position> position) {
         List<Envelope> lacking = messages.stream()
-                .filter(message -> !(matches(message, QueuedMessage.Kind.REPLAYED)
-                        && session.journal().knows(message)))
+                .filter(message -> !(matches(message, QueuedMessage.Kind.REPLAYED) && knows(message)))
                 .toList();
         setAbsent(false);
         filters.stream()
@@ -101,6 +100,12 @@ final class ClientFilters {
                             .toList());
         }
         apply(List.of());
+    }
+
+    private boolean knows(Envelope message) {
+        return feed == null
+                ? session.journal().hasPassed(message)
+                : feed.subscription().knows(message);
     }
 
     private boolean matches(Envelope message, QueuedMessage.Kind kind) {

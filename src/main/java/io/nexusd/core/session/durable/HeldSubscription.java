@@ -139,6 +139,13 @@ public final class HeldSubscription {
         return message.envelope().number() <= session.mailbox().start();
     }
 
+    /** Whether it has a message or has had it. One that it will leave to a log does not count, or later ones of another copy would overtake it. */
+    public boolean knows(Envelope message) {
+        Mailbox mailbox = session.mailbox();
+        return mailbox.journal().hasPassed(message)
+                || (mailbox.journal().holds(message) && !mailbox.leavesToLog(message));
+    }
+
     /** The number of messages that wait for the sink or for their acknowledgements. */
     public int waiting() {
         return session.mailbox().queued() + session.mailbox().inFlight();

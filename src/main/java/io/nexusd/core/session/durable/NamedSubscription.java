@@ -165,7 +165,8 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
                         subscription.options())
                 .messages()
                 .stream()
-                .filter(message -> message.kind() != QueuedMessage.Kind.RETAINED && !journal.knows(message.envelope()))
+                .filter(message ->
+                        message.kind() != QueuedMessage.Kind.RETAINED && !subscription.knows(message.envelope()))
                 .toList();
         if (parcel.epoch().getStamp() == epoch.getStamp() - 1
                 && !hasHadHolder

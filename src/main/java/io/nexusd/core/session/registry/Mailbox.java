@@ -625,4 +625,8 @@ public final class Mailbox {
     public long start() {
         return catchUp.start();
     }
+
+    public boolean leavesToLog(Envelope message) {
+        return catchUp.leavesToLog(message);
+    }
 }

@@ -458,6 +458,11 @@ public final class CatchUp {
                 && (state.isReplay() || lanes.isBehind(message));
     }
 
+    /** Whether a message has not been written, and a live copy of it would be dropped because its log is out of reach. */
+    public boolean leavesToLog(Envelope message) {
+        return lanes.isPremature(message) && message.number() > storedThrough && !anticipates(message);
+    }
+
     /** Whether a message is left to a log that is out of reach. A stored one is not, because that log may never return. */
     private boolean awaitsLog(Envelope message) {
         if (!lanes.isPremature(message)) {
