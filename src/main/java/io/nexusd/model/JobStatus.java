@@ -15,6 +15,9 @@ import java.nio.charset.StandardCharsets;
 public record JobStatus(Phase phase, int deliveries, long atNs, String error, Lease lease) {
     public static final JobStatus NEW = new JobStatus(Phase.READY, 0, 0, "");
 
+    /** The lease of a worker that states none. */
+    public static final int DEFAULT_LEASE_MS = 30_000;
+
     /** The limit of an error, in bytes of UTF-8. */
     public static final int MAX_ERROR_BYTES = 1024;
 

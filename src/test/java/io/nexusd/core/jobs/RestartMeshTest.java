@@ -9,6 +9,7 @@ import io.nexusd.codec.JobCodec;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.notes.Wire;
 import java.util.List;
 import java.util.Optional;
@@ -264,5 +265,60 @@ class RestartMeshTest {
         assertThat(owner.disk.rows(Table.PROCESSES))
                 .map(row -> row.state().toUtf8String())
                 .containsExactly(owner.id.value());
+    }
+
+    /** The worker runs the first job on, and no disk has its lease. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHoldTheKeyOfAJobThatIsDeletedBeforeItsWorkerHasReturned(boolean isRead) {
+        MeshNode owner = mesh.withDisk("a");
+        List<String> jobs = owner.publish(2, JobHeaders.ORDER_KEY, "k");
+        owner.worker(GROUP, 1);
+        mesh.kill(owner);
+        owner.disk.hangs = !isRead;
+        MeshNode restarted = mesh.restart(owner);
+        restarted.begin(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.DELETE)
+                .addGroups(GROUP)
+                .addIds(jobs.get(0)));
+        owner.disk.hangs = false;
+        restarted.worker(GROUP, 1);
+
+        mesh.pass(20 * SECOND);
+        assertThat(restarted.running()).isEmpty();
+
+        mesh.pass(12 * SECOND);
+        assertThat(restarted.running()).containsExactly(jobs.get(1));
+    }
+
+    /** The former owner keeps its rows while the taker has no other copy, and is not told which jobs end. */
+    @Test
+    void shouldGiveATakerTheTimeToRestartBeforeAdoptingTheRowsThatWereKeptForIt() {
+        mesh.rules.declare("$share/l/later", "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        owner.publish(3);
+        for (int i = 0; i < 50; i++) {
+            taker.publish("later");
+        }
+        mesh.kill(owner, taker);
+        // The taker cannot read all its rows then, so it never has a complete replica.
+        mesh.rules.backlogBytes /= 4;
+        MeshNode restoring = mesh.restart(taker);
+        restoring.worker("$share/l/later", 0);
+        MeshNode standby = mesh.withDisk("c");
+        mesh.pass(30 * SECOND);
+        mesh.restart(owner);
+        assertThat(restoring.node.store().isRestoring()).isTrue();
+        assertThat(restoring.work()).hasSize(3);
+        mesh.kill(standby);
+        mesh.pass(8 * SECOND);
+        mesh.kill(restoring);
+        mesh.pass(8 * SECOND);
+
+        MeshNode last = mesh.restart(restoring);
+        mesh.pass(8 * SECOND);
+
+        assertThat(last.work()).isEmpty();
     }
 }

@@ -22,7 +22,7 @@ public final class Attempts {
     static final int CLAIM_MS = 7000;
 
     /** For workers whose deliveries never time out, and those of nodes that state no terms. */
-    static final int DEFAULT_LEASE_MS = 30_000;
+    static final int DEFAULT_LEASE_MS = JobStatus.DEFAULT_LEASE_MS;
 
     private final NotePeers peers;
     private final GroupTable groups;

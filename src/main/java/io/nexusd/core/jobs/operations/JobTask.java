@@ -429,7 +429,7 @@ final class JobTask implements RowVisitor {
         if (deletes) {
             changes.onDeleted(job);
             if (isOnDisk) {
-                store.holdKey(job);
+                store.holdKey(job, onDisk.element().table());
             }
         } else if (command.getVerb() != Verb.MOVE) {
             changes.add(successor.orElseThrow(), isOnDisk);

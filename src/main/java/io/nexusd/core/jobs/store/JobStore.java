@@ -160,9 +160,7 @@ public final class JobStore {
     /** Adds a spilled job with the row 0, or one that an earlier process had in memory. That process may not have recorded its last leases. */
     void load(JobCopy copy, long row) {
         GroupQueue queue = queue(copy.group());
-        boolean mayRun = row != 0
-                && !copy.status().isFailed()
-                && (queue == null || !queue.isRecovered || claimedUnread.contains(copy.group()));
+        boolean mayRun = row != 0 && mayHaveStarted(copy);
         hasLoadedDoubts |=
                 (mayRun && (queue == null || queue.jobs(State.UNCERTAIN).isEmpty()))
                         || (copy.status().hasLease() && copy.status().lease().holder() == 0);
@@ -478,6 +476,13 @@ public final class JobStore {
         });
     }
 
+    /** Whether a worker may have got a job that an earlier process had in memory. */
+    private boolean mayHaveStarted(JobCopy stored) {
+        GroupQueue queue = queue(stored.group());
+        return !stored.status().isFailed()
+                && (queue == null || !queue.isRecovered || claimedUnread.contains(stored.group()));
+    }
+
     /** The handler of a job that an operator removes is not interrupted. */
     private void holdKey(Job job) {
         if (job.isInOrder() && job.state == State.LEASED) {
@@ -485,15 +490,28 @@ public final class JobStore {
         } else if (job.isInOrder() && job.state == State.DETACHED) {
             table.keyQueues.hold(job.copy(), null, job.dueNs);
         } else if (job.state == State.UNCERTAIN) {
-            holdKey(job.copy());
+            holdKey(job.copy(), true);
         }
     }
 
-    /** The same for a job whose lease an earlier owner or process has recorded. */
-    public void holdKey(JobCopy job) {
-        if (job.status().hasLease() && OrderKey.of(job.message()) != null) {
-            table.keyQueues.hold(
-                    job, null, job.status().inherited(clock.nowNs()).atNs());
+    /** The same for a job that an operator deletes from a table of the disk. */
+    public void holdKey(JobCopy job, Table rows) {
+        holdKey(job, rows == Table.JOBS && mayHaveStarted(job));
+    }
+
+    /** A lease is recorded only when it has lasted, so the first job of a key may run without one. */
+    private void holdKey(JobCopy job, boolean mayRun) {
+        if (OrderKey.of(job.message()) == null) {
+            return;
+        }
+        long nowNs = clock.nowNs();
+        if (job.status().hasLease()) {
+            table.keyQueues.hold(job, null, job.status().inherited(nowNs).atNs());
+        } else if (mayRun
+                && !job.status().isFailed()
+                && job.status().delayMs(nowNs) == 0
+                && !table.keyQueues.isOnHold(job)) {
+            table.keyQueues.hold(job, null, nowNs + JobStatus.DEFAULT_LEASE_MS * 1_000_000L);
         }
     }
 

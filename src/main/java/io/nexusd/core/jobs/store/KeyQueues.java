@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -135,6 +136,11 @@ public final class KeyQueues {
     /** Keeps the key of a running job blocked after its removal, until its handler reports or a time has come. */
     void hold(JobCopy job, NodeId node, long untilNs) {
         holds.add(job, node, untilNs);
+    }
+
+    boolean isOnHold(JobCopy job) {
+        return holds.blocks(
+                SharedFilter.nameOf(job.group()), OrderKey.of(job.message()).key());
     }
 
     /** An attempt at a job that this node does not have has ended. The reporter is the node of a streaming worker, or null for a poll. */
