@@ -392,8 +392,9 @@ public final class JobVolumes implements Replication.Volumes {
         return isOrphaned(replicas)
                 && (!volume.wasSeen
                         || isLost(volume)
-                        || takeovers.hasOwnRowsOf(
-                                new NodeId(volume.row.getLast().getProcess())));
+                        || (replicas.getThrough() > 0
+                                && takeovers.hasOwnRowsOf(
+                                        new NodeId(volume.row.getLast().getProcess()))));
     }
 
     private boolean isOrphaned(StoredReplicas replicas) {
