@@ -10,6 +10,7 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.Rounds;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -398,5 +399,29 @@ class StoredJobsSimulationTest {
         sim.run(ofSeconds(25));
 
         assertThat(sim.node(0).log()).noneMatch(line -> line.contains("event loops blocked"));
+    }
+
+    @Test
+    void shouldNotCountJobsAsLostThatAFailingDiskStillHas() {
+        Simulation sim = new Simulation(1, 1)
+                .set("data.dir", "data")
+                .set("jobs.backlog-bytes", 10_000)
+                .declare("w", "j")
+                .up();
+        sim.publisher(0).publish("j", 200).awaitConfirmed();
+        sim.run(Duration.ofSeconds(2));
+        Fault failure = sim.node(0).breakDisk(true);
+        sim.publisher(0).publish("j", 1);
+        sim.run(Duration.ofSeconds(2));
+
+        sim.node(0).stop();
+
+        assertThat(sim.world.journal().lines())
+                .anyMatch(line -> line.text().matches("jobs stay in a data directory that fails.* jobs=1\\d\\d"))
+                .noneMatch(line -> line.text().matches(".*what=jobs count=\\d{3}.*"));
+        failure.end();
+        sim.node(0).start();
+        sim.worker("w", "j", 0);
+        sim.await("all jobs", () -> sim.ledger.missing().findAny().isEmpty());
     }
 }

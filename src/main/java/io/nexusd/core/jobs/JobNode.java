@@ -465,6 +465,11 @@ public final class JobNode {
                 && store.memory() + store.spilled() + adoption.copyBytes() + pollers.bytes() + pauses.bytes() == 0;
     }
 
+    /** The number of jobs that are on the disk alone. */
+    public long spilled() {
+        return store.spilled();
+    }
+
     /** The number of jobs that this node owns. */
     public long open() {
         return store.all().size() + store.spilled();

@@ -43,7 +43,13 @@ public record JobDrain(JobService jobs) implements Drainable {
     @Override
     public void reportLeftovers(boolean isOnDisk, Drainable.Losses losses) {
         if (!isOnDisk) {
-            losses.add(Meters.Unplaced.JOBS, jobs.node().open(), "they are lost unless a standby has them");
+            long unread = jobs.node().spilled();
+            losses.add(Meters.Unplaced.JOBS, jobs.node().open() - unread, "they are lost unless a standby has them");
+            if (unread > 0) {
+                LOG.warn(
+                        "jobs stay in a data directory that fails; repair it and start this node again jobs={}",
+                        unread);
+            }
         } else if (jobs.node().open() > 0) {
             LOG.info(
                     "jobs stay in the data directory until this node starts again jobs={} replicated={}",
