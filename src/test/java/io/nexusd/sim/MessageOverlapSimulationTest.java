@@ -329,6 +329,35 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldNotRepeatMessagesWhenAServerAbsorbsTheSessionOfASidecarThatItHasNeverMet() {
+        Simulation sim = new Simulation(1, 4).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(2).set("node.role", "sidecar");
+        sim.up(0, 2).run(ofSeconds(2));
+        MqttDevice first = sim.mqtt(2);
+        first.connect("d");
+        first.subscribe("t");
+        first.disconnect();
+        Fault cut = sim.isolate(2);
+        sim.node(3).start();
+        sim.run(ofSeconds(1));
+        sim.node(0).kill();
+        sim.run(Checker.SETTLE);
+        sim.node(1).start();
+        sim.run(Checker.SETTLE);
+        MqttDevice second = sim.mqtt(1);
+        second.connect("d");
+        second.subscribe("t");
+        sim.run(ofSeconds(1));
+        sim.publisher(3).publish("t", 3).awaitConfirmed();
+        sim.cut(sim.select(1), sim.select(2)).endAfter(Checker.SETTLE);
+
+        cut.end();
+        sim.run(ofSeconds(30));
+
+        assertThat(second.texts()).hasSize(3);
+    }
+
+    @Test
     void shouldKeepTheOrderWhenLiveMessagesAndTheSessionOfASidecarArriveTogether() {
         Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
         sim.select(0, 1).forEach(node -> node.set("data.dir", "data"));

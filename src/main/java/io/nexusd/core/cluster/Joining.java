@@ -29,6 +29,7 @@ public final class Joining {
     private long dialedNs;
     private OptionalLong incompleteNs = OptionalLong.empty();
     private long joinedAt = Long.MAX_VALUE;
+    private boolean hasUnmetNodes;
     private boolean hasDialed;
     private boolean hasMet;
     private boolean isInformed;
@@ -152,5 +153,15 @@ public final class Joining {
 
     private boolean isOverdue() {
         return hasDialed && peers.clock().nowNs() - dialedNs >= NotePeers.PATIENCE_NS;
+    }
+
+    /** A member has named a node that fell silent before this one could meet it. */
+    public void onCutOff() {
+        hasUnmetNodes = true;
+    }
+
+    /** Whether nodes of an unknown role may still run behind a partition. */
+    public boolean mayHaveUnmetNodes() {
+        return hasUnmetNodes || isMissingItsMesh();
     }
 }

@@ -89,6 +89,9 @@ final class OriginMerge {
         if (isRelayed && !isNew) {
             isNews |= mergeEnd(origin, fact);
         }
+        if (isNew && isGreeting && mayBeCutOff(fact)) {
+            peers.joining().onCutOff();
+        }
         if (isGreeting
                 && fact.getWhereabouts() == Whereabouts.REACHABLE
                 && fact.getSealedAt() == 0
@@ -140,6 +143,12 @@ final class OriginMerge {
         } else if (!newTopics.isEmpty() && origins.isPassedOver(origin)) {
             interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true, 0));
         }
+    }
+
+    private static boolean mayBeCutOff(Fact fact) {
+        return (fact.getWhereabouts() == Whereabouts.AWAY || fact.getWhereabouts() == Whereabouts.LOST)
+                && fact.getSealedAt() == 0
+                && !fact.getRefused();
     }
 
     /** Takes from the neighbours of an origin what only its link could tell. Returns whether that is news. */

@@ -679,7 +679,7 @@ public final class RoamingNode {
                 search.claim.id(),
                 outcome,
                 epoch,
-                hasMetStore || peers.joining().isMissingItsMesh()));
+                hasMetStore || peers.joining().mayHaveUnmetNodes()));
         return true;
     }
 

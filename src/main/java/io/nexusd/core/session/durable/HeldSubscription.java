@@ -139,11 +139,9 @@ public final class HeldSubscription {
         return message.envelope().number() <= session.mailbox().start();
     }
 
-    /** Whether it has a message or has had it. One that it will leave to a log does not count, or later ones of another copy would overtake it. */
+    /** See {@link Mailbox#knows}. */
     public boolean knows(Envelope message) {
-        Mailbox mailbox = session.mailbox();
-        return mailbox.journal().hasPassed(message)
-                || (mailbox.journal().holds(message) && !mailbox.leavesToLog(message));
+        return session.mailbox().knows(message);
     }
 
     /** The number of messages that wait for the sink or for their acknowledgements. */

@@ -626,7 +626,8 @@ public final class Mailbox {
         return catchUp.start();
     }
 
-    public boolean leavesToLog(Envelope message) {
-        return catchUp.leavesToLog(message);
+    /** Whether the subscription has a message or has had it, as far as its journal tells. */
+    public boolean knows(Envelope message) {
+        return catchUp.knows(message);
     }
 }

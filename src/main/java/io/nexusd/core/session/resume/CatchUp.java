@@ -458,9 +458,10 @@ public final class CatchUp {
                 && (state.isReplay() || lanes.isBehind(message));
     }
 
-    /** Whether a message has not been written, and a live copy of it would be dropped because its log is out of reach. */
-    public boolean leavesToLog(Envelope message) {
-        return lanes.isPremature(message) && message.number() > storedThrough && !anticipates(message);
+    /** A queued message that will be left to its log does not count, or the later ones of another copy of the session would overtake it. */
+    public boolean knows(Envelope message) {
+        boolean isLeftToLog = lanes.isPremature(message) && message.number() > storedThrough && !anticipates(message);
+        return journal.hasPassed(message) || (journal.holds(message) && !isLeftToLog);
     }
 
     /** Whether a message is left to a log that is out of reach. A stored one is not, because that log may never return. */
