@@ -233,14 +233,16 @@ public final class CatchUp {
         outlet.read(
                 new Read(origin, options.filters(), after, outlet.pageBytes(lanes.size()), awayNs, isFromStart),
                 found -> {
-                    if (found.progress() == Progress.LIVE
+                    // Unless it repeats the question, such an answer ends at the clock of the origin.
+                    boolean hasClock = found.progress() == Progress.LIVE && found.through() != after;
+                    if (hasClock
                             && found.through() < Math.max(after, cursor.latest()) - SKEW_NS
                             && !cursor.names(origin)) {
                         // The mesh has restarted with an earlier clock, so the whole log is newer than the position.
                         cursor.rewind(origin, 0);
                         lanes.open(origin, 0);
                         onProgress.run();
-                    } else if (found.progress() == Progress.LIVE && found.through() < after) {
+                    } else if (hasClock && found.through() < after) {
                         // A position from the future would hide every message.
                         cursor.rewind(origin, found.through());
                     }
