@@ -23,6 +23,7 @@ import io.nexusd.proto.jobs.Submissions;
 import io.nexusd.proto.notes.Wire.Census;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -405,5 +406,23 @@ class SubmissionMeshTest {
 
         assertThat(reason(sidecar.await(answer))).isEqualTo(Intake.NO_STANDBY);
         assertThat(mesh.open()).isZero();
+    }
+
+    @Test
+    void shouldNotSubmitElsewhereWhatARefusingServerHasAlreadyStarted() {
+        owner.disk.hangs = true;
+        List<Acceptance> answer = sidecar.submit("j/1");
+        sidecar.isFrozen = true;
+        mesh.kill(owner);
+        MeshNode other = mesh.withDisk("other");
+        standby.worker(GROUP, 1);
+        mesh.pass(12 * SECOND);
+        assertThat(standby.running()).hasSize(1);
+        standby.disk.failure = Optional.of("broken disk");
+
+        sidecar.thaw();
+
+        assertThat(reason(sidecar.await(answer))).contains("publish it again, with a deduplication id");
+        assertThat(other.node.open()).isZero();
     }
 }

@@ -30,6 +30,7 @@ import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -175,8 +176,8 @@ public final class Submitted {
         /** By order key, the verdict on its first job that was not taken. The later ones get the same. */
         private final Map<String, Verdict> stopped = new HashMap<>();
 
-        /** The jobs that this node had before. */
-        private final List<JobId> known = new ArrayList<>(0);
+        /** The jobs that this node has had before, by the sequence numbers of their submissions. */
+        private final Map<Long, JobId> known = new HashMap<>(0);
 
         private final long withdrawalsBefore = withdrawals;
         private long row;
@@ -222,7 +223,11 @@ public final class Submitted {
         private Verdict decideByMark(Submission submission, JobCopy job) {
             long sequence = submission.getSequence();
             if (submission.getRepeated() && sequence <= mark().high()) {
-                return keep(job) || sequence > mark().low() ? TAKEN : IN_DOUBT;
+                if (!keep(submission, job) && sequence <= mark().low()) {
+                    return IN_DOUBT;
+                }
+                known.put(sequence, job.id());
+                return TAKEN;
             }
             Verdict verdict = add(submission, job);
             raiseMark(sequence, verdict.getKind() == Verdict.Kind.TAKEN);
@@ -230,11 +235,11 @@ public final class Submitted {
         }
 
         /** Returns whether this node has a job already. Its former owner may have withdrawn it, so it is never given back. */
-        private boolean keep(JobCopy job) {
+        private boolean keep(Submission submission, JobCopy job) {
             boolean isKnown = store.get(job.id()) != null;
             if (isKnown) {
                 store.keep(store.get(job.id()));
-                known.add(job.id());
+                known.put(submission.getSequence(), job.id());
             }
             return isKnown;
         }
@@ -283,8 +288,9 @@ public final class Submitted {
 
         private Verdict add(Submission submission, JobCopy job) {
             String key = isKeyed ? OrderKey.statedIn(job.message()) : "";
-            Verdict verdict =
-                    stopped.containsKey(key) ? stopped.get(key) : keep(job) ? TAKEN : admit(submission, job, key);
+            Verdict verdict = stopped.containsKey(key)
+                    ? stopped.get(key)
+                    : keep(submission, job) ? TAKEN : admit(submission, job, key);
             if (verdict.getKind() != Verdict.Kind.TAKEN && !key.isEmpty()) {
                 stopped.put(key, verdict);
             }
@@ -347,7 +353,11 @@ public final class Submitted {
                 if (outcome.failure().isPresent()) {
                     verdicts.setJobs(
                             i,
-                            verdict(Verdict.Kind.UNAVAILABLE, outcome.failure().get()));
+                            !isKeyed && known.containsKey(submissions.get(i).getSequence())
+                                    ? IN_DOUBT.toBuilder().setStays(true).build()
+                                    : verdict(
+                                            Verdict.Kind.UNAVAILABLE,
+                                            outcome.failure().get()));
                 } else if (reliesOnEarlier && withdrawals != withdrawalsBefore) {
                     verdicts.setJobs(i, IN_DOUBT);
                 }
@@ -357,13 +367,15 @@ public final class Submitted {
             batch.pace(this::answer);
         }
 
-        /** The sender turns to another server with a keyless job, which would run at both. */
+        /** The sender turns to another server with a keyless job, which would run at both. Those that cannot be withdrawn stay known. */
         private void withdrawKnown() {
-            known.stream()
-                    .map(store::get)
-                    .filter(job -> !isKeyed && job != null && !job.isMerged())
-                    .filter(job -> job.state() != Job.State.LEASED && !job.isLeaving())
-                    .forEach(job -> store.drop(job, Removal.UNCONFIRMED));
+            for (Iterator<JobId> each = known.values().iterator(); !isKeyed && each.hasNext(); ) {
+                Job job = store.get(each.next());
+                if (job != null && !job.isMerged() && job.state() != Job.State.LEASED && !job.isLeaving()) {
+                    store.drop(job, Removal.UNCONFIRMED);
+                    each.remove();
+                }
+            }
         }
 
         void answer() {

@@ -216,7 +216,8 @@ public final class Submitter {
                 outbox.waitingKeys.add(item.publish.options.orderKey());
                 yield true;
             }
-            case MISSED, NO_ROOM, UNAVAILABLE -> !outbox.lane.isKeyed() && outbox.owner.onRefused(outbox.receiver);
+            case MISSED, NO_ROOM, UNAVAILABLE ->
+                !outbox.lane.isKeyed() && !verdict.getStays() && outbox.owner.onRefused(outbox.receiver);
             default -> false;
         };
     }
