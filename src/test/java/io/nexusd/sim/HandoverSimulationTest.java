@@ -273,6 +273,28 @@ class HandoverSimulationTest {
         sim.worker("w", "j/#", 1);
         sim.checkNothingLost();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldPassOrderedJobsByANextHolderThatDoesNotConfirmThemInTime(int mute) {
+        Simulation sim = new Simulation(1, 3)
+                .set("jobs.standby", false)
+                .declare("w", "j")
+                .up(0);
+        sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 3).awaitConfirmed();
+        sim.select(1, 2).forEach(SimNode::start);
+        sim.run(Checker.SETTLE);
+        sim.blockDials(sim.select(mute), sim.select(0));
+        sim.resetConnections(sim.node(mute), sim.node(0));
+        sim.run(ofSeconds(2));
+
+        sim.node(0).stop();
+
+        assertThat(sim.world.journal().lines()).noneMatch(line -> line.text().contains("taken over what=jobs"));
+        sim.worker("w", "j", 1);
+        sim.checkNothingLost();
+    }
+
     /** The heir was frozen, so it takes the holder for a member until the drain is over. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2})

@@ -384,7 +384,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     public boolean isLost(NodeId receiver, long silentNs) {
         return !peers.isReachable(receiver)
                 || (isShortOfTime
-                        && toHolders.isEmpty()
                         && silentNs > SLOW_NS
                         && peers.standby(other -> !other.equals(receiver) && suits(other) && !full.contains(other))
                                 .isPresent());
