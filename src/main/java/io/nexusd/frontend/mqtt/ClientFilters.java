@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -78,9 +80,11 @@ final class ClientFilters {
 
     /** Adds the subscriptions of an earlier copy of the session that the client may still have, and the messages that this one lacks. */
     void merge(List<Filter> filters, List<Envelope> messages, Optional<Position> position) {
-        List<Envelope> lacking = messages.stream()
-                .filter(message -> !(matches(message, QueuedMessage.Kind.REPLAYED) && knows(message)))
-                .toList();
+        Set<String> known = messages.stream()
+                .filter(message -> matches(message, QueuedMessage.Kind.REPLAYED)
+                        && session.journal().knows(message))
+                .map(Envelope::messageId)
+                .collect(Collectors.toSet());
         setAbsent(false);
         filters.stream()
                 .filter(filter -> !unsubscribed.contains(filter.text().hashCode()))
@@ -95,17 +99,13 @@ final class ClientFilters {
         }
         if (feed != null) {
             feed.subscription()
-                    .merge(lacking.stream()
-                            .filter(message -> matches(message, QueuedMessage.Kind.LIVE))
-                            .toList());
+                    .merge(
+                            messages.stream()
+                                    .filter(message -> matches(message, QueuedMessage.Kind.LIVE))
+                                    .toList(),
+                            message -> !known.contains(message.messageId()));
         }
         apply(List.of());
-    }
-
-    private boolean knows(Envelope message) {
-        return feed == null
-                ? session.journal().hasPassed(message)
-                : feed.subscription().knows(message);
     }
 
     private boolean matches(Envelope message, QueuedMessage.Kind kind) {

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * A subscription whose sink outlasts the connections of its application, as its frontend controls it. Lives on the event loop of the
@@ -82,12 +83,23 @@ public final class HeldSubscription {
                 });
     }
 
-    /** Adds the messages that only another copy of the subscription had. They come next, in the order of their publication. */
-    public void merge(List<Envelope> messages) {
-        if (messages.isEmpty() || !registry.has(session)) {
+    /**
+     * Adds the messages that only another copy of the subscription had. They come next, in the order of their publication, and so do the earlier
+     * ones that wait in both copies.
+     */
+    public void merge(List<Envelope> ofOther, Predicate<Envelope> isLacking) {
+        long last = ofOther.stream()
+                .filter(isLacking)
+                .mapToLong(Envelope::number)
+                .max()
+                .orElse(-1);
+        if (last < 0 || !registry.has(session)) {
             return;
         }
         Mailbox mailbox = session.mailbox();
+        List<Envelope> messages = ofOther.stream()
+                .filter(message -> isLacking.test(message) || (message.number() < last && mailbox.isQueued(message)))
+                .toList();
         Journal journal = mailbox.journal();
         long nowNs = System.nanoTime();
         for (Envelope envelope : messages) {
@@ -137,11 +149,6 @@ public final class HeldSubscription {
     /** Whether the number of a message is older than all that this subscription reads, as those of a node with a late clock are. */
     public boolean precedesStart(QueuedMessage message) {
         return message.envelope().number() <= session.mailbox().start();
-    }
-
-    /** See {@link Mailbox#knows}. */
-    public boolean knows(Envelope message) {
-        return session.mailbox().knows(message);
     }
 
     /** The number of messages that wait for the sink or for their acknowledgements. */

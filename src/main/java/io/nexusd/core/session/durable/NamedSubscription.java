@@ -160,13 +160,15 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     /** Adds what an earlier copy of the name has and this one lacks. */
     void absorb(Parcel parcel) {
         Stored.Name earlier = NameStates.parse(parcel.state());
-        List<QueuedMessage> lacking = matching(
+        List<QueuedMessage> all = matching(
                         new Remainder(messages(parcel, earlier, System.nanoTime()), Optional.empty()),
                         subscription.options())
                 .messages()
                 .stream()
-                .filter(message ->
-                        message.kind() != QueuedMessage.Kind.RETAINED && !subscription.knows(message.envelope()))
+                .filter(message -> message.kind() != QueuedMessage.Kind.RETAINED)
+                .toList();
+        List<QueuedMessage> lacking = all.stream()
+                .filter(message -> !journal.knows(message.envelope()))
                 .toList();
         if (parcel.epoch().getStamp() == epoch.getStamp() - 1
                 && !hasHadHolder
@@ -175,7 +177,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
             continueStandby(earlier, lacking);
             return;
         }
-        subscription.merge(lacking.stream().map(QueuedMessage::envelope).toList());
+        subscription.merge(all.stream().map(QueuedMessage::envelope).toList(), message -> !journal.knows(message));
         if (!lacking.isEmpty()) {
             gaps(earlier)
                     .filter(gap -> !gap.origin().isEmpty() && !journal.passed().hasAnyOf(gap.origin()))

@@ -626,8 +626,8 @@ public final class Mailbox {
         return catchUp.start();
     }
 
-    /** Whether the subscription has a message or has had it, as far as its journal tells. */
-    public boolean knows(Envelope message) {
-        return catchUp.knows(message);
+    /** See {@link CatchUp#isQueued}. */
+    public boolean isQueued(Envelope message) {
+        return catchUp.isQueued(message);
     }
 }

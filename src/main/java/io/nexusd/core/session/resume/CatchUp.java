@@ -460,10 +460,13 @@ public final class CatchUp {
                 && (state.isReplay() || lanes.isBehind(message));
     }
 
-    /** A queued message that will be left to its log does not count, or the later ones of another copy of the session would overtake it. */
-    public boolean knows(Envelope message) {
-        boolean isLeftToLog = lanes.isPremature(message) && message.number() > storedThrough && !anticipates(message);
-        return journal.hasPassed(message) || (journal.holds(message) && !isLeftToLog);
+    /** Whether a message waits ahead of the position, so that one which is added early would overtake it. */
+    public boolean isQueued(Envelope message) {
+        return cursor != null
+                && journal.holds(message)
+                && cursor.from(message.source()) < message.number()
+                && !anticipates(message)
+                && !willMerge(message);
     }
 
     /** Whether a message is left to a log that is out of reach. A stored one is not, because that log may never return. */

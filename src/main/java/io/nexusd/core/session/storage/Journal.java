@@ -168,15 +168,15 @@ public final class Journal {
         return passed;
     }
 
+    /** Whether the session has a message or has had it, provided that it matched its filters. */
+    public boolean knows(Envelope message) {
+        return holds(message) || (notesPassed && passed.contains(message.source(), message.number()));
+    }
+
     /** Whether a message waits in the session. */
     public boolean holds(Envelope message) {
         Stored known = isOn ? messages.find(message) : null;
         return known != null && references.contains(known);
-    }
-
-    /** Whether the session has had a message, provided that it matched its filters. */
-    public boolean hasPassed(Envelope message) {
-        return notesPassed && passed.contains(message.source(), message.number());
     }
 
     /** Whether messages were loaded that wait for a subscription. */
