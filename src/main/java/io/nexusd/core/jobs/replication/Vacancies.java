@@ -27,7 +27,7 @@ final class Vacancies {
     /** Less than this part of a backlog counts as nothing. */
     private static final int MARGIN_DIVISOR = 16;
 
-    /** What this node held when it declined an owner. */
+    /** The most that this node held when it declined an owner. */
     private record Refusal(long heldBytes, long atNs) {}
 
     private final NotePeers peers;
@@ -52,7 +52,9 @@ final class Vacancies {
     }
 
     void onDeclined(NodeId owner) {
-        refusals.put(owner, new Refusal(heldBytes(), peers.clock().nowNs()));
+        long before = refusals.containsKey(owner) ? refusals.get(owner).heldBytes() : 0;
+        refusals.put(
+                owner, new Refusal(Math.max(before, heldBytes()), peers.clock().nowNs()));
     }
 
     void onAccepted(NodeId owner) {
@@ -85,6 +87,8 @@ final class Vacancies {
         if (waiting == null || !refusals.containsKey(waiting)) {
             return false;
         }
+        // If the other one does not come, the next tick offers the room to this owner again.
+        onDeclined(owner);
         copies.take(owner);
         waitingByOwner.remove(waiting);
         offer(waiting, Verdict.Vacancy.FREED);
