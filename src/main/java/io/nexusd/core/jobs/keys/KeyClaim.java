@@ -25,6 +25,9 @@ public final class KeyClaim {
     /** Whether this node is the holder, and no member has keys of the group any more. */
     boolean isReady;
 
+    /** Whether this node is the holder, and another one still had keys at the last inquiry. */
+    boolean isOwed;
+
     /** Whether this process has known the holder as a member. */
     boolean wasMember;
     /** When it last did, or else learned of the group. */
@@ -62,6 +65,7 @@ public final class KeyClaim {
         if (byTerm > 0) {
             node = new NodeId(stated.getNode());
             isReady = false;
+            isOwed = false;
             wasMember = false;
             awaited = List.of();
             inquiries = 0;

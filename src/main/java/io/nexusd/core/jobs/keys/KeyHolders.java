@@ -73,6 +73,9 @@ public final class KeyHolders {
         /** The processes whose data directories are not waited for. */
         List<String> dismissed();
 
+        /** Whether a process has drained with a part of its state left in a data directory that may yet return. */
+        boolean isStranded(String process);
+
         /** Continues to move the keys of a group to its holder. */
         void handOver(KeyHolder holder);
     }
@@ -430,7 +433,9 @@ public final class KeyHolders {
     /** All nodes that may have keys have answered, and none knows a higher claim. */
     private void conclude(KeyClaim claim, KeyState others) {
         if (isOwn(claim)) {
-            claim.isReady = !others.getHasKeys() && !(claim.isRestoring && keys.isLoading());
+            claim.seenNs = others.getHasKeys() ? peers.clock().nowNs() : claim.seenNs;
+            claim.isOwed = others.getHasKeys() || awaitsPredecessor(claim);
+            claim.isReady = !claim.isOwed && !(claim.isRestoring && keys.isLoading());
             store.keyQueues().setHeld(claim.group, claim.isReady);
             if (claim.isReady) {
                 others.getSpilledList()
@@ -439,6 +444,28 @@ public final class KeyHolders {
             }
         } else if (!awaitsDirectories(claim, others) && (hasKeys(claim) || !others.getHasKeys())) {
             appoint(claim, peers.self());
+        }
+    }
+
+    /** The node that appointed this one may have found no room here, and have left the keys on its disk. */
+    private boolean awaitsPredecessor(KeyClaim claim) {
+        String predecessor = claim.holder.getPredecessor();
+        boolean waits = claim.isOwed
+                && keys.isStranded(predecessor)
+                && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
+        setAwaited(
+                claim,
+                Stream.ofNullable(claim.holder.getDirectoriesMap().get(predecessor))
+                        .filter(any -> waits)
+                        .toList());
+        return waits;
+    }
+
+    private void setAwaited(KeyClaim claim, List<String> names) {
+        boolean isNew = claim.awaited.isEmpty() && !names.isEmpty();
+        claim.awaited = names;
+        if (isNew) {
+            effects.warn(problem(claim));
         }
     }
 
@@ -456,17 +483,15 @@ public final class KeyHolders {
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
         // Among several used directories, names may have been swapped.
         boolean replacesNamesake = disk.isOn() && (processes.isEmpty() || directories.size() == 1);
-        List<String> before = claim.awaited;
-        claim.awaited = claim.holder.getDirectoriesMap().entrySet().stream()
-                .filter(node -> waits
-                        && !(replacesNamesake && node.getValue().equals(peers.name(peers.self())))
-                        && !isRunning(node.getKey())
-                        && !others.getProcessesList().contains(node.getKey()))
-                .map(Map.Entry::getValue)
-                .toList();
-        if (before.isEmpty() && !claim.awaited.isEmpty()) {
-            effects.warn(problem(claim));
-        }
+        setAwaited(
+                claim,
+                claim.holder.getDirectoriesMap().entrySet().stream()
+                        .filter(node -> waits
+                                && !(replacesNamesake && node.getValue().equals(peers.name(peers.self())))
+                                && !isRunning(node.getKey())
+                                && !others.getProcessesList().contains(node.getKey()))
+                        .map(Map.Entry::getValue)
+                        .toList());
         return !claim.awaited.isEmpty();
     }
 

@@ -138,6 +138,11 @@ public final class KeyedJobs {
         }
 
         @Override
+        public boolean isStranded(String process) {
+            return volumes.isStranded(process);
+        }
+
+        @Override
         public List<String> dismissed() {
             return volumes.dismissed().toList();
         }

@@ -364,6 +364,15 @@ public final class JobVolumes implements Replication.Volumes {
                 .flatMap(volume -> volume.processes().skip(volume.wasSeen && !volume.row.getReplaced() ? 1 : 0));
     }
 
+    /** Whether a process has left jobs or keys on a volume that is away and was not replaced. */
+    public boolean isStranded(String process) {
+        return volumes.all().stream()
+                .anyMatch(volume -> !volume.isPresent()
+                        && volume.row.getStranded()
+                        && !volume.row.getReplaced()
+                        && volume.processes().anyMatch(process::equals));
+    }
+
     /** The member that has the volume of an earlier process. */
     public Optional<NodeId> successor(NodeId process) {
         return volumes.all().stream()

@@ -38,6 +38,7 @@ class KeyHoldersTest extends JobFixture {
         private boolean has;
         private boolean areOnDisk;
         private boolean isLoading;
+        private boolean isStranded;
         private Optional<NodeId> successor = Optional.empty();
         private final Set<String> receivers = new HashSet<>();
 
@@ -79,6 +80,11 @@ class KeyHoldersTest extends JobFixture {
         @Override
         public Optional<NodeId> successor(NodeId process) {
             return successor;
+        }
+
+        @Override
+        public boolean isStranded(String process) {
+            return isStranded;
         }
 
         @Override
@@ -365,5 +371,25 @@ class KeyHoldersTest extends JobFixture {
         holders.setSpilled(GROUP, true);
         becomeHolder();
         assertThat(store.horizons().get(GROUP).through()).isEqualTo(Horizon.UNKNOWN);
+    }
+
+    @Test
+    void shouldAwaitAPredecessorThatHasLeftTheKeysOnItsDisk() {
+        holders.learn(heldBy(SELF.value(), 1)
+                .setPredecessor("gone")
+                .putDirectories("gone", "old")
+                .build());
+        inquire(KeyState.newBuilder().setHasKeys(true));
+        keys.isStranded = true;
+
+        nowNs += 1_000_000_000L;
+        inquire();
+        assertThat(claim.isReady()).isFalse();
+        assertThat(holders.problem(claim)).contains("are in the data directory of old");
+
+        keys.isStranded = false;
+        nowNs += 1_000_000_000L;
+        inquire();
+        assertThat(claim.isReady()).isTrue();
     }
 }
