@@ -9,6 +9,7 @@ import io.nexusd.sim.Subscriber.Gap;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.Timeline.Period;
 import io.nexusd.sim.Timeline.Span;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -80,8 +81,14 @@ final class Causes {
 
     /** Whether faults on its path have held a message up, from its transit until a given time. */
     private LongPredicate isHindered(Receiver subscriber, Publication message) {
-        List<Period> hindered =
-                timeline.periods(onPath(subscriber, message.origin), subscriber.outages(), Checker.SETTLE.toNanos());
+        List<Period> waits = new ArrayList<>(subscriber.outages());
+        // Its publishers may have moved to this origin, so their order makes all messages wait for an heir of its log.
+        daemons.stream()
+                .filter(daemon -> daemon.wasKilled() && daemon.stopNs < daemon.endNs)
+                .filter(daemon ->
+                        sim.ledger.sentTo(daemon).anyMatch(any -> Topic.matches(subscriber.filter, any.topic)))
+                .forEach(daemon -> waits.add(new Period(daemon.stopNs, daemon.endNs)));
+        List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), waits, Checker.SETTLE.toNanos());
         return untilNs -> hindered.stream()
                 .anyMatch(period -> period.overlaps(message.answeredNs, message.answeredNs + IN_TRANSIT_NS)
                         && period.contains(untilNs));
