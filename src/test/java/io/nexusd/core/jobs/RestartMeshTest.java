@@ -321,4 +321,29 @@ class RestartMeshTest {
 
         assertThat(last.work()).isEmpty();
     }
+
+    /** The latest jobs of an owner are those that may have spilled without the knowledge of its standby. */
+    @Test
+    void shouldNameTheLatestOfManyJobsThatHaveEndedAtATaker() {
+        mesh.rules.backlogBytes *= 8;
+        mesh.rules.declare("$share/l/later", "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        owner.publish(300);
+        owner.publish("later");
+        long latest = owner.node.store().all().stream()
+                .mapToLong(job -> job.id.number())
+                .max()
+                .orElseThrow();
+        mesh.kill(owner);
+        assertThat(taker.work("$share/l/later", Result.DONE)).hasSize(1);
+        assertThat(taker.work()).hasSize(300);
+
+        MeshNode returned = mesh.restart(owner);
+        mesh.pass(SECOND);
+
+        assertThat(returned.received.stream()
+                        .flatMap(note -> JobCodec.decodeIds(note.getSucceeded().getInheritedList()).stream()))
+                .anyMatch(job -> job.number() == latest);
+    }
 }

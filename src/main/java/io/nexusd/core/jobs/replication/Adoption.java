@@ -109,7 +109,7 @@ public final class Adoption {
         rows = new ReplicaRows(parts);
         reports = new TakeoverReports(parts, takeovers);
         store.onInheritedEnded(job -> {
-            copies.onEnded(job);
+            copies.onEnded(job.id);
             reports.onEnded(job);
         });
 

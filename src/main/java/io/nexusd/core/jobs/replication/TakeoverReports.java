@@ -6,7 +6,6 @@ import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
@@ -16,8 +15,9 @@ import io.nexusd.proto.notes.Wire.Succeeded;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Tells owners that return with their disks which jobs were taken over from them. Does no I/O. Not thread-safe. */
@@ -36,8 +36,8 @@ final class TakeoverReports {
     /** The answers on which returning owners delete their rows. They wait until the jobs are on a disk again. */
     private final Map<NodeId, Runnable> afterMovingUp = new HashMap<>();
 
-    /** The last inherited jobs that have ended here. */
-    private final Set<JobId> ended = BoundedMap.newSet(FEW_JOBS);
+    /** By their serials, the inherited jobs that have ended here and had come last. */
+    private final NavigableMap<Long, JobId> ended = new TreeMap<>();
 
     /** The revision of the takeovers that an heir has got. */
     private long passedOn = -1;
@@ -71,7 +71,7 @@ final class TakeoverReports {
         } else {
             Succeeded withJobs = taken.toBuilder()
                     .addAllInherited(latestInherited(owners, taken.equals(nothing) ? FEW_JOBS : NAMED_JOBS))
-                    .addAllInherited(JobCodec.encodeIds(ended))
+                    .addAllInherited(JobCodec.encodeIds(ended.values()))
                     .build();
             disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? withJobs : nothing));
         }
@@ -98,9 +98,12 @@ final class TakeoverReports {
                         peers.send(member, Note.newBuilder().setTakeovers(Wire.Takeovers.getDefaultInstance())));
     }
 
-    void onEnded(JobId job) {
+    void onEnded(Job job) {
         if (disk.isOn()) {
-            ended.add(job);
+            ended.put(job.serial, job.id);
+        }
+        if (ended.size() > FEW_JOBS) {
+            ended.pollFirstEntry();
         }
     }
 
