@@ -108,10 +108,7 @@ public final class Adoption {
 
         rows = new ReplicaRows(parts);
         reports = new TakeoverReports(parts, takeovers);
-        store.onInheritedEnded(job -> {
-            copies.onEnded(job.id);
-            reports.onEnded(job);
-        });
+        store.onInheritedEnded(copies::onEnded);
 
         twins = new Twins(parts, copies, handover);
         handed = new HandedJobs(parts, copies);
@@ -272,7 +269,11 @@ public final class Adoption {
     }
 
     public long twinBytes() {
-        return copies.twinBytes() + handed.bytes() + answers.bytes() + reports.bytes() + twins.bytes();
+        return copies.twinBytes()
+                + handed.bytes()
+                + answers.bytes()
+                + store.ended().bytes()
+                + twins.bytes();
     }
 
     public long copyBytes() {

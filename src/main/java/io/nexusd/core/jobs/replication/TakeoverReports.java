@@ -6,7 +6,6 @@ import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
@@ -15,9 +14,7 @@ import io.nexusd.proto.notes.Wire.Succeeded;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Tells owners that return with their disks which jobs were taken over from them. Does no I/O. Not thread-safe. */
@@ -35,9 +32,6 @@ final class TakeoverReports {
 
     /** The answers on which returning owners delete their rows. They wait until the jobs are on a disk again. */
     private final Map<NodeId, Runnable> afterMovingUp = new HashMap<>();
-
-    /** By their serials, the inherited jobs that have ended here and had come last. */
-    private final NavigableMap<Long, JobId> ended = new TreeMap<>();
 
     /** The revision of the takeovers that an heir has got. */
     private long passedOn = -1;
@@ -61,7 +55,9 @@ final class TakeoverReports {
                                 .setSucceeded(stated.toBuilder()
                                         .setId(question.getReturned().getId())));
         // A node with a disk may have loaded spilled jobs, whatever else it has taken.
-        if (taken.equals(nothing) && !(disk.isOn() && (store.hasInherited() || !ended.isEmpty()))) {
+        if (taken.equals(nothing)
+                && !(disk.isOn()
+                        && (store.hasInherited() || !store.ended().all().isEmpty()))) {
             answer.accept(nothing);
         } else if (peers.placement().isAbove(from)) {
             afterMovingUp.put(from, () -> {
@@ -71,7 +67,7 @@ final class TakeoverReports {
         } else {
             Succeeded withJobs = taken.toBuilder()
                     .addAllInherited(latestInherited(owners, taken.equals(nothing) ? FEW_JOBS : NAMED_JOBS))
-                    .addAllInherited(JobCodec.encodeIds(ended.values()))
+                    .addAllInherited(JobCodec.encodeIds(store.ended().all()))
                     .build();
             disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? withJobs : nothing));
         }
@@ -96,19 +92,6 @@ final class TakeoverReports {
                 .filter(peers.placement()::hasDisk)
                 .forEach(member ->
                         peers.send(member, Note.newBuilder().setTakeovers(Wire.Takeovers.getDefaultInstance())));
-    }
-
-    void onEnded(Job job) {
-        if (disk.isOn()) {
-            ended.put(job.serial, job.id);
-        }
-        if (ended.size() > FEW_JOBS) {
-            ended.pollFirstEntry();
-        }
-    }
-
-    long bytes() {
-        return 2L * HandedJobs.JOB_BYTES * ended.size();
     }
 
     void onDown(NodeId owner) {

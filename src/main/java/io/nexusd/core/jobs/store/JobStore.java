@@ -57,7 +57,7 @@ public final class JobStore {
 
     private Consumer<Job> onFound = job -> {};
     private Consumer<Job> onInherited = job -> {};
-    private Consumer<Job> onInheritedEnded = job -> {};
+    private Consumer<JobId> onInheritedEnded = job -> {};
     private long leftRows;
     private long chargedBytes;
     private long stowingBytes;
@@ -214,13 +214,18 @@ public final class JobStore {
     }
 
     /** Sets what gets each inherited job that is done here, or that an operator deletes or replaces. */
-    public void onInheritedEnded(Consumer<Job> action) {
+    public void onInheritedEnded(Consumer<JobId> action) {
         onInheritedEnded = action;
+    }
+
+    public EndedJobs ended() {
+        return spill.ended();
     }
 
     private void noteEnd(Job job) {
         if (job.isInherited) {
-            onInheritedEnded.accept(job);
+            onInheritedEnded.accept(job.id);
+            spill.onEnded(job);
         }
     }
 

@@ -70,6 +70,7 @@ final class Spill {
     private final JobDisk disk;
     private final JobRows rows;
     private final TakenRows takenRows;
+    private final EndedJobs ended = new EndedJobs();
     private final JobEffects effects;
     private final ObjLongConsumer<JobCopy> store;
 
@@ -178,13 +179,27 @@ final class Spill {
         return takenRows;
     }
 
-    /** The job of a row. It is empty, and counted, if the row is unreadable or another node has the job. */
+    EndedJobs ended() {
+        return ended;
+    }
+
+    void onEnded(Job inherited) {
+        if (disk.isOn()) {
+            ended.add(inherited);
+        }
+    }
+
+    /** The job of a row. It is empty, and counted, if the row is unreadable, another node has the job, or it has ended. */
     private Optional<JobCopy> jobOf(Run run, Row row) {
         if (row.message().isEmpty()) {
             effects.dropped(Removal.UNREADABLE, run.key.group(), 1);
             return Optional.empty();
         }
         JobCopy job = rows.job(run.key.group(), row.state(), row);
+        if (ended.contains(job.id())) {
+            effects.superseded();
+            return Optional.empty();
+        }
         if (run.key.isOwn() && takenRows.names(run.key.table(), row.number(), job)) {
             takenRows.drop(job);
             effects.superseded();

@@ -396,4 +396,14 @@ class PagingTest extends JobFixture {
         store.tick();
         assertThat(paging.bytes()).isZero();
     }
+
+    @Test
+    void shouldLoadNoRowOfAnInheritedJobThatHasEnded() {
+        List<JobCopy> jobs = spill(2, GROUP, JobStatus.NEW);
+        store.adopt(jobs.get(0), false, null);
+        store.drop(store.get(jobs.get(0).id()), Removal.DELETED);
+
+        assertThat(load()).containsExactly(jobs.get(1).id());
+        assertThat(store.spilled()).isZero();
+    }
 }
