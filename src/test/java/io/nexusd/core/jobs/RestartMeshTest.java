@@ -48,17 +48,19 @@ class RestartMeshTest {
         assertThat(mesh.open()).isZero();
     }
 
-    @Test
-    void shouldAwaitTheStandbyOfAHolderWhoseDiskWasReplaced() {
+    @ParameterizedTest(name = "the publisher is on the new node: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldAwaitTheStandbyOfAHolderWhoseDiskWasReplaced(boolean isOnReplacement) {
         MeshNode holder = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         MeshNode third = mesh.withDisk("c");
         String first = holder.publish(1, JobHeaders.ORDER_KEY, "k").get(0);
         mesh.kill(holder, standby);
-        mesh.withDisk("a");
+        MeshNode replacement = mesh.withDisk("a");
+        mesh.pass(isOnReplacement ? 10 * SECOND : 0);
         third.worker(GROUP, 1);
 
-        third.submit("j/later", JobHeaders.ORDER_KEY, "k");
+        (isOnReplacement ? replacement : third).submit("j/later", JobHeaders.ORDER_KEY, "k");
         mesh.pass(2 * SECOND);
         mesh.restart(standby);
         mesh.pass(10 * SECOND);

@@ -22,6 +22,7 @@ import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -210,7 +211,8 @@ public final class KeyHolders {
                         claim.node == null || isRunning(claim.node.value()) || keys.areWithheld(claim.node)
                                 ? List.of()
                                 : processes)
-                .addAllProcesses(keys.dismissed());
+                .addAllProcesses(keys.dismissed())
+                .addAllDismissed(keys.dismissed());
         Optional<NodeId> successor = Optional.ofNullable(claim.node).flatMap(keys::successor);
         if (claim.node != null && (successor.isPresent() || replacesOnlyDirectory(claim))) {
             state.addProcesses(claim.node.value());
@@ -475,10 +477,7 @@ public final class KeyHolders {
         boolean lacksBoth = directories.size() > 1
                 && !hasKeys(claim)
                 && !others.getHasKeys()
-                && directories.stream()
-                        .noneMatch(process -> isRunning(process)
-                                || (others.getProcessesList().contains(process)
-                                        && !keys.dismissed().contains(process)));
+                && directories.stream().noneMatch(process -> isRunning(process) || hasDirectoryOf(others, process));
         boolean waits = (lacksBoth || !others.getKnewHolder())
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
         // Among several used directories, names may have been swapped.
@@ -493,6 +492,12 @@ public final class KeyHolders {
                         .map(Map.Entry::getValue)
                         .toList());
         return !claim.awaited.isEmpty();
+    }
+
+    /** Whether one of the merged answers names a process for another reason than to dismiss it. */
+    private static boolean hasDirectoryOf(KeyState answers, String process) {
+        return Collections.frequency(answers.getProcessesList(), process)
+                > Collections.frequency(answers.getDismissedList(), process);
     }
 
     /** Why a group takes no job with a key at present. */
