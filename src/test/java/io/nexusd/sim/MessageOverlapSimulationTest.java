@@ -206,6 +206,29 @@ class MessageOverlapSimulationTest {
         sim.await("the message", () -> device.texts().size() == 1);
     }
 
+    @Test
+    void shouldNotSendANewSessionWhatWasKeptForItsNodeBeforeItSubscribed() {
+        Simulation sim =
+                new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT).up();
+        MqttDevice before = sim.mqtt(0);
+        before.connect("before");
+        before.subscribe("t");
+        sim.run(ofSeconds(1));
+        sim.node(0).kill();
+        sim.node(1).client().publish("t", "old");
+        sim.run(ofSeconds(2));
+        sim.node(0).start();
+        sim.await("the start", sim.node(0)::isStarted);
+        MqttDevice device = sim.mqtt(0);
+        device.connect("device");
+        device.subscribe("t");
+        sim.run(ofSeconds(1));
+
+        sim.node(1).client().publish("t", "new");
+
+        sim.untilAsserted(() -> assertThat(device.texts()).containsExactly("new"));
+    }
+
     /** The clock of the new mesh is behind the last message that the subscriber has got, but not behind the floor of its position. */
     @Test
     void shouldReplayWhatARestartedMeshHasNumberedWithALateClock() {

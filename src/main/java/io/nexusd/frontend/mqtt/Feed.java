@@ -106,7 +106,8 @@ final class Feed implements SubscriberSink {
             return begun.match;
         }
         FilterSet.Match match = filters.match(message, session.sender());
-        if (match == null && subscription.precedesStart(message)) {
+        // While the subscription opens, its journal asks about the messages that it has brought.
+        if (match == null && (subscription == null || subscription.precedesStart(message))) {
             match = filters.matchUndated(message, session.sender());
         }
         if (begun == null) {

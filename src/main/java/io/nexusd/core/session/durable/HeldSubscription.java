@@ -146,9 +146,10 @@ public final class HeldSubscription {
         session.mailbox().releaseAll(System.nanoTime());
     }
 
-    /** Whether the number of a message is older than all that this subscription reads, as those of a node with a late clock are. */
+    /** Whether a log has yielded a message with a number from before this subscription, as that of a node with a late clock does. */
     public boolean precedesStart(QueuedMessage message) {
-        return message.envelope().number() <= session.mailbox().start();
+        return message.sequence() == 0
+                && message.envelope().number() <= session.mailbox().start();
     }
 
     /** The number of messages that wait for the sink or for their acknowledgements. */
