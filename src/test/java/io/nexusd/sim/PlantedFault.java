@@ -27,7 +27,7 @@ enum PlantedFault {
     MOVE_IGNORES_A_RUNNING_KEY("core/jobs/operations/JobTask", "visit(job, isKeyBusy)", "visit(job, false)"),
     IDS_HAVE_NO_REPLICA("core/jobs/store/OwnedIds", "replicator.onAdded(entry);", ""),
     HOLDER_BEGINS_BEFORE_THE_HANDOVER(
-            "core/jobs/keys/KeyHolders", "claim.isReady = !others.getHasKeys() &&", "claim.isReady ="),
+            "core/jobs/keys/KeyHolders", "claim.isReady = !claim.isOwed &&", "claim.isReady ="),
     RETRY_RELEASES_ITS_KEY(
             "core/jobs/store/KeyQueues",
             "wanted == State.CLOSED ||",
