@@ -54,6 +54,11 @@ public final class Transfer<P> {
             return false;
         }
 
+        /** Whether the time is too short to try a receiver that may be silent. */
+        default boolean isUrgent() {
+            return false;
+        }
+
         /** Whether to stop waiting for a receiver that has confirmed nothing for this time. */
         boolean isLost(NodeId receiver, long silentNs);
 
@@ -162,7 +167,7 @@ public final class Transfer<P> {
 
     /** Behind a cut most members are silent, and a drain has no time to await several of them in turn. */
     private List<NodeId> preferProven(List<NodeId> members, long nowNs) {
-        if (nowNs - lostNs > STALLED_NS) {
+        if (nowNs - lostNs > STALLED_NS && !cargo.isUrgent()) {
             return members;
         }
         List<NodeId> proven = members.stream()

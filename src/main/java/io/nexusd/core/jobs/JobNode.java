@@ -435,6 +435,7 @@ public final class JobNode {
 
     /** Takes the jobs of owners that are out of reach, because this draining node will not be there when they count as dead. */
     public void adoptFromSilent() {
+        handover.urge();
         adoption.adoptFromSilent();
     }
 

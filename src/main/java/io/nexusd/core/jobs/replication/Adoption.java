@@ -450,7 +450,7 @@ public final class Adoption {
         } else {
             adopt(taken, parcel.getMayRun(), null);
         }
-        confirm(owner, parcel.getSerial(), jobs);
+        confirm(owner, parcel.getSerial(), jobs, parcel.getUrgent());
     }
 
     /** Another member then stands by for none, and has room for one of them. */
@@ -557,13 +557,12 @@ public final class Adoption {
             return;
         }
         adopt(copies.take(owner), true, null);
-        confirm(owner, serial, List.of());
+        confirm(owner, serial, List.of(), false);
     }
 
-    private void confirm(NodeId owner, long serial, List<JobCopy> jobs) {
+    private void confirm(NodeId owner, long serial, List<JobCopy> jobs, boolean isUrgent) {
         Consumer<Boolean> reply = isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes);
-        if (!peers.placement().hasDisk(owner) && jobs.stream().anyMatch(job -> OrderKey.of(job.message()) != null)) {
-            // Ordered jobs go to an heir only in the last second of a drain, which is too short to await a standby.
+        if (isUrgent) {
             disk.whenCommitted(failure -> reply.accept(failure.isEmpty()));
         } else {
             answers.whenKept(owner, jobs, reply);

@@ -103,6 +103,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     private boolean hasInquired;
     private boolean isFinal;
     private boolean isSpreading;
+    private boolean isUrgent;
     private boolean isShortOfTime;
 
     public JobHandover(JobParts parts, Replication replication, Grants grants) {
@@ -117,8 +118,14 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         sendBackNs = retryNs;
     }
 
+    /** The drain has too little time left for an heir to await its standby. */
+    public void urge() {
+        isUrgent = !disk.isOn();
+    }
+
     /** The drain ends soon. Jobs in a working data directory outlast it. */
     public void hurry() {
+        urge();
         isShortOfTime = !isStored();
     }
 
@@ -218,6 +225,11 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     @Override
     public boolean isStored() {
         return disk.isOn() && !disk.isFailing();
+    }
+
+    @Override
+    public boolean isUrgent() {
+        return isUrgent;
     }
 
     private boolean keepsOptions(NodeId member) {
@@ -436,6 +448,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                     .setJobs(jobs)
                     .setMayRun(mayRun)
                     .setToDisk(needsDisk(heir))
+                    .setUrgent(isUrgent)
                     .setSurplus(isSpreading && !peers.isDraining(peers.self()));
             return List.of(note.build());
         }

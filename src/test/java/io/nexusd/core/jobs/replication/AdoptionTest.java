@@ -359,6 +359,7 @@ class AdoptionTest extends DispatchFixture {
     void shouldAnswerTheLastAttemptOfADrainWithoutAwaitingItsStandby() {
         standby.lags = true;
 
-        assertThat(takes(PLENTY, ordered("k", 1))).isTrue();
+        assertThat(hand(Handed.newBuilder().setUrgent(true), PLENTY, job()).getAccepted())
+                .isTrue();
     }
 }

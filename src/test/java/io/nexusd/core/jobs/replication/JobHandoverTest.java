@@ -176,6 +176,25 @@ class JobHandoverTest extends DispatchFixture {
     }
 
     @Test
+    void shouldSendTheLastJobsOfADrainUrgentlyToAnHeirThatHasAnswered() {
+        disk.isOn = false;
+        admit(job());
+        List<Note> first = drainTo(peer);
+        answer(peer, first, true);
+        NodeId untried = server("untried");
+        pass(2 * SECOND);
+        admit(job());
+
+        handover.urge();
+
+        assertThat(parcels(untried)).isEmpty();
+        assertThat(parcels(peer))
+                .singleElement()
+                .matches(note -> note.getHanded().getUrgent());
+        assertThat(first).noneMatch(note -> note.getHanded().getUrgent());
+    }
+
+    @Test
     void shouldUseASidecarOnlyAsTheLastResort() {
         disk.isOn = false;
         admit(job());
