@@ -13,6 +13,7 @@ import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.notes.Wire;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -347,5 +348,35 @@ class RestartMeshTest {
         assertThat(returned.received.stream()
                         .flatMap(note -> JobCodec.decodeIds(note.getSucceeded().getInheritedList()).stream()))
                 .anyMatch(job -> job.number() == latest);
+    }
+
+    /** The third server has taken over an earlier process of the owner, and knows nothing of its later jobs. */
+    @Test
+    void shouldKeepTheReplicasOfALaterProcessThatHadNotReadAllItsRows() {
+        mesh.rules.declare("$share/l/later", "");
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        MeshNode standby = mesh.withDisk("c");
+        IntStream.range(0, 50).forEach(i -> owner.publish("later"));
+        mesh.kill(standby);
+        mesh.pass(SECOND);
+        mesh.kill(owner);
+        mesh.pass(SECOND);
+        mesh.kill(taker);
+        mesh.rules.backlogBytes /= 4;
+        MeshNode later = mesh.restart(owner);
+        MeshNode keeper = mesh.restart(standby);
+        later.worker("$share/l/later", 0);
+        List<String> jobs = later.publish(1);
+        mesh.pass(30 * SECOND);
+        assertThat(later.node.store().isRestoring()).isTrue();
+        mesh.kill(later, keeper);
+
+        MeshNode survivor = mesh.restart(keeper);
+        mesh.restart(taker);
+        mesh.withDisk("a");
+        mesh.pass(30 * SECOND);
+
+        assertThat(survivor.work()).isEqualTo(jobs);
     }
 }

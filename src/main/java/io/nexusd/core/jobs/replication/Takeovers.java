@@ -5,6 +5,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.StoredReplicas;
 import io.nexusd.proto.notes.Wire;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -90,6 +91,12 @@ public final class Takeovers {
     static NodeId ownRowsOf(NodeId process) {
         String name = "own-" + process.value();
         return new NodeId(name.substring(0, Math.min(name.length(), NodeId.MAX_LENGTH)));
+    }
+
+    /** The last row of their owner that stored replicas are known to reflect, even if they lack rows that it had not read. */
+    public static long lastRowOf(StoredReplicas replicas) {
+        String own = ownRowsOf(new NodeId(replicas.getOwner())).value();
+        return Math.max(replicas.getThrough(), replicas.getTakeoversOrDefault(own, 0));
     }
 
     public boolean hasOwnRowsOf(NodeId process) {

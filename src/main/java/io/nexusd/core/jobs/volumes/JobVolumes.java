@@ -423,7 +423,7 @@ public final class JobVolumes implements Replication.Volumes {
                 || volume.hello.getReplicated()
                 || (volume.isPresent() && found.areInTheWay(replicas, LOST_NS))
                 || (volume.adoptedThrough > 0
-                        && volume.adoptedThrough >= replicas.getThrough()
+                        && volume.adoptedThrough >= Takeovers.lastRowOf(replicas)
                         && (replicas.getThrough() > 0 || !volume.isPresent()));
     }
 
