@@ -250,6 +250,25 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldAwaitANodeThatOnlyAnotherMemberHasMetBeforeASessionIsMissing() {
+        Simulation sim =
+                new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT).up(2);
+        sim.run(Checker.SETTLE);
+        Fault cut = sim.cut(sim.select(1), sim.select(2));
+        sim.node(1).start();
+        sim.run(Checker.SETTLE);
+        MqttDevice before = sim.mqtt(1);
+        before.connect("device");
+        before.disconnect();
+        sim.node(0).start();
+        sim.run(ofSeconds(3));
+
+        cut.endAfter(ofMillis(500));
+
+        assertThat(sim.mqtt(2).connect("device").isSessionPresent()).isTrue();
+    }
+
+    @Test
     void shouldAskTheLastNodeThatAnswersANewOneForASession() {
         Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
 

@@ -1,11 +1,13 @@
 package io.nexusd.core.cluster;
 
 import io.nexusd.bus.Links.Prospect;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -16,6 +18,7 @@ import java.util.Set;
 public final class Joining {
 
     private static final int MAX_ANNOUNCED = 8192;
+    private static final int MAX_NAMED = 16;
 
     /** More than the default interval of dials. */
     private static final long REDIAL_NS = 3_000_000_000L;
@@ -24,6 +27,8 @@ public final class Joining {
 
     /** Until this node is settled, the running nodes that a sparse mesh has named and that are no members yet. */
     private final Set<NodeId> announced = new HashSet<>();
+
+    private final Map<NodeId, Long> namedNs = new BoundedMap<>(MAX_NAMED);
 
     private Prospect prospect = Prospect.ALONE;
     private long dialedNs;
@@ -58,6 +63,7 @@ public final class Joining {
     void onUp(NodeIdentity peer) {
         hasMet = true;
         announced.remove(peer.id());
+        namedNs.remove(peer.id());
         // A node of release 0.1 has nothing to tell.
         if (!peer.has(Capability.REPLAY)) {
             join();
@@ -163,5 +169,16 @@ public final class Joining {
     /** Whether nodes of an unknown role may still run behind a partition. */
     public boolean mayHaveUnmetNodes() {
         return hasUnmetNodes || isMissingItsMesh();
+    }
+
+    /** A member reaches a running node that this one has not met. */
+    public void onNamed(NodeId id) {
+        namedNs.put(id, peers.clock().nowNs());
+    }
+
+    /** Whether such a node will probably be a member in a moment. */
+    public boolean expectsNamed() {
+        namedNs.values().removeIf(sinceNs -> peers.clock().nowNs() - sinceNs >= NotePeers.PATIENCE_NS);
+        return !namedNs.isEmpty();
     }
 }

@@ -104,6 +104,9 @@ final class OriginMerge {
                 && (!origin.isReplaced || fact.getSealedAt() > 0)) {
             // A publisher may have moved from there to the sender, whose messages must not overtake the earlier ones.
             origin.isVouchedFor = true;
+            if (fact.getSealedAt() == 0 && !origin.isRemoved) {
+                peers.joining().onNamed(new NodeId(origin.id));
+            }
             origin.changedNs = clock.nowNs();
             origin.lostAt = clock.next();
             origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;

@@ -614,7 +614,8 @@ public final class RoamingNode {
                 }
             });
         }
-        boolean isComplete = searches.isEmpty() || !peers.isAnyArriving();
+        boolean isComplete =
+                searches.isEmpty() || !(peers.isAnyArriving() || peers.joining().expectsNamed());
         Map<String, Title> oldestOpen = new HashMap<>();
         searches.values().removeIf(search -> {
             // A client that wants its session waits for a member that may only have paused.
