@@ -336,4 +336,25 @@ class SidecarJobsSimulationTest {
         sim.checkNothingLost();
         assertThat(local.started()).hasSize(2);
     }
+
+    @ParameterizedTest(name = "the partition ends after {0} s")
+    @ValueSource(ints = {1, 60})
+    void shouldAwaitACutOffServerBeforeADrainPassesJobsToASidecar(int seconds) {
+        Simulation mesh = new Simulation(1, 3).declare("w", "j");
+        mesh.node(2).set("node.role", "sidecar");
+        Fault cut = mesh.up().isolate(1);
+        mesh.run(Checker.SETTLE);
+        mesh.publisher(0).publish("j", 3).awaitConfirmed();
+
+        cut.endAfter(Duration.ofSeconds(seconds));
+        mesh.node(0).drain();
+        mesh.run(Duration.ofMillis(seconds == 1 ? 500 : 11_000));
+        if (seconds == 1) {
+            mesh.node(2).kill();
+        }
+        mesh.run(Duration.ofSeconds(seconds + 10));
+
+        mesh.worker("w", "j", 1);
+        mesh.checkNothingLost();
+    }
 }

@@ -246,8 +246,8 @@ public final class NotePeers {
     }
 
     void onDown(NodeId id) {
-        peers.remove(id);
         placement.onDown(id);
+        peers.remove(id);
         names.remove(id);
         linked.remove(id);
     }

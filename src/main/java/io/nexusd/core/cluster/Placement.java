@@ -1,5 +1,6 @@
 package io.nexusd.core.cluster;
 
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rank;
@@ -18,9 +19,14 @@ import java.util.stream.Stream;
  * member without room declines, and the caller then leaves it out. Does no I/O. Not thread-safe.
  */
 public final class Placement {
+    private static final int MAX_SILENT = 64;
+
     private final NotePeers peers;
     /** The members that state a rank above that of this node. */
     private final Set<NodeId> superiors = new LinkedHashSet<>();
+
+    /** The names of the members of at least that rank which fell silent, and have not returned. */
+    private final Set<String> silentEquals = BoundedMap.newSet(MAX_SILENT);
 
     private boolean hasMetSuperior;
 
@@ -29,6 +35,7 @@ public final class Placement {
     }
 
     void onUp(NodeId member) {
+        silentEquals.remove(peers.name(member));
         if (statesRank(member) && ownRank().isBelow(peers.rank(member))) {
             superiors.add(member);
             hasMetSuperior = true;
@@ -37,6 +44,14 @@ public final class Placement {
 
     void onDown(NodeId member) {
         superiors.remove(member);
+        if (peers.isMember(member) && !isBelow(member) && !peers.isRefused(member) && !peers.isDraining(member)) {
+            silentEquals.add(peers.name(member));
+        }
+    }
+
+    /** Whether a node of at least the rank of this one may only be cut off. */
+    public boolean missesEqual() {
+        return !silentEquals.isEmpty();
     }
 
     private Rank ownRank() {

@@ -51,6 +51,7 @@ import java.util.stream.Collectors;
 public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     private static final int PARCEL_BYTES = 256 * 1024;
+    private static final long QUICK_BYTES = 8 * 1024 * 1024;
     private static final long SLOW_NS = 1_000_000_000L;
     private static final List<State> RESTING = List.of(State.WAITING, State.DELAYED, State.DETACHED, State.FAILED);
 
@@ -155,7 +156,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (!store.isEmpty()) {
             // Ordered jobs go to the holder of their group instead. As a last resort, an heir passes them on.
             transfer.place(
-                    member -> keepsOptions(member) && !(isShortOfTime && full.contains(member) && hasLowerHeir(member)),
+                    member -> keepsOptions(member)
+                            && !canWaitForEqual(member)
+                            && !(isShortOfTime && full.contains(member) && hasLowerHeir(member)),
                     () -> nextParcel(job -> !job.isInOrder() || isShortOfTime));
             transfer.place(
                     member -> !keepsOptions(member) && suits(member),
@@ -214,6 +217,15 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
             grants.inquireOfAll();
         }
         transfer.place(peers.placement()::isAbove, () -> nextParcel(job -> !job.isInOrder()));
+    }
+
+    /** Jobs that take only a moment to send await a server behind a partition, before they go to a sidecar. */
+    private boolean canWaitForEqual(NodeId heir) {
+        return !isUrgent
+                && !isShortOfTime
+                && peers.placement().isBelow(heir)
+                && peers.placement().missesEqual()
+                && store.bytes() <= QUICK_BYTES;
     }
 
     private boolean hasLowerHeir(NodeId member) {
