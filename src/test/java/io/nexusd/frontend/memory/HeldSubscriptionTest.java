@@ -100,8 +100,8 @@ class HeldSubscriptionTest {
                 Caller.anonymous("", true), options, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
 
         int waiting = MemoryRun.await(frontend.call(sessions -> {
-            stored.merge(List.of(Envelopes.of("first", "t")));
-            stored.merge(List.of(Envelopes.of("first", "t"), Envelopes.of("second", "t")));
+            stored.merge(List.of(Envelopes.of("first", "t")), message -> true);
+            stored.merge(List.of(Envelopes.of("first", "t"), Envelopes.of("second", "t")), message -> true);
             return stored.waiting();
         }));
 
