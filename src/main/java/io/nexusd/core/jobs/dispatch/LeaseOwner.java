@@ -131,7 +131,10 @@ public final class LeaseOwner {
             store.regrant(job, node, order.getAttempt(), holdMs);
             return LeaseVerdict.LEASE_APPLIED;
         }
-        if (job.state() != State.LEASED && !job.status().hasLease()) {
+        // Noting a later attempt ends the claim of the one before it.
+        if (job.state() != State.LEASED
+                && (!job.status().hasLease()
+                        || order.getAttempt() > job.status().deliveries())) {
             store.detach(
                     job,
                     JobStatus.leased(

@@ -156,6 +156,15 @@ class LeaseOwnerTest extends DispatchFixture {
     }
 
     @Test
+    void shouldEndTheClaimOfARejectionOnceALaterAttemptIsClaimed() {
+        grants.stop();
+        assertThat(send(order(job, Verb.CLAIM_REJECTED, 1))).containsExactly(LEASE_IN_DOUBT);
+        assertThat(send(order(job, Verb.CLAIM, 2))).containsExactly(LEASE_IN_DOUBT);
+
+        assertThat(send(order(job, Verb.CLAIM_REJECTED, 1))).containsExactly(LEASE_OVER);
+    }
+
+    @Test
     void shouldLimitTheJobsInAnAnswer() {
         assertThat(send(
                         order(admit(large(512)), Verb.CLAIM, 1),
