@@ -422,16 +422,18 @@ public final class Adoption {
         Predicate<NodeId> mayYield = other -> parcel.getSurplus()
                 ? other.equals(owner) || standsBySeveralBesides(owner)
                 : !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
+        boolean areKnown = jobs.stream().allMatch(job -> store.get(job.id()) != null);
+        // Jobs that are merged with those of a running node take no further room.
+        boolean needsRoomOnDisk = !areKnown || peers.isDraining(owner) || disk.isFailing();
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !mayTurnToSidecar(owner))
-                || disk.isRefusing()
-                || (mayBeRecalled(owner) && !jobs.stream().allMatch(job -> store.get(job.id()) != null))
+                || (needsRoomOnDisk && disk.isRefusing())
+                || (mayBeRecalled(owner) && !areKnown)
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
-                || (parcel.getSurplus()
-                        && !room.takesSurplus(jobs)
-                        && jobs.stream().anyMatch(job -> store.get(job.id()) == null))
-                || (parcel.getToDisk() && (!hasDiskFor(jobs) || answers.areSaferAt(owner)))
+                || (parcel.getSurplus() && !room.takesSurplus(jobs) && !areKnown)
+                || (parcel.getToDisk()
+                        && (!disk.isOn() || (needsRoomOnDisk && !hasRoomOnDisk(jobs)) || answers.areSaferAt(owner)))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
             answer(owner, parcel.getSerial(), false, 0);
             return;
@@ -505,9 +507,8 @@ public final class Adoption {
         answers.whenKept(owner, jobs, reply);
     }
 
-    private boolean hasDiskFor(List<JobCopy> jobs) {
-        return disk.isOn()
-                && jobs.stream().allMatch(job -> disk.refusal(job.group()).isEmpty());
+    private boolean hasRoomOnDisk(List<JobCopy> jobs) {
+        return jobs.stream().allMatch(job -> disk.refusal(job.group()).isEmpty());
     }
 
     /** Takes a job like a new one: into the memory while that has room, and otherwise onto the disk alone. */

@@ -362,4 +362,17 @@ class AdoptionTest extends DispatchFixture {
         assertThat(hand(Handed.newBuilder().setUrgent(true), PLENTY, job()).getAccepted())
                 .isTrue();
     }
+
+    @Test
+    void shouldMergeJobsThatItHasAlthoughItsDiskIsFull() {
+        JobCopy known = job();
+        admit(known);
+        disk.full.add(GROUP);
+
+        assertThat(hand(Handed.newBuilder().setToDisk(true), PLENTY, known).getAccepted())
+                .isTrue();
+        assertThat(hand(Handed.newBuilder().setToDisk(true), PLENTY, known, job())
+                        .getAccepted())
+                .isFalse();
+    }
 }
