@@ -159,7 +159,8 @@ public final class LeaseOwner {
             return order.getAttempt() == status.deliveries() + 1 && !job.node().equals(node);
         }
         boolean isCounted = order.getAttempt() == status.deliveries() && order.getAttempt() > 0;
-        return order.getAttempt() == status.deliveries() + 1
+        // The last owner may have ended with retries that its standby had not got.
+        return order.getAttempt() > status.deliveries()
                 || (isCounted && (status.hasLease() || order.getVerb() == Verb.CLAIM));
     }
 

@@ -118,7 +118,7 @@ class LeaseOwnerTest extends DispatchFixture {
         "CLAIM_REJECTED, 2, 2, false",
         "CLAIM_REJECTED, 2, 3, true",
         "CLAIM, 2, 1, false",
-        "CLAIM, 2, 4, false",
+        "CLAIM, 2, 4, true",
         "CLAIM, 0, 0, false"
     })
     void shouldGrantAClaimUnlessALaterAttemptHasBegun(Verb verb, int deliveries, int attempt, boolean isGranted) {
