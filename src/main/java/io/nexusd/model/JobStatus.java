@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 public record JobStatus(Phase phase, int deliveries, long atNs, String error, Lease lease) {
     public static final JobStatus NEW = new JobStatus(Phase.READY, 0, 0, "");
 
-    /** The lease of a worker that states none. */
+    /** The lease of a worker that states none: a poll without one, a stream whose deliveries never time out, or one on a node that states no terms. */
     public static final int DEFAULT_LEASE_MS = 30_000;
 
     /** The limit of an error, in bytes of UTF-8. */

@@ -181,8 +181,11 @@ public final class NotePeers {
     }
 
     public boolean hasJustJoined(NodeId id) {
-        return find(id).filter(peer -> clock.nowNs() - peer.joinedNs < PATIENCE_NS)
-                .isPresent();
+        return find(id).filter(this::hasJustJoined).isPresent();
+    }
+
+    private boolean hasJustJoined(Peer peer) {
+        return clock.nowNs() - peer.joinedNs < PATIENCE_NS;
     }
 
     /** Whether a member may not have greeted this node, and may have no link to it. */
@@ -405,7 +408,7 @@ public final class NotePeers {
     }
 
     private boolean isArriving(Peer peer) {
-        return !peer.isOnDemand && !(peer.isGreeted && peer.wasLinked) && clock.nowNs() - peer.joinedNs < PATIENCE_NS;
+        return !peer.isOnDemand && !(peer.isGreeted && peer.wasLinked) && hasJustJoined(peer);
     }
 
     public boolean isAnyArriving() {

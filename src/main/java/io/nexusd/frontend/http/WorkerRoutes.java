@@ -47,7 +47,7 @@ final class WorkerRoutes {
     private static final int GONE = 410;
     private static final int MAX_BODY_BYTES = 64 * 1024;
     private static final int MAX_JOBS = 1000;
-    private static final int DEFAULT_LEASE_MS = 30_000;
+
     private static final long MAX_WAIT_MS = Duration.ofMinutes(5).toMillis();
     private static final long MAX_LEASE_MS = Duration.ofDays(1).toMillis();
     private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
@@ -80,7 +80,7 @@ final class WorkerRoutes {
                     exchange.caller().principal(),
                     group.interest(),
                     positive(parameters, "max", MAX_JOBS, 1),
-                    positive(parameters, "lease_ms", MAX_LEASE_MS, DEFAULT_LEASE_MS));
+                    positive(parameters, "lease_ms", MAX_LEASE_MS, JobStatus.DEFAULT_LEASE_MS));
             long waitMs = Parameters.number("wait_ms", parameters.text("wait_ms"), MAX_WAIT_MS);
             JsonMessages.Payload form = HttpRoutes.payload(parameters);
             subscriptions

@@ -21,9 +21,6 @@ public final class Attempts {
     /** With the time until its node counts as dead, enough for a client to notice a silent connection and to resume. */
     static final int CLAIM_MS = 7000;
 
-    /** For workers whose deliveries never time out, and those of nodes that state no terms. */
-    static final int DEFAULT_LEASE_MS = JobStatus.DEFAULT_LEASE_MS;
-
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobStore store;
@@ -36,7 +33,7 @@ public final class Attempts {
 
     /** How long a job stays with a worker whose node has ended: until that could have claimed it, and with a key for a whole lease. */
     static int holdMs(WorkerTerms terms, boolean isOrdered) {
-        int leaseMs = terms.getLeaseMs() > 0 ? terms.getLeaseMs() : DEFAULT_LEASE_MS;
+        int leaseMs = terms.getLeaseMs() > 0 ? terms.getLeaseMs() : JobStatus.DEFAULT_LEASE_MS;
         return Math.max(isOrdered ? leaseMs : 0, terms.getClaims() ? CLAIM_MS : 0);
     }
 

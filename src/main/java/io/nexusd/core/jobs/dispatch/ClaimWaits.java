@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.dispatch;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.store.Job;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,7 +51,7 @@ public final class ClaimWaits {
             long nowNs = peers.clock().nowNs();
             groups.all().forEach(group -> untilNsByGroup.put(group.key, nowNs + RESET_NS));
             formerWorkers = workers;
-            orderedUntilNs = nowNs + Attempts.DEFAULT_LEASE_MS * 1_000_000L;
+            orderedUntilNs = nowNs + JobStatus.DEFAULT_LEASE_MS * 1_000_000L;
         }
     }
 

@@ -203,6 +203,7 @@ public final class KeyHolders {
     }
 
     KeyState state(KeyClaim claim) {
+        List<String> dismissed = keys.dismissed();
         KeyState.Builder state = KeyState.newBuilder()
                 .setHasKeys(hasKeys(claim))
                 .addAllSpilled(claim.spilled)
@@ -211,8 +212,8 @@ public final class KeyHolders {
                         claim.node == null || isRunning(claim.node.value()) || keys.areWithheld(claim.node)
                                 ? List.of()
                                 : processes)
-                .addAllProcesses(keys.dismissed())
-                .addAllDismissed(keys.dismissed());
+                .addAllProcesses(dismissed)
+                .addAllDismissed(dismissed);
         Optional<NodeId> successor = Optional.ofNullable(claim.node).flatMap(keys::successor);
         if (claim.node != null && (successor.isPresent() || replacesOnlyDirectory(claim))) {
             state.addProcesses(claim.node.value());
