@@ -10,6 +10,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.notes.Wire;
 import java.util.List;
 import java.util.Optional;
@@ -149,6 +150,27 @@ class RestartMeshTest {
         mesh.pass(15 * SECOND);
 
         assertThat(back.work()).hasSize(30).doesNotContainAnyElementsOf(running);
+    }
+
+    @Test
+    void shouldNotMoveARunningJobThatIsStillOnTheDisk() {
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode sidecar = mesh.sidecar("b");
+        sidecar.worker(GROUP, 1);
+        List<String> jobs = owner.publish(2);
+        mesh.kill(owner);
+        owner.disk.unreadable.add(Table.JOBS);
+        MeshNode back = mesh.restart(owner);
+
+        List<JobProgress> answer = back.begin(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.MOVE)
+                .addGroups(GROUP)
+                .addTargets(JobFixture.OTHER));
+        owner.disk.unreadable.clear();
+
+        assertThat(back.await(answer).getChanged()).isEqualTo(1);
+        assertThat(sidecar.running()).containsExactly(jobs.get(0));
+        assertThat(back.work(JobFixture.OTHER, Result.DONE)).containsExactly(jobs.get(1));
     }
 
     @Test

@@ -75,6 +75,7 @@ final class JobTask implements RowVisitor {
     private long listedNumber;
     private long progressNs;
     private boolean isWaiting;
+    private boolean hasSelected;
     private boolean hasBegun;
     private boolean isIncomplete;
 
@@ -88,12 +89,21 @@ final class JobTask implements RowVisitor {
         long now = peers.clock().next();
         lastNumber = Math.min(now, command.getIssued() + CLOCK_SLACK_NS);
         lastSpilledRow = store.lastRow();
-        progressNs = peers.clock().nowNs();
         maxOrderedBytes = Math.max(changes.backlogBytes(), store.keyQueues().jobBytes()) + changes.backlogBytes();
         orderedMove = new OrderedMove(
                 parts, movesInOrder() ? command.getGroupsList() : List.of(), lastNumber, changes.backlogBytes());
         isIncomplete = movesInOrder()
                 && command.getGroupsList().stream().anyMatch(store.horizons().unattended()::contains);
+        select();
+    }
+
+    /** Decides which jobs and rows to visit, unless it is too early for that. */
+    private void select() {
+        if (hasSelected || awaitsClaims()) {
+            return;
+        }
+        hasSelected = true;
+        progressNs = peers.clock().nowNs();
         NavigableSet<Job> selected = new TreeSet<>(OLDEST_FIRST);
         for (String group : command.getGroupsList()) {
             selectInMemory(group, selected);
@@ -215,9 +225,11 @@ final class JobTask implements RowVisitor {
 
     /** Takes the next step unless it waits for the last. Rows are changed only if they are current, or a job could get two successors. */
     void advance(Predicate<RunId> isCurrent) {
-        if (isWaiting || isEnded()) {
+        select();
+        if (!hasSelected || isWaiting || isEnded()) {
             return;
         }
+
         if (peers.isDraining(peers.self()) && command.getGroupsCount() > 0) {
             // Jobs are on their way to nodes that may have ended their part.
             abort();
@@ -253,6 +265,14 @@ final class JobTask implements RowVisitor {
             row = Math.max(row, command.getAfter().getRowsOrDefault(keyOfRows(), 0));
             store.visit(onDisk.element(), row, this);
         }
+    }
+
+    /** A worker could not claim the successor of a job that it has got from an earlier process. */
+    private boolean awaitsClaims() {
+        return command.getVerb() == Verb.MOVE
+                && !command.getDryRun()
+                && !peers.isDraining(peers.self())
+                && command.getGroupsList().stream().anyMatch(store::mayRunUnread);
     }
 
     private void abort() {

@@ -37,6 +37,7 @@ public final class JobStore {
     private final NotePeers peers;
     private final NodeId self;
     private final MeshClock clock;
+    private final long startNs;
     private final JobEffects effects;
     private final JobTable table;
     private final JobRows rows;
@@ -67,6 +68,7 @@ public final class JobStore {
         this.peers = peers;
         self = peers.self();
         clock = peers.clock();
+        startNs = clock.nowNs();
         this.effects = effects;
         this.replicator = replicator;
         table = new JobTable(peers, groups);
@@ -483,9 +485,18 @@ public final class JobStore {
 
     /** Whether a worker may have got a job that an earlier process had in memory. */
     private boolean mayHaveStarted(JobCopy stored) {
-        GroupQueue queue = queue(stored.group());
-        return !stored.status().isFailed()
-                && (queue == null || !queue.isRecovered || claimedUnread.contains(stored.group()));
+        return !stored.status().isFailed() && isInDoubt(stored.group());
+    }
+
+    private boolean isInDoubt(String group) {
+        return queue(group) == null || !queue(group).isRecovered || claimedUnread.contains(group);
+    }
+
+    /** Whether a worker may still run a job of a group that an earlier process had in memory, and that is not loaded yet. */
+    public boolean mayRunUnread(String group) {
+        return spill.jobs(Table.JOBS, group) > 0
+                && isInDoubt(group)
+                && clock.nowNs() - startNs < JobStatus.DEFAULT_LEASE_MS * 1_000_000L;
     }
 
     /** The handler of a job that an operator removes is not interrupted. */
