@@ -179,6 +179,28 @@ class FullMeshTest {
         assertThat(mesh.open()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReplicateAMoveAtAFormerStandby(boolean areDone) {
+        MeshNode owner = mesh.server("a");
+        MeshNode former = mesh.server("b");
+        List<String> jobs = owner.publish(5);
+        mesh.roomBytes = 0;
+        owner.submit("j/declined");
+
+        owner.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.MOVE)
+                .addGroups(GROUP)
+                .addTargets(JobFixture.OTHER));
+        if (areDone) {
+            owner.work(JobFixture.OTHER, Result.DONE);
+        }
+        mesh.kill(owner);
+
+        assertThat(former.work(JobFixture.OTHER, Result.DONE)).isEqualTo(areDone ? List.of() : jobs);
+        assertThat(mesh.open()).isZero();
+    }
+
     @Test
     void shouldKeepThePartialSnapshotOfAnOwnerThatHasEndedUnnoticed() {
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;

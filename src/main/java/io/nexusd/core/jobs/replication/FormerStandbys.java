@@ -1,10 +1,16 @@
 package io.nexusd.core.jobs.replication;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toCollection;
+import static java.util.stream.Collectors.toList;
+
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Replica;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
@@ -21,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Keeps the replicas of former standbys current until a new standby has the snapshot. Stale ones would take the room for a handover, and run
@@ -72,6 +79,29 @@ final class FormerStandbys {
         }
     }
 
+    /** Has the replicas of moved jobs exchanged, which would run beside their successors. Returns the highest serial of those, or 0. */
+    long sendSuccessors(List<Job> moved, List<Job> added) {
+        Map<String, List<JobId>> byMessage =
+                moved.stream().collect(groupingBy(job -> job.message().messageId(), mapping(job -> job.id, toList())));
+        List<Job> successors = added.stream()
+                .filter(job ->
+                        job.isOpen() && byMessage.containsKey(job.message().messageId()))
+                .toList();
+        Deque<JobCopy> unsent = successors.stream().map(Job::replica).collect(toCollection(ArrayDeque::new));
+        while (!unsent.isEmpty()) {
+            List<JobCopy> page = takePage(unsent, Job::noteBytes);
+            List<JobId> earlier = page.stream()
+                    .flatMap(job -> byMessage.get(job.message().messageId()).stream())
+                    .toList();
+            send(
+                    Copy.newBuilder()
+                            .setJobs(JobCodec.encodeForOwner(page, peers.clock().nowNs()))
+                            .addAllReplaced(JobCodec.encodeIds(earlier)),
+                    member -> peers.isReachable(member) && peers.has(member, Capability.JOB_LEASES));
+        }
+        return successors.stream().mapToLong(job -> job.serial).max().orElse(0);
+    }
+
     /** To be called before a standby is chosen, since a snapshot removes replicas too. */
     void sendRows() {
         while (!rows.isEmpty()) {
@@ -94,14 +124,18 @@ final class FormerStandbys {
         }
     }
 
-    private void sendPage() {
-        List<Replica.Spilled> page = new ArrayList<>();
+    private static <T> List<T> takePage(Deque<T> unsent, ToIntFunction<T> bytes) {
+        List<T> page = new ArrayList<>();
         int room = Standby.NOTE_BYTES;
-        while (!rows.isEmpty()
-                && (page.isEmpty() || Job.noteBytes(rows.element().job()) <= room)) {
-            room -= Job.noteBytes(rows.element().job());
-            page.add(rows.remove());
+        while (!unsent.isEmpty() && (page.isEmpty() || bytes.applyAsInt(unsent.element()) <= room)) {
+            room -= bytes.applyAsInt(unsent.element());
+            page.add(unsent.remove());
         }
+        return page;
+    }
+
+    private void sendPage() {
+        List<Replica.Spilled> page = takePage(rows, row -> Job.noteBytes(row.job()));
         Copy.Builder note = Copy.newBuilder().setVolume(volumes.get().ownId());
         send(
                 SpilledCopies.encode(page, note, peers.clock().nowNs()),

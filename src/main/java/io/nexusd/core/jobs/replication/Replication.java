@@ -205,6 +205,16 @@ public final class Replication implements Replicator, Standby.Source {
     }
 
     @Override
+    public void onReplaced(List<Job> replaced, List<Job> successors) {
+        if (!standby.hasAcknowledged(0)) {
+            List<Job> sent = replaced.stream()
+                    .filter(job -> job.serial <= everSentSerial)
+                    .toList();
+            everSentSerial = Math.max(everSentSerial, former.sendSuccessors(sent, successors));
+        }
+    }
+
+    @Override
     public void onStowing(Replica.Spilled row) {
         former.onStowing(row);
     }

@@ -113,6 +113,7 @@ final class StandbyCopies {
             }
         }
         if (!expects(owner, note)) {
+            exchange(kept, JobCodec.decodeIds(note.getReplacedList()), jobs);
             return false;
         }
         if (note.getFirst()) {

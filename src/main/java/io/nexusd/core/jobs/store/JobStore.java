@@ -466,6 +466,7 @@ public final class JobStore {
 
     /** Removes jobs whose successors were admitted, if they have any. The standby gets those first. The caller accounts for the jobs. */
     public void replace(List<Job> replaced, boolean haveSuccessors, Consumer<Durability.Outcome> proceed) {
+        replicator.onReplaced(replaced, pending);
         for (Job job : replaced) {
             holdKey(job);
             noteEnd(job);
@@ -473,6 +474,7 @@ public final class JobStore {
             close(job, Transition.REMOVE);
             replicator.onAdded(new Replica.Replaced(job.id));
         }
+
         confirmPending();
         durability.await(Durability.Scope.ADDITIONS, added -> {
             // Without a standby, the replica at a former one is the only second copy.

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.store;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -36,6 +37,9 @@ public interface Replicator {
 
     /** A job moves from the memory into this row. Its removal follows the commit, unless it is loaded first. */
     default void onStowing(Replica.Spilled row) {}
+
+    /** Jobs that were added are about to take the place of others with the same messages. */
+    default void onReplaced(List<Job> replaced, List<Job> successors) {}
 
     /** Jobs have left the memory, so a standby that has declined them may have room now. */
     default void onShrunk() {}
