@@ -42,6 +42,8 @@ final class Daemon {
     private final Future<Node> started;
     private Timeline.Span draining;
 
+    /** When it had read its data directory, and began to dial. */
+    long openNs = Timeline.OPEN;
     /** The beginning of its drain, or its kill. */
     long stopNs = Timeline.OPEN;
 
@@ -79,7 +81,10 @@ final class Daemon {
         host.stepWallClock(clockAhead);
         sim.timeline.mark(Kind.START, ip);
         started = host.call(() -> Node.start(load(settings), host.transport()));
-        started.onSuccess(node -> watch(part(node, Bus.class).memory()));
+        started.onSuccess(node -> {
+            openNs = sim.world.nowNs();
+            watch(part(node, Bus.class).memory());
+        });
     }
 
     private static EffectiveConfig load(Map<String, String> settings) {

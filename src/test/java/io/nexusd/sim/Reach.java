@@ -276,7 +276,7 @@ final class Reach {
                 informed.add(next);
             }
         }
-        return informed.stream().anyMatch(daemon -> daemon.endNs >= atNs);
+        return informed.stream().anyMatch(daemon -> daemon.openNs <= atNs && daemon.endNs >= atNs);
     }
 
     /** Whether a daemon had neither the data of an earlier one nor a running peer to learn from. */
