@@ -47,6 +47,7 @@ import io.nexusd.core.jobs.store.Paging;
 import io.nexusd.core.jobs.store.Room;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.volumes.JobVolumes;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
@@ -427,21 +428,15 @@ public final class JobNode {
         submitter.onReset(peer);
     }
 
-    /** Hands over the running jobs too. The others leave a draining node as soon as a member takes them. */
-    public void handOver() {
-        handover.includeRunning();
-        mayWorkersDiffer = true;
-    }
-
-    /** Takes the jobs of owners that are out of reach, because this draining node will not be there when they count as dead. */
-    public void adoptFromSilent() {
-        handover.urge();
-        adoption.adoptFromSilent();
-    }
-
-    /** Sends jobs to other members instead of waiting for a slow one, because the drain ends soon. */
-    public void hurry() {
-        handover.hurry();
+    /** A drain has reached its handover, or a later phase. Jobs that do not run leave before, as soon as a member takes them. */
+    public void proceed(DrainPhase phase) {
+        handover.proceed(phase);
+        if (phase == DrainPhase.HANDOVER) {
+            mayWorkersDiffer = true;
+        } else {
+            // This node will not be there when the owners that are out of reach count as dead.
+            adoption.adoptFromSilent();
+        }
     }
 
     /** Whether this node has no job and no copy left, and its standby knows that. */

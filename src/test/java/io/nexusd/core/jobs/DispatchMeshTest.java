@@ -14,6 +14,7 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.Copies;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
@@ -206,7 +207,7 @@ class DispatchMeshTest {
                 .store()
                 .admit(new JobCopy(GROUP, Packed.of(owner.message("j/1")), JobStatus.NEW), JobStore.Entry.AT_ONCE);
         mesh.beginDrain(owner);
-        owner.node.hurry();
+        owner.node.proceed(DrainPhase.LAST_ATTEMPT);
         mesh.pass(2 * SECOND);
         assertThat(third.node.open()).isOne();
     }

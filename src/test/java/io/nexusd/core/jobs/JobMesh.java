@@ -4,6 +4,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -138,7 +139,7 @@ final class JobMesh {
 
     void drain(MeshNode node) {
         beginDrain(node);
-        node.node.handOver();
+        node.node.proceed(DrainPhase.HANDOVER);
         node.wake();
         for (int i = 0; i < 5 && !node.node.isHandedOver(); i++) {
             pass(SECOND);

@@ -6,6 +6,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.sim.Seeds;
@@ -208,7 +209,7 @@ class RandomVolumesTest {
     private void drain(MeshNode node) {
         mesh.beginDrain(node);
         if (mesh.nodes.contains(node)) {
-            node.node.handOver();
+            node.node.proceed(DrainPhase.HANDOVER);
             node.wake();
         }
         for (int i = 0; i < 9 && mesh.nodes.contains(node) && !node.node.isHandedOver(); i++) {

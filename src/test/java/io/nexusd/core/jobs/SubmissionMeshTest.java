@@ -15,6 +15,7 @@ import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.Intake;
 import io.nexusd.core.jobs.intake.Submitter;
 import io.nexusd.model.Copies;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.Packed;
@@ -357,8 +358,7 @@ class SubmissionMeshTest {
         List<String> jobs = sidecar.publish(3, JobHeaders.ORDER_KEY, "k");
         server.disk.setFailing(true);
         alone.beginDrain(server);
-        server.node.handOver();
-        server.node.hurry();
+        server.node.proceed(DrainPhase.LAST_ATTEMPT);
         alone.pass(SECOND);
         alone.kill(server);
         assertThat(sidecar.node.open()).isEqualTo(3);

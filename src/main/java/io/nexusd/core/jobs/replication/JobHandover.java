@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OwnedIds;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
@@ -99,13 +100,13 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** Null before a drain; then the jobs that no standby had, in the order of the snapshot. */
     private Deque<Job> uncopied;
 
+    /** The first one until a drain hands over. */
+    private DrainPhase phase = DrainPhase.PUBLISHES;
+
     private long sendBackNs;
     private long retryNs;
     private boolean hasInquired;
-    private boolean isFinal;
     private boolean isSpreading;
-    private boolean isUrgent;
-    private boolean isShortOfTime;
 
     public JobHandover(JobParts parts, Replication replication, Grants grants) {
         peers = parts.peers();
@@ -119,25 +120,22 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         sendBackNs = retryNs;
     }
 
-    /** The drain has too little time left for an heir to await its standby. */
-    public void urge() {
-        isUrgent = !disk.isOn();
-    }
-
-    /** The drain ends soon. Jobs in a working data directory outlast it. */
-    public void hurry() {
-        urge();
-        isShortOfTime = !isStored();
-    }
-
-    /** Hands over the running jobs too. */
-    public void includeRunning() {
-        isFinal = true;
-        grants.stop();
-        if (!store.select(job -> job.state() == State.LEASED).isEmpty()) {
-            // The answers prove that every grant has arrived, so the next owner will learn of all leases.
-            grants.inquireOfAll();
+    /** A drain has reached its handover, which includes the running jobs, or a later phase. */
+    public void proceed(DrainPhase reached) {
+        boolean isFirst = phase == DrainPhase.PUBLISHES;
+        phase = reached;
+        if (isFirst) {
+            grants.stop();
+            if (!store.select(job -> job.state() == State.LEASED).isEmpty()) {
+                // The answers prove that every grant has arrived, so the next owner will learn of all leases.
+                grants.inquireOfAll();
+            }
         }
+    }
+
+    /** Whether the drain ends soon. Jobs in a working data directory outlast it. */
+    private boolean isShortOfTime() {
+        return phase == DrainPhase.LAST_ATTEMPT && !isStored();
     }
 
     /** Sends what the windows allow; returns whether jobs remain on a draining node. */
@@ -158,8 +156,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
             transfer.place(
                     member -> keepsOptions(member)
                             && !canWaitForEqual(member)
-                            && !(isShortOfTime && full.contains(member) && hasLowerHeir(member)),
-                    () -> nextParcel(job -> !job.isInOrder() || isShortOfTime));
+                            && !(isShortOfTime() && full.contains(member) && hasLowerHeir(member)),
+                    () -> nextParcel(job -> !job.isInOrder() || isShortOfTime()));
             transfer.place(
                     member -> !keepsOptions(member) && suits(member),
                     () -> nextParcel(job -> !job.hasOptions(peers.clock())));
@@ -221,8 +219,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     /** Jobs that take only a moment to send await a server behind a partition, before they go to a sidecar. */
     private boolean canWaitForEqual(NodeId heir) {
-        return !isUrgent
-                && !isShortOfTime
+        return !isUrgent()
+                && !isShortOfTime()
                 && peers.placement().isBelow(heir)
                 && peers.placement().missesEqual()
                 && store.bytes() <= QUICK_BYTES;
@@ -241,7 +239,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     @Override
     public boolean isUrgent() {
-        return isUrgent;
+        return phase.compareTo(DrainPhase.HANDOVER) > 0 && !disk.isOn();
     }
 
     private boolean keepsOptions(NodeId member) {
@@ -254,10 +252,12 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         if (jobs.isEmpty()) {
             jobs = collect(RESTING, mayLeave);
         }
-        if (jobs.isEmpty() && isShortOfTime) {
+        if (jobs.isEmpty() && isShortOfTime()) {
             jobs = collect(List.of(State.BLOCKED), mayLeave);
         }
-        if (jobs.isEmpty() && (isFinal || hasInquired) && (isShortOfTime || !grants.awaitsAnswers())) {
+        if (jobs.isEmpty()
+                && (phase != DrainPhase.PUBLISHES || hasInquired)
+                && (isShortOfTime() || !grants.awaitsAnswers())) {
             jobs = collect(List.of(State.LEASED, State.UNCERTAIN), mayLeave);
         }
         jobs.forEach(store::send);
@@ -407,7 +407,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     @Override
     public boolean isLost(NodeId receiver, long silentNs) {
         return !peers.isReachable(receiver)
-                || (isShortOfTime
+                || (isShortOfTime()
                         && silentNs > SLOW_NS
                         && peers.standby(other -> !other.equals(receiver) && suits(other) && !full.contains(other))
                                 .isPresent());
@@ -460,7 +460,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                     .setJobs(jobs)
                     .setMayRun(mayRun)
                     .setToDisk(needsDisk(heir))
-                    .setUrgent(isUrgent)
+                    .setUrgent(isUrgent())
                     .setSurplus(isSpreading && !peers.isDraining(peers.self()));
             return List.of(note.build());
         }

@@ -19,10 +19,7 @@ public record JobDrain(JobService jobs) implements Drainable {
     @Override
     public void proceed(DrainPhase phase) {
         if (phase != DrainPhase.HANDOVER) {
-            jobs.node().adoptFromSilent();
-        }
-        if (phase == DrainPhase.LAST_ATTEMPT) {
-            jobs.node().hurry();
+            jobs.node().proceed(phase);
         }
     }
 

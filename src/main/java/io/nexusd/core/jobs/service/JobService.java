@@ -23,6 +23,7 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -393,7 +394,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     public void handOver() {
         followWallClock();
         pushStranded(Integer.MAX_VALUE);
-        node.handOver();
+        node.proceed(DrainPhase.HANDOVER);
         notes.wake();
     }
 

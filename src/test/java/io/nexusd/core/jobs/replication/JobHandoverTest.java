@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.OwnedIds;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.NodeId;
@@ -95,7 +96,7 @@ class JobHandoverTest extends DispatchFixture {
     void shouldHandOverRunningJobsLastAndPassOnTheirEnds() {
         Job job = leasedTo(SELF);
         assertThat(drainTo(peer)).isEmpty();
-        handover.includeRunning();
+        handover.proceed(DrainPhase.HANDOVER);
         answerInquiry(peer);
         assertThat(parcels(peer)).isEmpty();
         answerInquiry(SELF, job);
@@ -165,13 +166,13 @@ class JobHandoverTest extends DispatchFixture {
     @Test
     void shouldPassOverASlowHeirOnlyAtTheEndOfADrainWithoutADisk() {
         disk.isOn = false;
-        handover.hurry();
+        handover.proceed(DrainPhase.LAST_ATTEMPT);
         assertThat(handover.isLost(peer, ns(MINUTE))).isFalse();
         server("other");
         assertThat(handover.isLost(peer, ns(SECOND))).isFalse();
         assertThat(handover.isLost(peer, ns(SECOND) + 1)).isTrue();
         disk.isOn = true;
-        handover.hurry();
+        handover.proceed(DrainPhase.LAST_ATTEMPT);
         assertThat(handover.isLost(peer, ns(MINUTE))).isFalse();
     }
 
@@ -185,7 +186,7 @@ class JobHandoverTest extends DispatchFixture {
         pass(2 * SECOND);
         admit(job());
 
-        handover.urge();
+        handover.proceed(DrainPhase.TAKEOVER);
 
         assertThat(parcels(untried)).isEmpty();
         assertThat(parcels(peer))
@@ -198,7 +199,7 @@ class JobHandoverTest extends DispatchFixture {
     void shouldUseASidecarOnlyAsTheLastResort() {
         disk.isOn = false;
         admit(job());
-        handover.hurry();
+        handover.proceed(DrainPhase.LAST_ATTEMPT);
         answer(peer, drainTo(peer), false);
         pass(SECOND);
         answer(peer, parcels(peer), false);
@@ -264,10 +265,10 @@ class JobHandoverTest extends DispatchFixture {
     void shouldHandOverRunningJobsUnansweredAtTheEndOfADrainWithAFailingDisk() {
         leasedTo(server("silent"));
         disk.setFailing(true);
-        handover.includeRunning();
+        handover.proceed(DrainPhase.HANDOVER);
         assertThat(drainTo(peer)).isEmpty();
         peers.onDraining(new NodeId("silent"));
-        handover.hurry();
+        handover.proceed(DrainPhase.LAST_ATTEMPT);
         assertThat(parcels(peer)).hasSize(1);
     }
 
@@ -277,7 +278,7 @@ class JobHandoverTest extends DispatchFixture {
         admit(job());
         List<Note> first = drainTo(peer);
         NodeId other = server("other");
-        handover.hurry();
+        handover.proceed(DrainPhase.LAST_ATTEMPT);
         pass(2 * SECOND);
         assertThat(parcels(other)).hasSize(1);
 
