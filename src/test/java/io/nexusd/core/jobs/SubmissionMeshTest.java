@@ -20,6 +20,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
+import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.Submissions;
 import io.nexusd.proto.notes.Wire.Census;
 import java.util.List;
@@ -114,6 +115,28 @@ class SubmissionMeshTest {
         }
         assertThat(sidecar.await(answer)).matches(one -> one.copies().isJob() && !one.isDuplicate());
         assertThat(mesh.open()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", DEDUP_ID})
+    void shouldNotAdmitADuplicateBehindALaterJobOfItsKeyAfterALostAnswer(String header) {
+        chooseHolder();
+        submitUnanswered(DEDUP_ID, "1", ORDER_KEY, "k");
+        List<Acceptance> duplicate = sidecar.submit("j/1", DEDUP_ID, "1", ORDER_KEY, "k");
+        List<Acceptance> later = sidecar.submit("j/2", header, "2", ORDER_KEY, "k");
+        owner.isFrozen = true;
+        sidecar.thaw();
+        sidecar.isFrozen = true;
+        owner.thaw();
+        owner.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.DELETE)
+                .addGroups(GROUP)
+                .setDedupId("1"));
+
+        mesh.reset(sidecar, owner);
+
+        assertThat(sidecar.await(duplicate).isDuplicate()).isTrue();
+        assertThat(owner.work()).containsExactly(sidecar.await(later).messageId());
     }
 
     @Test

@@ -176,6 +176,8 @@ public final class Submitted {
         /** By order key, the verdict on its first job that was not taken. The later ones get the same. */
         private final Map<String, Verdict> stopped = new HashMap<>();
 
+        /** By order key, the last sequence number of a repeated note that was taken before. */
+        private final Map<String, Long> lastTaken = new HashMap<>(0);
         /** The jobs that this node has had before, by the sequence numbers of their submissions. */
         private final Map<Long, JobId> known = new HashMap<>(0);
 
@@ -201,6 +203,14 @@ public final class Submitted {
         }
 
         void decide(List<JobCopy> jobs) {
+            for (int i = 0; isKeyed && i < jobs.size() && submissions.get(i).getRepeated(); i++) {
+                if (wasTaken(submissions.get(i), jobs.get(i))) {
+                    lastTaken.put(
+                            OrderKey.statedIn(jobs.get(i).message()),
+                            submissions.get(i).getSequence());
+                }
+            }
+            lastTaken.remove("");
             for (int i = 0; i < jobs.size(); i++) {
                 Submission submission = submissions.get(i);
                 UUID id = idOf(submission);
@@ -218,6 +228,14 @@ public final class Submitted {
                             Stream.concat(entries.stream(), Stream.of(mark()).filter(mark -> mark.high() > 0))
                                     .toList()),
                     this::settle);
+        }
+
+        private boolean wasTaken(Submission repeated, JobCopy job) {
+            if (idOf(repeated) == null) {
+                return repeated.getSequence() <= mark().high() && repeated.getSequence() > mark().low();
+            }
+            IdTable.Entry first = ids.get(idGroup, idOf(repeated));
+            return first != null && first.messageId().equals(job.message().messageId());
         }
 
         private Verdict decideByMark(Submission submission, JobCopy job) {
@@ -250,6 +268,11 @@ public final class Submitted {
                 boolean isSame = submission.getRepeated()
                         && first.messageId().equals(job.message().messageId());
                 return isSame ? TAKEN : verdict(Verdict.Kind.DUPLICATE, first.messageId());
+            }
+            if (!lastTaken.isEmpty()
+                    && submission.getSequence() < lastTaken.getOrDefault(OrderKey.statedIn(job.message()), 0L)) {
+                // A refusal would have stopped the later job. So the id was known then, and has been freed since.
+                return verdict(Verdict.Kind.DUPLICATE, job.message().messageId());
             }
             UUID messageId = UUID.fromString(job.message().messageId());
             Verdict verdict = add(submission, job);
