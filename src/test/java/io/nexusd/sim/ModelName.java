@@ -178,16 +178,15 @@ final class ModelName {
     private static boolean hasPassedOnTheName(Reach all, Daemon server) {
         return all.ofServers().hasSuccessor(server)
                 && !(server.wasKilled()
-                        && hasHeldTheName(server)
+                        && hasTheName(server.heldAlone)
                         && all.ended(server.endNs, server.endNs + 2 * Reach.REDIAL_NS).stream()
                                 .anyMatch(other -> !other.equals(server)
                                         && other.wasKilled()
-                                        && (!other.isSidecar || hasHeldTheName(other))));
+                                        && (!other.isSidecar || hasTheName(other.held))));
     }
 
-    private static boolean hasHeldTheName(Daemon ended) {
-        return ended.heldAlone.sessions().stream()
-                .anyMatch(key -> key.toString().startsWith("n"));
+    private static boolean hasTheName(Contents contents) {
+        return contents.sessions().stream().anyMatch(key -> key.toString().startsWith("n"));
     }
 
     /** While a server is down, the name may be only on its disk. */
