@@ -74,6 +74,22 @@ class KeyMeshTest {
     }
 
     @Test
+    void shouldKeepTheLeaseOfAHandedJobWhoseWorkerIsOnASilentNode() {
+        MeshNode silent = mesh.sidecar("s");
+        silent.worker(GROUP, 1);
+        silent.isFrozen = true;
+        mesh.disconnect(silent);
+        mesh.drain(holder);
+        standby.worker(GROUP, 1);
+
+        mesh.pass(25 * SECOND);
+        assertThat(standby.running()).isEmpty();
+
+        mesh.pass(15 * SECOND);
+        assertThat(standby.running()).containsExactly(ordered.get(0));
+    }
+
+    @Test
     void shouldKeepThemThroughAPartition() {
         mesh.isolate(holder);
         mesh.pass(SECOND);

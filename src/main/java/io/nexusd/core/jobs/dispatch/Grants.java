@@ -145,6 +145,13 @@ public final class Grants {
 
     /** The answers do not cover the jobs that were loaded after the question. */
     private void resolve() {
+        if (!inquiries.isEmpty()) {
+            // The jobs that ran when they were handed over may be with the workers of a silent node.
+            store.select(job -> job.state() == State.UNCERTAIN
+                            && !job.status().hasLease()
+                            && job.running().hasLease())
+                    .forEach(job -> attempts.takeBack(job, job.running()));
+        }
         store.resolve(job -> job.serial <= inquiredSerial && !claims.holds(job));
         if (store.lastSerial() > inquiredSerial
                 && store.queues().stream()

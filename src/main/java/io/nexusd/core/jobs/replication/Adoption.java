@@ -503,6 +503,12 @@ public final class Adoption {
             return;
         }
         adopt(jobs.stream().map(job -> copies.take(owner, job)).toList(), parcel.getMayRun(), null);
+        for (int i = 0; i < Math.min(jobs.size(), parcel.getHoldMsCount()); i++) {
+            Job job = store.get(jobs.get(i).id());
+            if (job != null && job.state() == Job.State.UNCERTAIN) {
+                store.setHold(job, parcel.getHoldMs(i));
+            }
+        }
         store.ids().adopt(parcel.getIds().getGroup(), ids);
         answers.whenKept(owner, jobs, reply);
     }

@@ -437,6 +437,11 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                         holder.getGroup(), parcel.ids(), 0, peers.clock().nowNs()))
                 // Outside of a drain, the holder may have taken the jobs over and done them.
                 .setMayRun(mayRun || !peers.isDraining(peers.self()));
+        if (mayRun) {
+            parcel.open()
+                    .forEach(job -> content.addHoldMs(
+                            job.mayRun() ? job.running().lease().durationMs() : 0));
+        }
         KeyNote.Builder note =
                 KeyNote.newBuilder().setHolder(holder).setSerial(id).setParcel(content);
         return Note.newBuilder()

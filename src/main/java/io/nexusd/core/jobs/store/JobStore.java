@@ -320,7 +320,7 @@ public final class JobStore {
         }
     }
 
-    /** The worker of a leased job has asked for more than its usual time. */
+    /** Sets the time for which a job that may be running stays with its worker, if the node of that one ends. */
     public void setHold(Job job, int holdMs) {
         if (job.holdMs != holdMs) {
             job.holdMs = holdMs;
