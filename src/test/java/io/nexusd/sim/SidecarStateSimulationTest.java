@@ -104,6 +104,21 @@ class SidecarStateSimulationTest {
         assertAllOnce(visits.come(0).leave(), 10);
     }
 
+    @Test
+    void shouldPassSessionsToAnotherSidecarWhileTheOnlyServerCannotStoreThem() {
+        Simulation sim = mesh().up(0, 2, 3);
+        Visits visits = halfDone(sim);
+        Fault failure = sim.node(0).breakDisk(true);
+        sim.node(3).client().publishNumbers("t/a", 10, 15);
+        sim.run(ofSeconds(1));
+
+        sim.node(2).stop();
+        failure.end();
+
+        assertThat(sim.world.journal().lines()).noneMatch(line -> line.text().contains("no member has taken over"));
+        assertAllOnce(visits.come(3).leave(), 15);
+    }
+
     @ParameterizedTest(name = "killed {0}")
     @ValueSource(booleans = {false, true})
     void shouldRepeatNothingWhileTheServersRestart(boolean isKilled) {

@@ -65,6 +65,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     private final Set<String> unclaimed = new LinkedHashSet<>();
 
     private final List<Title> arrivals = new ArrayList<>();
+    /** The members that have declined a session of this node, while it drains without a disk. */
+    private final Set<NodeId> full = new HashSet<>();
     /** Null unless this node drains. */
     private Parcel lastOrphan;
 
@@ -284,6 +286,9 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** A member has no room for a stored session. Returns that session if this node drains, so that it may have to stay on the disk. */
     Optional<Parcel> onDeclined(NodeId member, long serial) {
         lastOrphan = null;
+        if (peers.isDraining(peers.self()) && !isStored()) {
+            full.add(member);
+        }
         transfers.onDeclined(member, serial);
         return Optional.ofNullable(lastOrphan);
     }
@@ -315,6 +320,12 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         return first;
     }
 
+    /** Any rank is better than to end with the sessions. The heir offers them to the higher one again. */
+    private Predicate<NodeId> preferRoom(Predicate<NodeId> suits) {
+        Predicate<NodeId> mayHaveRoom = suits.and(member -> !full.contains(member));
+        return full.isEmpty() || peers.placement().heirs(mayHaveRoom, false).isEmpty() ? suits : mayHaveRoom;
+    }
+
     /** Continues the transfers; returns whether they last. */
     boolean advance() {
         transfers.advance();
@@ -322,7 +333,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         for (Map.Entry<Capability, Map<String, Deque<Parcel>>> waiting : orphans.entrySet()) {
             Predicate<NodeId> suits = member -> peers.has(member, waiting.getKey());
             if (!waiting.getValue().isEmpty()) {
-                transfers.place(suits, () -> removeFirst(waiting.getValue()));
+                transfers.place(preferRoom(suits), () -> removeFirst(waiting.getValue()));
             }
             mayPlace |= !waiting.getValue().isEmpty()
                     && (peers.isAnyArriving()
