@@ -47,6 +47,35 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldReportASecondLossOfAnOriginThatCannotBeDialed() {
+        Simulation sim = new Simulation(1, 3).set("data.dir", "data");
+        sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar").set("data.dir", ""));
+        sim.up(0, 1).blockDials(sim.select(1), sim.select(2));
+        sim.node(2).start();
+        sim.run(ofSeconds(5));
+        Publisher publisher = sim.publisher(2).publish("t", 1).awaitConfirmed();
+        for (int visit = 0; visit < 3; visit++) {
+            List<Object> arrivals = new ArrayList<>();
+            Application visitor = sim.application(1);
+            Subscribe options = Subscribe.to("t").durable("name").onEvent(arrivals::add);
+            sim.await(
+                    "the name",
+                    visitor.call(client ->
+                            client.subscribeAsync(options, arrivals::add).toCompletableFuture())::isDone);
+            sim.run(ofSeconds(1));
+            arrivals.clear();
+
+            publisher.publish("t", 1).awaitConfirmed();
+
+            sim.await("the message or a gap", () -> !arrivals.isEmpty());
+            publisher.publish("t", 1).awaitConfirmed();
+            sim.run(ofSeconds(1));
+            visitor.host.exit();
+            sim.run(ofSeconds(5));
+        }
+    }
+
+    @Test
     void shouldCatchUpOnAFilterThatTheReplicaOfASessionLacked() {
         Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
         sim.node(2).set("node.role", "sidecar");

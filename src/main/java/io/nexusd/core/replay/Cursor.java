@@ -62,6 +62,10 @@ public final class Cursor {
         boolean isNew = number > last.number;
         if (isNew) {
             last.number = number;
+            if (!reported.isEmpty() && number > reported.getOrDefault(source, Long.MAX_VALUE)) {
+                // The origin has returned, so its next loss is a new gap.
+                reported.remove(source);
+            }
         }
         return isNew;
     }
