@@ -5,6 +5,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
@@ -47,13 +48,14 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
-    void shouldReportASecondLossOfAnOriginThatCannotBeDialed() {
+    void shouldReportEachLossOfAnOriginThatCannotBeDialedAndDeliverWhatHasArrived() {
         Simulation sim = new Simulation(1, 3).set("data.dir", "data");
         sim.select(1, 2).forEach(node -> node.set("node.role", "sidecar").set("data.dir", ""));
-        sim.up(0, 1).blockDials(sim.select(1), sim.select(2));
-        sim.node(2).start();
-        sim.run(ofSeconds(5));
+        sim.up().subscriber("t", 1);
         Publisher publisher = sim.publisher(2).publish("t", 1).awaitConfirmed();
+        sim.blockDials(sim.select(1), sim.select(2));
+        sim.resetConnections(sim.node(1), sim.node(2));
+        sim.run(ofSeconds(5));
         for (int visit = 0; visit < 3; visit++) {
             List<Object> arrivals = new ArrayList<>();
             Application visitor = sim.application(1);
@@ -67,7 +69,10 @@ class MessageOverlapSimulationTest {
 
             publisher.publish("t", 1).awaitConfirmed();
 
-            sim.await("the message or a gap", () -> !arrivals.isEmpty());
+            sim.await("the message", () -> arrivals.stream().anyMatch(ReceivedMessage.class::isInstance));
+            if (visit > 0) {
+                assertThat(arrivals.get(0)).isInstanceOf(SubscriptionEvent.Gap.class);
+            }
             publisher.publish("t", 1).awaitConfirmed();
             sim.run(ofSeconds(1));
             visitor.host.exit();

@@ -33,6 +33,10 @@ public final class Lanes {
         private final String origin;
         private final long start;
         private final Deque<Envelope> page = new ArrayDeque<>();
+        /** The live messages that came while the log was away. They take the place of its page if it is lost. */
+        private final List<Envelope> premature = new ArrayList<>(0);
+
+        private long prematureBytes;
         private State state = State.BEHIND;
         private long through;
         private long pageBytes;
@@ -126,7 +130,7 @@ public final class Lanes {
     public long bytes() {
         long bytes = 0;
         for (Lane lane : lanes.values()) {
-            bytes += lane.pageBytes;
+            bytes += lane.pageBytes + lane.prematureBytes;
         }
         return bytes;
     }
@@ -156,6 +160,15 @@ public final class Lanes {
     public boolean isPremature(Envelope message) {
         Lane lane = lanes.isEmpty() ? null : lanes.get(message.source());
         return lane != null && lane.state == State.AWAY && message.number() > lane.through;
+    }
+
+    /** Keeps a premature message in case its log is lost, unless the lane has {@code maxBytes} of them. */
+    public void keep(Envelope message, int maxBytes) {
+        Lane lane = lanes.get(message.source());
+        if (lane.prematureBytes < maxBytes) {
+            lane.premature.add(message);
+            lane.prematureBytes += message.memoryBytes();
+        }
     }
 
     /** Requests the pages that are due. */
@@ -191,6 +204,14 @@ public final class Lanes {
             lane.through = found.through();
         } else {
             isNewLoss &= isFinal;
+        }
+        if (isFinal && found.progress() != Progress.AWAY) {
+            if (found.progress() == Progress.LOST) {
+                lane.page.addAll(lane.premature);
+                lane.pageBytes += lane.prematureBytes;
+            }
+            lane.premature.clear();
+            lane.prematureBytes = 0;
         }
         lane.isReading = false;
         lane.state = !isFinal ? State.BEHIND : found.progress() == Progress.AWAY ? State.AWAY : State.CAUGHT_UP;

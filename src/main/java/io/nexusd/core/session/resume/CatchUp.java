@@ -475,6 +475,7 @@ public final class CatchUp {
             return false;
         }
         if (message.number() > storedThrough || anticipates(message)) {
+            lanes.keep(message, outlet.pageBytes(lanes.size()));
             return true;
         }
         early = early == null ? new HashSet<>() : early;
