@@ -46,8 +46,7 @@ final class Causes {
         return excuses.apply(
                         "lost message: the last holder of its log ended",
                         lossesOfLog(message.origin).stream()
-                                .filter(lost -> lost.heldAlone.logs().contains(message.origin)
-                                        || reach.hasLeftUnaware(message.origin, lost))
+                                .filter(lost -> lost.heldAlone.logs().contains(message.origin))
                                 .anyMatch(lost -> lost.endNs - message.answeredNs < IN_TRANSIT_NS
                                         || isHinderedUntil.test(lost.endNs)))
                 || excuses.apply(

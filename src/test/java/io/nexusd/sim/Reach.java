@@ -192,17 +192,6 @@ final class Reach {
                         && isAloneFrom(heir.endNs, drained));
     }
 
-    /** Whether a drained daemon announced its departure, a moment before its end, while the reset from a killed one was on its way. */
-    boolean hasLeftUnaware(Daemon drained, Daemon killed) {
-        return !drained.wasKilled()
-                && drained.endNs > killed.endNs
-                && timeline.any(
-                        span -> span.isBetween(drained.ip, killed.ip)
-                                && drained.endNs - IN_TRANSIT_NS < killed.endNs + span.roundTripNs / 2,
-                        killed.endNs,
-                        killed.endNs);
-    }
-
     boolean isAloneFrom(long sinceNs, Daemon daemon) {
         long lastNs = daemon.stopNs + DRAIN_NS - SECOND;
         for (long fromNs = sinceNs; fromNs + REDIAL_NS <= lastNs; fromNs += SECOND / 4) {
