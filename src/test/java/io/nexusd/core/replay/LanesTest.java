@@ -1,0 +1,63 @@
+package io.nexusd.core.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Recovery.Found;
+import io.nexusd.bus.Recovery.Progress;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.Envelopes;
+import io.nexusd.model.Loss;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A lane whose log is away while three live messages arrive, of which it has room for two. */
+class LanesTest {
+    private final Deque<Consumer<Found>> reads = new ArrayDeque<>();
+    private final Lanes lanes =
+            new Lanes((origin, after, awayNs, reply) -> reads.add(reply), (origin, after, found, isNewLoss) -> {});
+    private final List<Envelope> live = List.of(message(1), message(2), message(3));
+    private long nowNs;
+
+    private static Envelope message(int number) {
+        return Envelopes.of("m" + number, "t").numbered(number);
+    }
+
+    private void answer(Found found) {
+        nowNs += 1_000_000_000L;
+        lanes.request(nowNs);
+        reads.remove().accept(found);
+    }
+
+    @BeforeEach
+    void arrive() {
+        lanes.open(live.get(0).source(), 0);
+        answer(Found.nothing(Progress.AWAY, 0));
+        int bytes = 2 * live.get(0).memoryBytes();
+        live.forEach(message -> lanes.keep(message, bytes));
+        assertThat(lanes.bytes()).isEqualTo(bytes);
+    }
+
+    @Test
+    void shouldReleaseThemOnlyWhenTheLogIsLost() {
+        answer(Found.nothing(Progress.AWAY, 0));
+        assertThat(lanes.release(lanes.frontier())).isEmpty();
+
+        answer(Found.lost(Loss.NODE_LOST, 0));
+
+        assertThat(lanes.release(lanes.frontier())).isEqualTo(live.subList(0, 2));
+        assertThat(lanes.bytes()).isZero();
+    }
+
+    @Test
+    void shouldForgetThemWhenTheLogIsRead() {
+        answer(Found.nothing(Progress.LIVE, 3));
+        answer(Found.nothing(Progress.LIVE, 3));
+
+        assertThat(lanes.release(lanes.frontier())).isEmpty();
+        assertThat(lanes.bytes()).isZero();
+    }
+}
