@@ -48,6 +48,8 @@ public final class NotePeers {
         private Optional<Long> refusedNs = Optional.empty();
         private boolean isDraining;
         private OptionalLong confirmedNs = OptionalLong.empty();
+        /** When it last became a neighbour, after it had been none. */
+        private OptionalLong promotedNs = OptionalLong.empty();
 
         Peer(NodeIdentity identity, long joinedNs) {
             this.identity = identity;
@@ -161,6 +163,9 @@ public final class NotePeers {
         List<NodeId> promoted = new ArrayList<>();
         peers.forEach((id, peer) -> {
             peer.isOnDemand |= !changed.contains(id);
+            if (changed.contains(id) && !before.contains(id)) {
+                peer.promotedNs = OptionalLong.of(clock.nowNs());
+            }
             // A full mesh does not pass on what it learns, so its former members may know different things.
             if (peer.hasQueue
                     && changed.contains(id)
@@ -169,6 +174,14 @@ public final class NotePeers {
             }
         });
         return promoted;
+    }
+
+    /** Whether a member has been a neighbour for so long that its silence would have shown. */
+    boolean isWatched(NodeId id) {
+        long sinceNs = clock.nowNs() - PATIENCE_NS;
+        return isNeighbour(id)
+                && find(id).filter(peer -> peer.promotedNs.orElse(sinceNs) - sinceNs <= 0)
+                        .isPresent();
     }
 
     /** Whether some members are no neighbours. */

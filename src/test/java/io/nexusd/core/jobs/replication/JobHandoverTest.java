@@ -196,6 +196,19 @@ class JobHandoverTest extends DispatchFixture {
     }
 
     @Test
+    void shouldSendTheLastJobsOfADrainToANeighbourWhoseSilenceWouldHaveShown() {
+        disk.isOn = false;
+        NodeId promoted = server("unwatched");
+        TestPeers.setNeighbours(peers, peer);
+        TestPeers.setNeighbours(peers, peer, promoted);
+        admit(job());
+
+        handover.proceed(DrainPhase.TAKEOVER);
+
+        assertThat(drainTo(peer)).hasSize(1);
+    }
+
+    @Test
     void shouldUseASidecarOnlyAsTheLastResort() {
         disk.isOn = false;
         admit(job());
