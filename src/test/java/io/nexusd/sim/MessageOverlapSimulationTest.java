@@ -81,6 +81,27 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldNotDeliverTheMessagesOfALostLogAfterThoseOfTheirMovedPublisher() {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.subscriber("t", 1);
+        Subscriber moving = sim.subscriber("t", 2, 1);
+        Publisher publisher = sim.publisher(0, 1).publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        Fault absence = moving.application().pause();
+        sim.node(2).kill();
+        publisher.publish("t", 2).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        sim.node(0).kill();
+        absence.end();
+        sim.run(ofSeconds(1));
+
+        publisher.publish("t", 2).awaitConfirmed();
+
+        sim.check();
+        assertThat(moving.messages()).extracting(message -> message.sentNs).isSorted();
+    }
+
+    @Test
     void shouldCatchUpOnAFilterThatTheReplicaOfASessionLacked() {
         Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
         sim.node(2).set("node.role", "sidecar");

@@ -444,7 +444,13 @@ public final class CatchUp {
 
     /** Whether a message from the queue is written. Otherwise it is counted as superseded. */
     public boolean admits(QueuedMessage message) {
-        return (!awaitsLog(message.envelope()) && pass(message)) || !supersede(message);
+        if (awaitsLog(message.envelope())) {
+            // Its origin runs behind a one-way fault. Older messages are not kept, since their publisher may have moved
+            // on.
+            lanes.keep(message.envelope(), outlet.pageBytes(lanes.size()));
+            return !supersede(message);
+        }
+        return pass(message) || !supersede(message);
     }
 
     /** A message that was stored before the subscription began here is added to its queue. */
@@ -475,7 +481,6 @@ public final class CatchUp {
             return false;
         }
         if (message.number() > storedThrough || anticipates(message)) {
-            lanes.keep(message, outlet.pageBytes(lanes.size()));
             return true;
         }
         early = early == null ? new HashSet<>() : early;
