@@ -390,6 +390,8 @@ class LeaseSimulationTest {
         put("k2", "k");
         sim.run(ofSeconds(1));
         desk.take("target", "j/#");
+        // After a restart, keys and their moves wait for as many workers as the directory has noted.
+        sim.run(ofSeconds(2));
         sim.nodes().forEach(SimNode::kill);
         sim.node(0).start();
         sim.run(ofSeconds(1));

@@ -49,8 +49,8 @@ enum PlantedFault {
     SESSION_MOVES_WITHOUT_MESSAGES("core/roaming/Parcels", "state, messages,", "state, List.of(),"),
     DRAIN_DROPS_SESSIONS(
             "core/roaming/Holdings",
-            "transfers.place(suits, () -> removeFirst(waiting.getValue()));",
-            "leaving.clear(); waiting.getValue().clear(); transfers.place(suits, () -> removeFirst(waiting.getValue()));"),
+            "transfers.place(preferRoom(suits), () -> removeFirst(waiting.getValue()));",
+            "leaving.clear(); waiting.getValue().clear(); transfers.place(preferRoom(suits), () -> removeFirst(waiting.getValue()));"),
 
     JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(
             "core/jobs/store/Durability",
