@@ -245,6 +245,27 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldKeepMessagesForAStoredFilterThatIsAheadOfTheWallClock() {
+        Simulation sim = new Simulation(1, 1)
+                .set("mqtt.port", SimNode.MQTT_PORT)
+                .set("data.dir", "data")
+                .up();
+        sim.node(0).stepWallClock(ofHours(-1));
+        MqttDevice before = sim.mqtt(0);
+        before.connect("device");
+        sim.run(ofSeconds(20));
+        before.subscribe("t");
+        sim.node(0).stop();
+        sim.up();
+
+        sim.node(0).client().publish("t", "after the restart");
+
+        MqttDevice after = sim.mqtt(0);
+        assertThat(after.connect("device").isSessionPresent()).isTrue();
+        sim.untilAsserted(() -> assertThat(after.texts()).containsExactly("after the restart"));
+    }
+
+    @Test
     void shouldSendADeviceWhatAStrangerHasNumberedWithALateClock() {
         Simulation sim =
                 new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT).up();

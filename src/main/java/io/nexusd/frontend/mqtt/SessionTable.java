@@ -185,6 +185,11 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     }
 
     @Override
+    public long beginning(ClientSession session) {
+        return session.filters().all().stream().mapToLong(Filter::since).max().orElse(0);
+    }
+
+    @Override
     public Title epoch(ClientSession session) {
         return session.epoch();
     }

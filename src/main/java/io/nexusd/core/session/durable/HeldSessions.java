@@ -62,6 +62,11 @@ public final class HeldSessions<S> {
 
         Title epoch(S session);
 
+        /** The clock of the mesh before which a filter of a session takes no message, or 0. The wall clock may be behind it. */
+        default long beginning(S session) {
+            return 0;
+        }
+
         /** Gives up a session that outlasts its connection, so that it is opened again with a journal. */
         void reopen(S session);
 
@@ -101,7 +106,11 @@ public final class HeldSessions<S> {
 
     public void listen() {
         store.whenTurnedOn(() -> opened().forEach(kind::reopen));
-        store.register(kind::has, (parcel, baseNs, journal) -> add(parcel.epoch(), kind.open(parcel, baseNs, journal)));
+        store.register(kind::has, (parcel, baseNs, journal) -> {
+            S session = kind.open(parcel, baseNs, journal);
+            add(parcel.epoch(), session);
+            return kind.beginning(session);
+        });
         bus.on(Roaming.DECIDED, decided -> {
             if (kind.has(decided.epoch())) {
                 claims.remove(decided.id()).accept(decided);

@@ -48,8 +48,8 @@ public final class SessionStore {
     /** Continues the stored sessions of one kind. */
     @FunctionalInterface
     public interface Opener {
-        /** Opens a session whose times count from {@code baseNs}. */
-        void open(Parcel parcel, long baseNs, Journal journal);
+        /** Opens a session whose times count from {@code baseNs}. Returns the latest reading of the clock of the mesh in it, or 0. */
+        long open(Parcel parcel, long baseNs, Journal journal);
     }
 
     private final Bus bus;
@@ -298,7 +298,7 @@ public final class SessionStore {
         private final Map<Long, Stored> byNumber = new HashMap<>();
         private final LoadLimit limit;
         private int sessions;
-        private long latestMs;
+        private long latestClock;
         /** Null before the first. */
         private StoredSession session;
 
@@ -327,7 +327,7 @@ public final class SessionStore {
             } else if (row.number() == Journal.HEAD) {
                 openLast();
                 Head head = SessionRowCodec.head(row.key(), row.state());
-                latestMs = Math.max(latestMs, head.writtenAtMs());
+                latestClock = Math.max(latestClock, head.writtenAtMs() * 1_000_000);
                 session = new StoredSession(head, SessionStore.this.add(row.key()));
             } else if (session != null && session.key().equals(row.key())) {
                 session.add(row.number(), row.state(), byNumber);
@@ -351,7 +351,7 @@ public final class SessionStore {
             try {
                 openers.forEach((kind, opener) -> {
                     if (kind.test(parcel.epoch())) {
-                        opener.open(parcel, baseNs, session.journal);
+                        latestClock = Math.max(latestClock, opener.open(parcel, baseNs, session.journal));
                     }
                 });
             } catch (IllegalArgumentException e) {
@@ -361,7 +361,7 @@ public final class SessionStore {
 
         void end() {
             openLast();
-            bus.publish(Roaming.LOADED, new Roaming.Loaded(members(), latestMs * 1_000_000));
+            bus.publish(Roaming.LOADED, new Roaming.Loaded(members(), latestClock));
             if (sessions > 0) {
                 LOG.info("sessions loaded sessions={} messages={}", sessions, byNumber.size());
             }
