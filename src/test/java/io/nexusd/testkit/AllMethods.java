@@ -65,9 +65,10 @@ public final class AllMethods {
                     }
                 },
                 new Metadata());
-        call.request(1);
         call.sendMessage(ByteString.EMPTY);
         call.halfClose();
+        // An earlier answer would cancel the call while this thread still uses it.
+        call.request(1);
         return status;
     }
 }
