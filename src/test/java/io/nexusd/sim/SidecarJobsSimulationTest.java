@@ -337,6 +337,25 @@ class SidecarJobsSimulationTest {
         assertThat(local.started()).hasSize(2);
     }
 
+    @ParameterizedTest(name = "{0} jobs of 100 KiB")
+    @ValueSource(ints = {1, 100})
+    void shouldAwaitAKilledServerBeforeADrainPassesJobsToASidecar(int jobs) {
+        Simulation mesh = new Simulation(1, 3).declare("w", "j");
+        mesh.node(2).set("node.role", "sidecar");
+        mesh.up().publisher(0).publish("j", jobs, 100 * 1024).awaitConfirmed();
+        mesh.node(1).kill();
+        mesh.run(Duration.ofSeconds(1));
+
+        mesh.node(0).drain();
+        mesh.run(Duration.ofMillis(500));
+        mesh.node(2).kill();
+        mesh.node(1).start();
+        mesh.run(Duration.ofSeconds(15));
+
+        mesh.worker("w", "j", 1);
+        mesh.checkNothingLost();
+    }
+
     @ParameterizedTest(name = "the partition ends after {0} s")
     @ValueSource(ints = {1, 60})
     void shouldAwaitACutOffServerBeforeADrainPassesJobsToASidecar(int seconds) {

@@ -19,14 +19,14 @@ import java.util.stream.Stream;
  * member without room declines, and the caller then leaves it out. Does no I/O. Not thread-safe.
  */
 public final class Placement {
-    private static final int MAX_SILENT = 64;
+    private static final int MAX_LOST = 64;
 
     private final NotePeers peers;
     /** The members that state a rank above that of this node. */
     private final Set<NodeId> superiors = new LinkedHashSet<>();
 
-    /** The names of the members of at least that rank which fell silent, and have not returned. */
-    private final Set<String> silentEquals = BoundedMap.newSet(MAX_SILENT);
+    /** The names of the members of at least that rank which were removed without a drain, and have not returned. */
+ private final Set<String> lostEquals = BoundedMap.newSet(MAX_LOST);
 
     private boolean hasMetSuperior;
 
@@ -35,7 +35,7 @@ public final class Placement {
     }
 
     void onUp(NodeId member) {
-        silentEquals.remove(peers.name(member));
+        lostEquals.remove(peers.name(member));
         if (statesRank(member) && ownRank().isBelow(peers.rank(member))) {
             superiors.add(member);
             hasMetSuperior = true;
@@ -44,14 +44,17 @@ public final class Placement {
 
     void onDown(NodeId member) {
         superiors.remove(member);
-        if (peers.isMember(member) && !isBelow(member) && !peers.isRefused(member) && !peers.isDraining(member)) {
-            silentEquals.add(peers.name(member));
+        if (peers.isMember(member) && isStayingEqual(member)) { lostEquals.add(peers.name(member));
         }
     }
 
-    /** Whether a node of at least the rank of this one may only be cut off. */
+    /** Whether a node of at least the rank of this one may be cut off or restarting. */
     public boolean missesEqual() {
-        return !silentEquals.isEmpty();
+        return !lostEquals.isEmpty() || peers.members(Capability.JOBS).stream().anyMatch(member -> isStayingEqual(member) && !peers.isReachable(member));
+    }
+
+    private boolean isStayingEqual(NodeId member) {
+        return !isBelow(member) && !peers.isDraining(member);
     }
 
     private Rank ownRank() {

@@ -428,6 +428,12 @@ public final class JobNode {
         submitter.onReset(peer);
     }
 
+    /** A drain has reached its handover, whose first phase has this time limit. */
+    public void handOver(int withinMs) {
+        handover.setTimeLimit(withinMs);
+        proceed(DrainPhase.HANDOVER);
+    }
+
     /** A drain has reached its handover, or a later phase. Jobs that do not run leave before, as soon as a member takes them. */
     public void proceed(DrainPhase phase) {
         handover.proceed(phase);

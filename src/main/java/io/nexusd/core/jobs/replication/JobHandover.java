@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.replication;
 
+import java.util.concurrent.TimeUnit;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Transfer;
@@ -52,7 +53,8 @@ import java.util.stream.Collectors;
 public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     private static final int PARCEL_BYTES = 256 * 1024;
-    private static final long QUICK_BYTES = 8 * 1024 * 1024;
+    /** What can be sent in half the time of a handover. */
+ private static final long QUICK_BYTES = 8 * 1024 * 1024;
     private static final long SLOW_NS = 1_000_000_000L;
     private static final List<State> RESTING = List.of(State.WAITING, State.DELAYED, State.DETACHED, State.FAILED);
 
@@ -103,7 +105,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** The first one until a drain hands over. */
     private DrainPhase phase = DrainPhase.PUBLISHES;
 
-    private long sendBackNs;
+    private long handoverNs;
+ private long handoverEndNs;
+ private long sendBackNs;
     private long retryNs;
     private boolean hasInquired;
     private boolean isSpreading;
@@ -118,6 +122,12 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         transfer = new Transfer<>(peers, this);
         retryNs = peers.clock().nowNs();
         sendBackNs = retryNs;
+    }
+
+    /** The first phase of the handover begins, and lasts this long at most. The later ones have the same time together. */
+    public void setTimeLimit(int withinMs) {
+        handoverNs = TimeUnit.MILLISECONDS.toNanos(withinMs);
+        handoverEndNs = peers.clock().nowNs() + handoverNs;
     }
 
     /** A drain has reached its handover, which includes the running jobs, or a later phase. */
@@ -152,10 +162,11 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         }
         peers.setJobsToSend(store.bytes() > PARCEL_BYTES);
         if (!store.isEmpty()) {
-            // Ordered jobs go to the holder of their group instead. As a last resort, an heir passes them on.
+            boolean waitsForEqual = canWaitForEqual();
+// Ordered jobs go to the holder of their group instead. As a last resort, an heir passes them on.
             transfer.place(
                     member -> keepsOptions(member)
-                            && !canWaitForEqual(member)
+                            && !(waitsForEqual && peers.placement().isBelow(member))
                             && !(isShortOfTime() && full.contains(member) && hasLowerHeir(member)),
                     () -> nextParcel(job -> !job.isInOrder() || isShortOfTime()));
             transfer.place(
@@ -217,13 +228,11 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         transfer.place(peers.placement()::isAbove, () -> nextParcel(job -> !job.isInOrder()));
     }
 
-    /** Jobs that take only a moment to send await a server behind a partition, before they go to a sidecar. */
-    private boolean canWaitForEqual(NodeId heir) {
-        return !isUrgent()
-                && !isShortOfTime()
-                && peers.placement().isBelow(heir)
-                && peers.placement().missesEqual()
-                && store.bytes() <= QUICK_BYTES;
+    /** A lower rank keeps no second copy, so the jobs that the rest of the drain can carry await a server that may return. */
+    private boolean canWaitForEqual() {
+        long spareNs = Math.max(0, Math.min(handoverNs, handoverEndNs - peers.clock().nowNs()));
+        double share = phase == DrainPhase.PUBLISHES ? 1 : (double) spareNs / Math.max(1, handoverNs);
+        return !isUrgent() && !isShortOfTime() && store.bytes() <= QUICK_BYTES * (1 + share) && peers.placement().missesEqual();
     }
 
     private boolean hasLowerHeir(NodeId member) {

@@ -13,7 +13,7 @@ public record JobDrain(JobService jobs) implements Drainable {
 
     @Override
     public void handOver(int withinMs) {
-        jobs.handOver();
+        jobs.handOver(withinMs);
     }
 
     @Override

@@ -391,10 +391,10 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     }
 
     /** Hands over the running jobs too, and pushes those that no worker can pull. */
-    public void handOver() {
+    public void handOver(int withinMs) {
         followWallClock();
         pushStranded(Integer.MAX_VALUE);
-        node.proceed(DrainPhase.HANDOVER);
+        node.handOver(withinMs);
         notes.wake();
     }
 
