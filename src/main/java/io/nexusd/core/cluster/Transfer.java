@@ -272,6 +272,13 @@ public final class Transfer<P> {
         });
     }
 
+    /** The members that have yet to confirm a parcel. */
+    public List<NodeId> awaited() {
+        return lanes.keySet().stream()
+                .filter(member -> !lanes.get(member).shipments.isEmpty())
+                .toList();
+    }
+
     /** Whether a parcel is on its way. */
     public boolean isBusy() {
         return lanes.values().stream().anyMatch(lane -> !lane.shipments.isEmpty() || !lane.waiting.isEmpty());

@@ -568,12 +568,11 @@ public final class Adoption {
     }
 
     private void confirm(NodeId owner, long serial, List<JobCopy> jobs, boolean isUrgent) {
-        Consumer<Boolean> reply = isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes);
-        if (isUrgent) {
-            disk.whenCommitted(failure -> reply.accept(failure.isEmpty()));
-        } else {
-            answers.whenKept(owner, jobs, reply);
-        }
+        answers.whenHanded(
+                owner,
+                jobs,
+                isUrgent,
+                isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes));
     }
 
     private void answer(NodeId owner, long serial, boolean isTaken, long bytesOnDisk) {

@@ -1,6 +1,5 @@
 package io.nexusd.core.jobs.replication;
 
-import java.util.concurrent.TimeUnit;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Transfer;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -54,7 +54,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     private static final int PARCEL_BYTES = 256 * 1024;
     /** What can be sent in half the time of a handover. */
- private static final long QUICK_BYTES = 8 * 1024 * 1024;
+    private static final long QUICK_BYTES = 8 * 1024 * 1024;
+
     private static final long SLOW_NS = 1_000_000_000L;
     private static final List<State> RESTING = List.of(State.WAITING, State.DELAYED, State.DETACHED, State.FAILED);
 
@@ -106,8 +107,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     private DrainPhase phase = DrainPhase.PUBLISHES;
 
     private long handoverNs;
- private long handoverEndNs;
- private long sendBackNs;
+    private long handoverEndNs;
+    private long sendBackNs;
     private long retryNs;
     private boolean hasInquired;
     private boolean isSpreading;
@@ -133,7 +134,16 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** A drain has reached its handover, which includes the running jobs, or a later phase. */
     public void proceed(DrainPhase reached) {
         boolean isFirst = phase == DrainPhase.PUBLISHES;
+        boolean wasUrgent = isUrgent();
         phase = reached;
+        if (isUrgent() && !wasUrgent) {
+            // An heir that waits for its standby would be passed over, and its jobs would get two owners.
+            transfer.awaited().stream()
+                    .filter(heir -> peers.has(heir, Capability.TRANSFER))
+                    .forEach(heir -> peers.send(
+                            heir,
+                            Note.newBuilder().setHanded(Wire.Handed.newBuilder().setUrgent(true))));
+        }
         if (isFirst) {
             grants.stop();
             if (!store.select(job -> job.state() == State.LEASED).isEmpty()) {
@@ -163,7 +173,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         peers.setJobsToSend(store.bytes() > PARCEL_BYTES);
         if (!store.isEmpty()) {
             boolean waitsForEqual = canWaitForEqual();
-// Ordered jobs go to the holder of their group instead. As a last resort, an heir passes them on.
+            // Ordered jobs go to the holder of their group instead. As a last resort, an heir passes them on.
             transfer.place(
                     member -> keepsOptions(member)
                             && !(waitsForEqual && peers.placement().isBelow(member))
@@ -230,9 +240,13 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
 
     /** A lower rank keeps no second copy, so the jobs that the rest of the drain can carry await a server that may return. */
     private boolean canWaitForEqual() {
-        long spareNs = Math.max(0, Math.min(handoverNs, handoverEndNs - peers.clock().nowNs()));
+        long spareNs =
+                Math.max(0, Math.min(handoverNs, handoverEndNs - peers.clock().nowNs()));
         double share = phase == DrainPhase.PUBLISHES ? 1 : (double) spareNs / Math.max(1, handoverNs);
-        return !isUrgent() && !isShortOfTime() && store.bytes() <= QUICK_BYTES * (1 + share) && peers.placement().missesEqual();
+        return !isUrgent()
+                && !isShortOfTime()
+                && store.bytes() <= QUICK_BYTES * (1 + share)
+                && peers.placement().missesEqual();
     }
 
     private boolean hasLowerHeir(NodeId member) {

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.Durability;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.Replicator;
@@ -8,7 +9,9 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Decides when the sender of a parcel may delete the jobs that this node has taken from it. Does no I/O. Not thread-safe. */
@@ -16,6 +19,7 @@ final class ParcelAnswers {
     private record Answer(NodeId sender, List<JobId> jobs, Consumer<Boolean> reply) {}
 
     private final NotePeers peers;
+    private final JobDisk disk;
     private final Durability durability;
     private final Replication replication;
     private final StandbyCopies copies;
@@ -24,8 +28,12 @@ final class ParcelAnswers {
     /** The windows of their senders bound them. */
     private final List<Answer> withheld = new ArrayList<>();
 
+    /** The replies to parcels that any member could have taken, with their senders. */
+    private final Map<Consumer<Boolean>, NodeId> unsent = new LinkedHashMap<>();
+
     ParcelAnswers(JobParts parts, Replication replication, StandbyCopies copies, HandedJobs handed) {
         peers = parts.peers();
+        disk = parts.disk();
         durability = parts.store().durability();
         this.replication = replication;
         this.copies = copies;
@@ -38,6 +46,25 @@ final class ParcelAnswers {
             await(new Answer(sender, jobs.stream().map(JobCopy::id).toList(), reply));
         } else {
             durability.await(Durability.Scope.ADDITIONS, outcome -> reply.accept(outcome.isCommitted()));
+        }
+    }
+
+    /** The same for a parcel that could go to another heir too. An urgent one ends the wait for the standby for all parcels of its sender. */
+    void whenHanded(NodeId sender, List<JobCopy> jobs, boolean isUrgent, Consumer<Boolean> reply) {
+        unsent.put(reply, sender);
+        if (isUrgent) {
+            List<Consumer<Boolean>> due = unsent.keySet().stream()
+                    .filter(one -> unsent.get(one).equals(sender))
+                    .toList();
+            disk.whenCommitted(failure -> due.forEach(one -> replyOnce(one, failure.isEmpty())));
+        } else {
+            whenKept(sender, jobs, isKept -> replyOnce(reply, isKept));
+        }
+    }
+
+    private void replyOnce(Consumer<Boolean> reply, boolean isKept) {
+        if (unsent.remove(reply) != null) {
+            reply.accept(isKept);
         }
     }
 
@@ -77,6 +104,7 @@ final class ParcelAnswers {
 
     /** A sender that ends without an answer has not told its standby of these jobs. */
     void onDown(NodeId sender) {
+        unsent.values().removeIf(sender::equals);
         withheld.stream()
                 .filter(answer -> answer.sender().equals(sender))
                 .forEach(answer -> HandedJobs.announce(peers, sender, answer.jobs()));

@@ -375,4 +375,22 @@ class AdoptionTest extends DispatchFixture {
                         .getAccepted())
                 .isFalse();
     }
+
+    @Test
+    void shouldAnswerEarlierParcelsOnceWhenTheirSenderIsOutOfTime() {
+        standby.lags = true;
+        adoption.onHanded(peer, Handed.newBuilder().setSerial(7).build(), List.of(job()), PLENTY);
+        disk.answer();
+        assertThat(sentTo(peer)).noneMatch(Note::hasTookOver);
+
+        for (int i = 0; i < 2; i++) {
+            adoption.onHanded(peer, Handed.newBuilder().setUrgent(true).build(), List.of(), PLENTY);
+            disk.answer();
+        }
+
+        assertThat(sentTo(peer))
+                .filteredOn(note -> note.getTookOver().getAccepted())
+                .map(note -> note.getTookOver().getSerial())
+                .containsExactly(7L, 0L, 0L);
+    }
 }

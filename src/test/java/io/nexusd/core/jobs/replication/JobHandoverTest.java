@@ -300,4 +300,19 @@ class JobHandoverTest extends DispatchFixture {
         assertThat(handover.advance()).isFalse();
         assertThat(effects.forwarded).isOne();
     }
+
+    @Test
+    void shouldUrgeAnHeirOnceBeforeItIsPassedOver() {
+        disk.isOn = false;
+        admit(job());
+        handover.proceed(DrainPhase.HANDOVER);
+        assertThat(drainTo(peer)).hasSize(1);
+
+        handover.proceed(DrainPhase.TAKEOVER);
+        handover.proceed(DrainPhase.TAKEOVER);
+
+        assertThat(parcels(peer))
+                .map(this::jobsIn, note -> note.getHanded().getUrgent())
+                .containsExactly(tuple(0, true));
+    }
 }
