@@ -105,6 +105,27 @@ class SidecarStateSimulationTest {
     }
 
     @Test
+    void shouldReturnToADrainingServerWhenTheOtherCannotStoreSessions() {
+        Simulation sim = mesh().up(0, 2, 3);
+        Visits visits = halfDone(sim);
+        sim.up(1);
+        Fault failure = sim.node(1).breakDisk(true);
+        sim.node(1).client().publishNumbers("other", 0, 1);
+        sim.node(0).drain();
+        sim.run(ofMillis(500));
+        sim.node(3).client().publishNumbers("t/a", 10, 15);
+        sim.node(3).stop();
+
+        sim.node(2).stop();
+        failure.end();
+        sim.await("the exit", () -> !sim.node(0).isUp());
+        sim.up(0);
+
+        assertThat(sim.world.journal().lines()).noneMatch(line -> line.text().contains("what=sessions"));
+        assertAllOnce(visits.come(0).leave(), 15);
+    }
+
+    @Test
     void shouldPassSessionsToAnotherSidecarWhileTheOnlyServerCannotStoreThem() {
         Simulation sim = mesh().up(0, 2, 3);
         Visits visits = halfDone(sim);

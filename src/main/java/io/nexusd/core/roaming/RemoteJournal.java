@@ -103,6 +103,10 @@ final class RemoteJournal implements Standby.Source {
             return false;
         }
         standby.choose(this::isLost, true);
+        if (!standby.exists()) {
+            // The successor of a draining keeper may have declined.
+            standby.unreleased().filter(this::isDrainingToDisk).toList().forEach(standby::appoint);
+        }
         standby.flush();
         keptNs = standby.exists() ? peers.clock().nowNs() : keptNs;
         while (!commits.isEmpty() && (standby.hasAcknowledged(commits.element().version()) || !mayBeStored())) {
@@ -113,6 +117,12 @@ final class RemoteJournal implements Standby.Source {
             storedVersion = completedVersion;
         }
         return !commits.isEmpty();
+    }
+
+    private boolean isDrainingToDisk(NodeId keeper) {
+        return peers.isDraining(keeper)
+                && peers.isReachable(keeper)
+                && peers.placement().hasDisk(keeper);
     }
 
     private boolean mayBeStored() {
