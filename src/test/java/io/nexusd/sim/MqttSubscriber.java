@@ -198,7 +198,9 @@ final class MqttSubscriber extends Receiver {
                 .map(last -> new Period(
                         last.stopNs,
                         sim.daemons.values().stream()
-                                .filter(next -> next.ip.equals(last.ip) && next.startNs >= last.endNs)
+                                .filter(next -> next.ip.equals(last.ip)
+                                        && next.startNs >= last.endNs
+                                        && next.openNs <= next.endNs)
                                 .mapToLong(next -> next.startNs)
                                 .min()
                                 .orElse(Timeline.OPEN)))
