@@ -447,6 +447,32 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldNotRepeatInAMergeWhatArrivedLiveFromBeforeTheFilter() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.node(2).set("node.role", "sidecar");
+        sim.up().subscriber("t", 0);
+        MqttDevice first = sim.mqtt(2);
+        first.connect("d");
+        first.subscribe("t");
+        first.disconnect();
+        sim.cut(sim.select(0), sim.select(2)).endAfter(ofSeconds(20));
+        sim.node(0).kill().start();
+        sim.run(Checker.SETTLE);
+        sim.subscriber("t", 0);
+        MqttDevice second = sim.mqtt(0);
+        Fault cut = sim.isolate(0);
+        second.connect("d");
+        sim.publisher(1).publish("t", 3).awaitConfirmed();
+        sim.run(ofMillis(100));
+        second.subscribe("t");
+
+        cut.end();
+        sim.run(ofSeconds(30));
+
+        assertThat(second.texts()).hasSize(3);
+    }
+
+    @Test
     void shouldNotRepeatMessagesWhenAServerAbsorbsTheSessionOfASidecarThatItHasNeverMet() {
         Simulation sim = new Simulation(1, 4).set("mqtt.port", SimNode.MQTT_PORT);
         sim.node(2).set("node.role", "sidecar");

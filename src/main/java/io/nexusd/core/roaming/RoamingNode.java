@@ -680,7 +680,9 @@ public final class RoamingNode {
                 search.claim.id(),
                 outcome,
                 epoch,
-                hasMetStore || peers.joining().mayHaveUnmetNodes()));
+                hasMetStore
+                        || peers.joining().mayHaveUnmetNodes()
+                        || peers.placement().missesEqual()));
         return true;
     }
 

@@ -81,8 +81,7 @@ final class ClientFilters {
     /** Adds the subscriptions of an earlier copy of the session that the client may still have, and the messages that this one lacks. */
     void merge(List<Filter> filters, List<Envelope> messages, Optional<Position> position) {
         Set<String> known = messages.stream()
-                .filter(message -> matches(message, QueuedMessage.Kind.REPLAYED)
-                        && session.journal().knows(message))
+                .filter(message -> wasWanted(message) && session.journal().knows(message))
                 .map(Envelope::messageId)
                 .collect(Collectors.toSet());
         setAbsent(false);
@@ -106,6 +105,11 @@ final class ClientFilters {
                             message -> !known.contains(message.messageId()));
         }
         apply(List.of());
+    }
+
+    private boolean wasWanted(Envelope message) {
+        return matches(message, QueuedMessage.Kind.REPLAYED)
+                || (feed != null && feed.early().contains(message));
     }
 
     private boolean matches(Envelope message, QueuedMessage.Kind kind) {

@@ -26,6 +26,7 @@ final class Feed implements SubscriberSink {
     private final FilterSet filters;
     private final boolean isShared;
     private final List<Long> acknowledged = new ArrayList<>();
+    private final EarlyMessages early = new EarlyMessages();
     private final HeldSubscription subscription;
 
     /** Opens the subscription. */
@@ -44,6 +45,10 @@ final class Feed implements SubscriberSink {
 
     FilterSet filters() {
         return filters;
+    }
+
+    EarlyMessages early() {
+        return early;
     }
 
     boolean isShared() {
@@ -109,6 +114,9 @@ final class Feed implements SubscriberSink {
         // While the subscription opens, its journal asks about the messages that it has brought.
         if (match == null && (subscription == null || subscription.precedesStart(message))) {
             match = filters.matchUndated(message, session.sender());
+        }
+        if (match != null && !isShared && filters.mayPrecede(message)) {
+            early.add(message.envelope());
         }
         if (begun == null) {
             return match;

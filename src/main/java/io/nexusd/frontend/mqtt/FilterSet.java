@@ -22,6 +22,7 @@ final class FilterSet {
     private final List<Filter> lastMatching = new ArrayList<>(1);
 
     private List<Filter> wildcards = List.of();
+    private long latestSince;
     private boolean hasNoLocal;
     private boolean isChanged;
 
@@ -54,6 +55,12 @@ final class FilterSet {
         return hasNoLocal;
     }
 
+    /** Whether a message that is not retained was published before one of the filters was added. */
+    boolean mayPrecede(QueuedMessage message) {
+        refresh();
+        return message.envelope().number() <= latestSince && message.kind() != QueuedMessage.Kind.RETAINED;
+    }
+
     private void refresh() {
         if (isChanged) {
             isChanged = false;
@@ -62,6 +69,10 @@ final class FilterSet {
                     .filter(one -> Topic.hasWildcard(one.topics()))
                     .toList();
             hasNoLocal = all().stream().anyMatch(Filter::noLocal);
+            latestSince = all().stream()
+                    .mapToLong(one -> one.since() == 0 ? Long.MAX_VALUE : one.since())
+                    .max()
+                    .orElse(0);
         }
     }
 
