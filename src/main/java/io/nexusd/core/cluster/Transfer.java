@@ -173,8 +173,11 @@ public final class Transfer<P> {
         List<NodeId> proven = members.stream()
                 .filter(member -> peers.hasConfirmedSince(member, nowNs - NotePeers.PATIENCE_NS))
                 .toList();
+        if (!proven.isEmpty()) {
+            return proven;
+        }
         List<NodeId> watched = members.stream().filter(peers::isWatched).toList();
-        return !proven.isEmpty() ? proven : watched.isEmpty() ? members : watched;
+        return watched.isEmpty() ? members : watched;
     }
 
     private long load(NodeId member) {

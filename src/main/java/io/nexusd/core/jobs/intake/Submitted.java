@@ -241,7 +241,7 @@ public final class Submitted {
         private Verdict decideByMark(Submission submission, JobCopy job) {
             long sequence = submission.getSequence();
             if (submission.getRepeated() && sequence <= mark().high()) {
-                if (!keep(submission, job) && sequence <= mark().low()) {
+                if (!keep(submission, job) && !wasTaken(submission, job)) {
                     return IN_DOUBT;
                 }
                 known.put(sequence, job.id());
@@ -265,9 +265,9 @@ public final class Submitted {
         private Verdict decideById(UUID id, Submission submission, JobCopy job) {
             IdTable.Entry first = ids.get(idGroup, id);
             if (first != null) {
-                boolean isSame = submission.getRepeated()
-                        && first.messageId().equals(job.message().messageId());
-                return isSame ? TAKEN : verdict(Verdict.Kind.DUPLICATE, first.messageId());
+                return submission.getRepeated() && wasTaken(submission, job)
+                        ? TAKEN
+                        : verdict(Verdict.Kind.DUPLICATE, first.messageId());
             }
             if (!lastTaken.isEmpty()
                     && submission.getSequence() < lastTaken.getOrDefault(OrderKey.statedIn(job.message()), 0L)) {

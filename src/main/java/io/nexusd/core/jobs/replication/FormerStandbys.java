@@ -2,11 +2,11 @@ package io.nexusd.core.jobs.replication;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
-import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toList;
 
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Replica;
@@ -19,7 +19,6 @@ import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Copy;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 
 /**
  * Keeps the replicas of former standbys current until a new standby has the snapshot. Stale ones would take the room for a handover, and run
@@ -87,9 +85,8 @@ final class FormerStandbys {
                 .filter(job ->
                         job.isOpen() && byMessage.containsKey(job.message().messageId()))
                 .toList();
-        Deque<JobCopy> unsent = successors.stream().map(Job::replica).collect(toCollection(ArrayDeque::new));
-        while (!unsent.isEmpty()) {
-            List<JobCopy> page = takePage(unsent, Job::noteBytes);
+        List<JobCopy> replicas = successors.stream().map(Job::replica).toList();
+        for (List<JobCopy> page : Parts.of(replicas, Job::noteBytes, Standby.NOTE_BYTES)) {
             List<JobId> earlier = page.stream()
                     .flatMap(job -> byMessage.get(job.message().messageId()).stream())
                     .toList();
@@ -104,8 +101,10 @@ final class FormerStandbys {
 
     /** To be called before a standby is chosen, since a snapshot removes replicas too. */
     void sendRows() {
-        while (!rows.isEmpty()) {
-            sendPage();
+        if (!rows.isEmpty()) {
+            List<Replica.Spilled> due = List.copyOf(rows);
+            rows.clear();
+            Parts.of(due, row -> Job.noteBytes(row.job()), Standby.NOTE_BYTES).forEach(this::sendPage);
         }
     }
 
@@ -124,18 +123,7 @@ final class FormerStandbys {
         }
     }
 
-    private static <T> List<T> takePage(Deque<T> unsent, ToIntFunction<T> bytes) {
-        List<T> page = new ArrayList<>();
-        int room = Standby.NOTE_BYTES;
-        while (!unsent.isEmpty() && (page.isEmpty() || bytes.applyAsInt(unsent.element()) <= room)) {
-            room -= bytes.applyAsInt(unsent.element());
-            page.add(unsent.remove());
-        }
-        return page;
-    }
-
-    private void sendPage() {
-        List<Replica.Spilled> page = takePage(rows, row -> Job.noteBytes(row.job()));
+    private void sendPage(List<Replica.Spilled> page) {
         Copy.Builder note = Copy.newBuilder().setVolume(volumes.get().ownId());
         send(
                 SpilledCopies.encode(page, note, peers.clock().nowNs()),

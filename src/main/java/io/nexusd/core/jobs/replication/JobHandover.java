@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Transfer;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
@@ -363,11 +364,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     private static void divide(List<Job> jobs, Consumer<List<Job>> parcels) {
-        for (int from = 0; from < jobs.size(); ) {
-            List<Job> parcel = firstParcel(List.of(jobs.subList(from, jobs.size())), job -> true);
-            parcels.accept(parcel);
-            from += parcel.size();
-        }
+        Parts.of(jobs, Job::noteBytes, PARCEL_BYTES).forEach(parcels);
     }
 
     /** Whether ids or ordered jobs under a name are on their way. */
