@@ -266,6 +266,30 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldKeepTheOrderOfStoredMessagesThatAreAheadOfTheWallClock() {
+        Simulation sim = new Simulation(1, 1)
+                .set("mqtt.port", SimNode.MQTT_PORT)
+                .set("data.dir", "data")
+                .up();
+        MqttDevice before = sim.mqtt(0);
+        before.connect("device");
+        before.subscribe("t");
+        before.disconnect();
+        sim.node(0).stepWallClock(ofHours(-1));
+
+        for (int round = 0; round < 2; round++) {
+            sim.run(ofSeconds(round == 0 ? 20 : 1));
+            sim.node(0).client().publishNumbers("t", 2 * round, 2 * round + 2);
+            sim.node(0).kill();
+            sim.up();
+        }
+
+        MqttDevice after = sim.mqtt(0);
+        after.connect("device");
+        sim.untilAsserted(() -> assertThat(after.texts()).containsExactly("0", "1", "2", "3"));
+    }
+
+    @Test
     void shouldSendADeviceWhatAStrangerHasNumberedWithALateClock() {
         Simulation sim =
                 new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT).up();

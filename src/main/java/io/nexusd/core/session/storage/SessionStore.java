@@ -15,6 +15,7 @@ import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.session.storage.StoredMessages.Stored;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.notes.Wire.Title;
@@ -318,22 +319,26 @@ public final class SessionStore {
         private void read(Row row) {
             if (row.key().equals(StoredMessages.KEY) && row.number() == NODE_ROW) {
                 node = SessionRowCodec.node(row.state());
+                node.floor().ifPresent(floor -> observe(floor.floor()));
             } else if (row.key().equals(StoredMessages.KEY)) {
-                byNumber.put(
-                        row.number(),
-                        messages.onLoaded(
-                                row.number(),
-                                EnvelopeEncoder.withHead(row.message().orElseThrow())));
+                Envelope message = EnvelopeEncoder.withHead(row.message().orElseThrow());
+                observe(message.number());
+                byNumber.put(row.number(), messages.onLoaded(row.number(), message));
             } else if (row.number() == Journal.HEAD) {
                 openLast();
                 Head head = SessionRowCodec.head(row.key(), row.state());
-                latestClock = Math.max(latestClock, head.writtenAtMs() * 1_000_000);
+                observe(head.writtenAtMs() * 1_000_000);
                 session = new StoredSession(head, SessionStore.this.add(row.key()));
             } else if (session != null && session.key().equals(row.key())) {
                 session.add(row.number(), row.state(), byNumber);
             } else {
                 throw new IllegalArgumentException("its first row is missing");
             }
+        }
+
+        /** New messages must follow all that is stored. The position of a session does not count, since its application may have made it up. */
+        private void observe(long clock) {
+            latestClock = Math.max(latestClock, clock);
         }
 
         private void openLast() {
@@ -351,7 +356,7 @@ public final class SessionStore {
             try {
                 openers.forEach((kind, opener) -> {
                     if (kind.test(parcel.epoch())) {
-                        latestClock = Math.max(latestClock, opener.open(parcel, baseNs, session.journal));
+                        observe(opener.open(parcel, baseNs, session.journal));
                     }
                 });
             } catch (IllegalArgumentException e) {
