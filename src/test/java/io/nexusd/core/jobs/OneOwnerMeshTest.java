@@ -143,6 +143,28 @@ class OneOwnerMeshTest {
         assertThat(owner.running()).isEqualTo(jobs);
     }
 
+    @ParameterizedTest(name = "with the verb {0}")
+    @EnumSource(names = {"MOVE", "RETRY"})
+    void shouldStoreNoSuccessorThatTheStandbyLacks(JobCommand.Verb verb) {
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        owner.publish(1);
+        owner.work(GROUP, Result.FAILED);
+        owner.worker(JobFixture.OTHER, 0);
+        JobCommand.Builder command =
+                JobCommand.newBuilder().setVerb(verb).addGroups(GROUP).setState(JobState.STATE_FAILED);
+        standby.isFrozen = true;
+
+        owner.begin(verb == JobCommand.Verb.MOVE ? command.addTargets(JobFixture.OTHER) : command);
+        mesh.pass(SECOND);
+        mesh.kill(owner);
+        standby.thaw();
+        mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(1);
+    }
+
     @ParameterizedTest(name = "the heir returns: {0}")
     @ValueSource(booleans = {false, true})
     void shouldKeepOneOwnerOfJobsThatAnHeirHasSpilledBeforeItWasKilled(boolean returns) {

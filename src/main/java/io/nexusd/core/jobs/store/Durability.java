@@ -82,8 +82,8 @@ public final class Durability {
     }
 
     /**
-     * Writes rows when the standby has received their jobs, and waits for both commits. This is for a job that its sender submits again if this node ends:
-     * a row without a replica would return beside the job that the successor has taken.
+     * Writes rows when the standby has received their jobs, and waits for both commits. This is for a job that continues under another number if this node ends,
+     * because its sender submits it again or the standby has its predecessor: a row without a replica would return beside that one.
      */
     public void awaitReplicaFirst(Runnable write, Consumer<Outcome> proceed) {
         Wait wait = new Wait(proceed);

@@ -53,6 +53,9 @@ public final class JobStore {
     /** The loaded jobs and the successors for which no wait has begun. */
     private final List<Job> pending = new ArrayList<>();
 
+    /** The jobs that operators have made, until their rows are written. */
+    private final List<Job> successors = new ArrayList<>();
+
     /** The groups of which a worker has a job that may be among the unread rows of an earlier process. */
     private final Set<String> claimedUnread = new HashSet<>();
 
@@ -99,9 +102,9 @@ public final class JobStore {
                 entry == Entry.UNWRITTEN ? rows.reserve() : 0);
     }
 
-    /** Adds a job in the place of another one. If it ran before {@link #confirmPending}, a kill could revive the other one beside it. */
+    /** Adds a job in the place of another one. It waits for {@link #replace} or {@link #confirmPending}, or a kill could revive the other one beside it. */
     public void admitSuccessor(JobCopy copy) {
-        pending.add(admit(copy, Entry.UNCONFIRMED));
+        successors.add(admit(copy, Entry.UNWRITTEN));
     }
 
     /** Adds a job to the disk alone. */
@@ -186,15 +189,18 @@ public final class JobStore {
 
     /** Gives successors, and the jobs that have returned from the spill, to the workers once disk and standby know of them. */
     public void confirmPending() {
+        successors.forEach(this::writeRow);
+        pending.addAll(successors);
+        successors.clear();
         if (!pending.isEmpty()) {
             List<Job> jobs = List.copyOf(pending);
             pending.clear();
-            durability.await(
-                    Durability.Scope.ADDITIONS,
-                    outcome -> jobs.stream()
-                            .filter(job -> job.state == State.UNCONFIRMED)
-                            .forEach(this::confirm));
+            durability.await(Durability.Scope.ADDITIONS, outcome -> confirmAll(jobs));
         }
+    }
+
+    private void confirmAll(List<Job> jobs) {
+        jobs.stream().filter(job -> job.state == State.UNCONFIRMED).forEach(this::confirm);
     }
 
     /** A later owner that takes a job for spilled would start it without asking the workers. An ordered one waits in its fetch instead. */
@@ -249,7 +255,7 @@ public final class JobStore {
         if (row == 0) {
             rows.store(job);
         }
-        if (held == null || job.status.isFailed()) {
+        if (held == null || (job.status.isFailed() && transition != Transition.ADMIT)) {
             table.rest(job, transition);
         } else {
             table.move(job, transition, held, null, 0);
@@ -446,7 +452,7 @@ public final class JobStore {
         table.close(job, Transition.REMOVE);
     }
 
-    /** The number of such rows. */
+    /** The number of rows whose jobs have left the memory, but which a restart would find. */
     long leftRows() {
         return leftRows;
     }
@@ -464,21 +470,29 @@ public final class JobStore {
         transfer(job);
     }
 
-    /** Removes jobs whose successors were admitted, if they have any. The standby gets those first. The caller accounts for the jobs. */
+    /** Removes jobs whose successors were admitted, if they have any. The standby gets those first, also before the disk. The caller accounts for the jobs. */
     public void replace(List<Job> replaced, boolean haveSuccessors, Consumer<Durability.Outcome> proceed) {
-        replicator.onReplaced(replaced, pending);
+        List<Job> added = List.copyOf(successors);
+        successors.clear();
+        replicator.onReplaced(replaced, added);
         for (Job job : replaced) {
             holdKey(job);
             noteEnd(job);
             settle(job, false);
-            close(job, Transition.REMOVE);
+            table.close(job, Transition.REMOVE);
             replicator.onAdded(new Replica.Replaced(job.id));
         }
 
-        confirmPending();
-        durability.await(Durability.Scope.ADDITIONS, added -> {
+        leftRows += replaced.size();
+        Runnable exchangeRows = () -> {
+            leftRows -= replaced.size();
+            replaced.forEach(rows::remove);
+            added.forEach(this::writeRow);
+        };
+        durability.awaitReplicaFirst(exchangeRows, outcome -> {
+            confirmAll(added);
             // Without a standby, the replica at a former one is the only second copy.
-            if (!haveSuccessors || added.replica() != Replicator.Kept.NOWHERE) {
+            if (!haveSuccessors || outcome.replica() != Replicator.Kept.NOWHERE) {
                 replaced.forEach(replicator::onRemoved);
             }
             durability.await(Durability.Scope.CHANGES, proceed);

@@ -23,7 +23,7 @@ public enum Transition {
     /** A publish or an operator makes a job. */
     ADMIT(Set.of(NEW), UNCONFIRMED, WAITING, DELAYED, BLOCKED, FAILED),
     /** Disk and standby have it. */
-    CONFIRM(Set.of(UNCONFIRMED), WAITING, DELAYED, BLOCKED),
+    CONFIRM(Set.of(UNCONFIRMED), WAITING, DELAYED, BLOCKED, FAILED),
     /** It comes from another owner. */
     ADOPT(Set.of(NEW), DETACHED, UNCERTAIN, WAITING, DELAYED, BLOCKED, FAILED),
     /** No worker turns out to have it. */
