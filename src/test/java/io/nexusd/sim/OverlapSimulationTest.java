@@ -513,6 +513,21 @@ class OverlapSimulationTest {
     }
 
     @Test
+    void shouldNotAwaitAStandbyThatItsFailingDiskHasNotRecorded() {
+        Simulation sim = spilling(2);
+        sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 3).awaitConfirmed();
+        Fault failure = sim.node(1).breakDisk(true);
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(15));
+        sim.nodes().forEach(SimNode::vanish);
+        failure.end();
+
+        sim.up().worker("w", "j", 0);
+
+        sim.checkNothingLost();
+    }
+
+    @Test
     void shouldNotAwaitAHolderThatItsFailingDiskHasNotRecorded() {
         Simulation sim = spilling(2);
         sim.publisher(1).with(job -> job.orderKey("k")).publish("j", 3).awaitConfirmed();

@@ -483,12 +483,17 @@ public final class KeyHolders {
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
         // Among several used directories, names may have been swapped.
         boolean replacesNamesake = disk.isOn() && (processes.isEmpty() || directories.size() == 1);
+        // Without that of the holder, the directory of a standby may be awaited although it is here.
+        boolean hasThatOfHolder = claim.node != null && hasDirectoryOf(others, claim.node.value());
         setAwaited(
                 claim,
                 claim.holder.getDirectoriesMap().entrySet().stream()
                         .filter(node -> waits
                                 && !(replacesNamesake && node.getValue().equals(peers.name(peers.self())))
                                 && !isRunning(node.getKey())
+                                && !(hasThatOfHolder
+                                        && keys.successor(new NodeId(node.getKey()))
+                                                .isPresent())
                                 && !others.getProcessesList().contains(node.getKey()))
                         .map(Map.Entry::getValue)
                         .toList());
