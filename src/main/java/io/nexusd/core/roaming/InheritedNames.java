@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The copies of other nodes' named subscriptions. A copy has filters and a position but no messages, so the node that continues it reads
@@ -66,11 +67,21 @@ final class InheritedNames {
                 .max(Comparator.comparingLong(spare -> spare.copy().getTitle().getStamp()));
     }
 
-    /** Forgets the copies that are earlier than an epoch which a node holds. */
+    /** Forgets the copies that are earlier than an epoch which this node holds, or which has ended. */
     void onHeld(Title epoch) {
+        forget(epoch, holder -> true);
+    }
+
+    /** The same for an epoch of a member. Its own copy stays, since the next one may never come. */
+    void onHeld(NodeId member, Title epoch) {
+        forget(epoch, holder -> !holder.equals(member));
+    }
+
+    private void forget(Title epoch, Predicate<NodeId> isOutdated) {
         copies.byHolder().forEach((holder, kept) -> {
             Testament copy = kept.get(epoch.getKey());
             if (copy != null
+                    && isOutdated.test(holder)
                     && copy.getTitle().getOwner().equals(epoch.getOwner())
                     && copy.getTitle().getStamp() < epoch.getStamp()) {
                 copies.remove(holder, epoch.getKey());

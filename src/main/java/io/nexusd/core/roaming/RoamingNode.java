@@ -453,7 +453,7 @@ public final class RoamingNode {
         for (Title epoch : stated.getTitlesList()) {
             peers.clock().observe(epoch.getStamp());
             wills.onClaimed(epoch);
-            names.onHeld(epoch);
+            names.onHeld(from, epoch);
             byKey.put(epoch.getKey(), epoch);
         }
         rivals.onEpochs(from, stated);

@@ -12,6 +12,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Piece;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one node sends and keeps. The simulations of whole nodes have neither older versions nor a view of memory that is shared. */
@@ -120,6 +122,26 @@ class RoamingNodeTest {
         NodeId current = TestPeers.add(peers, "current", NodeIdentity.CAPABILITIES);
         pass(1);
         assertThat(sentTo(current, Piece.class)).extracting(Piece::getTitle).containsExactly(NAME);
+    }
+
+    @ParameterizedTest(name = "stated by {0}")
+    @CsvSource({"holder, 1", "other, 0"})
+    void shouldKeepTheCopyOfANameUntilAnotherNodeHasALaterEpoch(String stater, int continued) {
+        NodeId holder = TestPeers.add(peers, "holder", NodeIdentity.CAPABILITIES);
+        TestPeers.add(peers, "other", NodeIdentity.CAPABILITIES);
+        Testament.Builder copy = Testament.newBuilder().setTitle(NAME).setWill(ByteString.copyFromUtf8("state"));
+        node.onNote(
+                holder,
+                Note.newBuilder()
+                        .setTestaments(Testaments.newBuilder().setOfNames(true).addChanges(copy))
+                        .build());
+
+        node.onNote(
+                new NodeId(stater),
+                RivalEpochs.note(List.of(NAME.toBuilder().setStamp(9).build())));
+        node.onDown(holder, RemovalReason.DEAD);
+
+        assertThat(frontend.arrived).hasSize(continued);
     }
 
     @Test
