@@ -165,6 +165,27 @@ class OneOwnerMeshTest {
         assertThat(mesh.open()).isEqualTo(1);
     }
 
+    @Test
+    void shouldKeepARowOfAJobThatMovesTwiceBeforeItsStandbyAnswers() {
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        owner.publish(1);
+        owner.worker(JobFixture.OTHER, 0);
+        JobCommand.Builder move = JobCommand.newBuilder().setVerb(JobCommand.Verb.MOVE);
+        standby.isFrozen = true;
+        owner.begin(move.clone().addGroups(GROUP).addTargets(JobFixture.OTHER));
+        mesh.pass(100);
+        owner.begin(move.clone().addGroups(JobFixture.OTHER).addTargets(GROUP));
+        mesh.afterInput = node -> assertThat(owner.disk.rows(Table.JOBS)).hasSize(1);
+
+        mesh.pass(100);
+        standby.thaw();
+        mesh.pass(SECOND);
+
+        mesh.afterInput = node -> {};
+        assertThat(owner.work()).hasSize(1);
+    }
+
     @ParameterizedTest(name = "the heir returns: {0}")
     @ValueSource(booleans = {false, true})
     void shouldKeepOneOwnerOfJobsThatAnHeirHasSpilledBeforeItWasKilled(boolean returns) {

@@ -53,8 +53,7 @@ public final class JobStore {
     /** The loaded jobs and the successors for which no wait has begun. */
     private final List<Job> pending = new ArrayList<>();
 
-    /** The jobs that operators have made, until their rows are written. */
-    private final List<Job> successors = new ArrayList<>();
+    private final Successions successions;
 
     /** The groups of which a worker has a job that may be among the unread rows of an earlier process. */
     private final Set<String> claimedUnread = new HashSet<>();
@@ -76,6 +75,7 @@ public final class JobStore {
         this.replicator = replicator;
         table = new JobTable(peers, groups);
         rows = new JobRows(disk, clock);
+        successions = new Successions(rows);
         spill = new Spill(disk, rows, effects, replicator, this::load);
         ids = new OwnedIds(clock, new IdTable(), replicator, disk);
         table.keyQueues.keepHoldsIn(ids);
@@ -104,7 +104,7 @@ public final class JobStore {
 
     /** Adds a job in the place of another one. It waits for {@link #replace} or {@link #confirmPending}, or a kill could revive the other one beside it. */
     public void admitSuccessor(JobCopy copy) {
-        successors.add(admit(copy, Entry.UNWRITTEN));
+        successions.add(admit(copy, Entry.UNWRITTEN));
     }
 
     /** Adds a job to the disk alone. */
@@ -189,9 +189,10 @@ public final class JobStore {
 
     /** Gives successors, and the jobs that have returned from the spill, to the workers once disk and standby know of them. */
     public void confirmPending() {
-        successors.forEach(this::writeRow);
-        pending.addAll(successors);
-        successors.clear();
+        // The rows of the predecessors were deleted as they were read.
+        Successions.Exchange ofRows = successions.begin(List.of());
+        successions.write(ofRows);
+        pending.addAll(ofRows.added);
         if (!pending.isEmpty()) {
             List<Job> jobs = List.copyOf(pending);
             pending.clear();
@@ -426,6 +427,9 @@ public final class JobStore {
 
     /** Keeps a job from the workers while it is on its way to another owner. A running one follows when its lease ends. */
     public void send(Job job) {
+        if (job.state == State.UNCONFIRMED) {
+            successions.writeAll();
+        }
         job.isLeaving = true;
         if (!job.mayRun() && job.state != State.LEAVING) {
             table.rest(job, Transition.SEND);
@@ -454,7 +458,7 @@ public final class JobStore {
 
     /** The number of rows whose jobs have left the memory, but which a restart would find. */
     long leftRows() {
-        return leftRows;
+        return leftRows + successions.staleRows();
     }
 
     /** Removes a job, and counts it unless the node of its worker does. */
@@ -472,9 +476,8 @@ public final class JobStore {
 
     /** Removes jobs whose successors were admitted, if they have any. The standby gets those first, also before the disk. The caller accounts for the jobs. */
     public void replace(List<Job> replaced, boolean haveSuccessors, Consumer<Durability.Outcome> proceed) {
-        List<Job> added = List.copyOf(successors);
-        successors.clear();
-        replicator.onReplaced(replaced, added);
+        Successions.Exchange exchange = successions.begin(replaced);
+        replicator.onReplaced(replaced, exchange.added);
         for (Job job : replaced) {
             holdKey(job);
             noteEnd(job);
@@ -483,14 +486,8 @@ public final class JobStore {
             replicator.onAdded(new Replica.Replaced(job.id));
         }
 
-        leftRows += replaced.size();
-        Runnable exchangeRows = () -> {
-            leftRows -= replaced.size();
-            replaced.forEach(rows::remove);
-            added.forEach(this::writeRow);
-        };
-        durability.awaitReplicaFirst(exchangeRows, outcome -> {
-            confirmAll(added);
+        durability.awaitReplicaFirst(() -> successions.write(exchange), outcome -> {
+            confirmAll(exchange.added);
             // Without a standby, the replica at a former one is the only second copy.
             if (!haveSuccessors || outcome.replica() != Replicator.Kept.NOWHERE) {
                 replaced.forEach(replicator::onRemoved);
