@@ -166,6 +166,28 @@ class OneOwnerMeshTest {
     }
 
     @Test
+    void shouldRetryNoJobThatItsFormerOwnerMayRecall() {
+        MeshNode heir = mesh.withDisk("a");
+        mesh.withDisk("b");
+        MeshNode draining = mesh.withDisk("c");
+        draining.publish(1);
+        draining.work(GROUP, Result.FAILED);
+        heir.disk.hangs = true;
+        mesh.beginDrain(draining);
+        assertThat(heir.node.open()).isEqualTo(1);
+
+        heir.begin(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.RETRY)
+                .addGroups(GROUP)
+                .setState(JobState.STATE_FAILED));
+        mesh.pass(100);
+        mesh.kill(heir);
+        mesh.drain(draining);
+
+        assertThat(mesh.open()).isEqualTo(1);
+    }
+
+    @Test
     void shouldKeepARowOfAJobThatMovesTwiceBeforeItsStandbyAnswers() {
         MeshNode owner = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");

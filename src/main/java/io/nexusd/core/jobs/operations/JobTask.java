@@ -73,6 +73,9 @@ final class JobTask implements RowVisitor {
 
     private int listed;
     private long listedNumber;
+    /** Disk and standby have the jobs up to this serial. */
+    private long confirmedSerial;
+
     private long progressNs;
     private boolean isWaiting;
     private boolean hasSelected;
@@ -284,6 +287,7 @@ final class JobTask implements RowVisitor {
 
     private void stepInMemory() {
         List<Job> closed = new ArrayList<>();
+        boolean awaitsHandover = false;
         for (int room = STEP_BYTES; room > 0 && !inMemory.isEmpty(); ) {
             Job first = inMemory.iterator().next();
             // The jobs of a key move together, or the rest could start before those that have left.
@@ -292,6 +296,10 @@ final class JobTask implements RowVisitor {
                     : List.of(first);
             if (command.getVerb() == Verb.MOVE && together.stream().anyMatch(job -> job.state() == State.UNCERTAIN)) {
                 // Its worker could not claim the successor.
+                break;
+            }
+            if (together.stream().anyMatch(this::mayBeRecalled)) {
+                awaitsHandover = true;
                 break;
             }
             boolean isKeyBusy = first.isInOrder()
@@ -313,7 +321,22 @@ final class JobTask implements RowVisitor {
                 isWaiting = false;
                 outcome.failure().ifPresent(any -> abort());
             });
+        } else if (awaitsHandover) {
+            isWaiting = true;
+            long serial = store.lastSerial();
+            store.durability().await(Durability.Scope.ADDITIONS, outcome -> {
+                isWaiting = false;
+                confirmedSerial = serial;
+            });
         }
+    }
+
+    /** Until this node has confirmed an inherited job, its former owner may give it to another one, where it would run beside its successor. */
+    private boolean mayBeRecalled(Job job) {
+        return job.isInherited()
+                && job.serial > confirmedSerial
+                && !command.getDryRun()
+                && (command.getVerb() == Verb.MOVE || command.getVerb() == Verb.RETRY);
     }
 
     /** Lists or changes a job, and returns whether the caller is to remove it. */
