@@ -510,7 +510,7 @@ public final class Adoption {
             }
         }
         store.ids().adopt(parcel.getIds().getGroup(), ids);
-        answers.whenKept(owner, jobs, reply);
+        answers.whenKept(owner, jobs, false, reply);
     }
 
     private boolean hasRoomOnDisk(List<JobCopy> jobs) {
@@ -568,7 +568,7 @@ public final class Adoption {
     }
 
     private void confirm(NodeId owner, long serial, List<JobCopy> jobs, boolean isUrgent) {
-        answers.whenHanded(
+        answers.whenKept(
                 owner,
                 jobs,
                 isUrgent,

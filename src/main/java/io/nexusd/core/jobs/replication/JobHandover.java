@@ -44,6 +44,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Moves jobs and ids to other owners. Ids and ordered jobs go to the holder of their group. The other jobs leave in a drain: those that wait as
@@ -139,11 +140,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         phase = reached;
         if (isUrgent() && !wasUrgent) {
             // An heir that waits for its standby would be passed over, and its jobs would get two owners.
-            transfer.awaited().stream()
-                    .filter(heir -> peers.has(heir, Capability.TRANSFER))
-                    .forEach(heir -> peers.send(
-                            heir,
-                            Note.newBuilder().setHanded(Wire.Handed.newBuilder().setUrgent(true))));
+            transfer.awaited().forEach(heir -> urging(heir).forEach(note -> peers.send(heir, note)));
         }
         if (isFirst) {
             grants.stop();
@@ -152,6 +149,15 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                 grants.inquireOfAll();
             }
         }
+    }
+
+    /** The note on which a receiver answers its parcels without awaiting its standby, if the time is that short. */
+    private Stream<Note> urging(NodeId receiver) {
+        return isUrgent() && peers.has(receiver, Capability.TRANSFER)
+                ? Stream.of(Note.newBuilder()
+                        .setHanded(Wire.Handed.newBuilder().setUrgent(true))
+                        .build())
+                : Stream.empty();
     }
 
     /** Whether the drain ends soon. Jobs in a working data directory outlast it. */
@@ -444,7 +450,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         Wire.Jobs encoded = JobCodec.encodeForOwner(
                 jobs.stream().map(Job::copy).toList(), peers.clock().nowNs());
         List<Note> notes = parcel.holder().isPresent()
-                ? List.of(noteForHolder(parcel, id, encoded, mayRun))
+                ? Stream.concat(Stream.of(noteForHolder(parcel, id, encoded, mayRun)), urging(receiver))
+                        .toList()
                 : notesForHeir(receiver, id, encoded, mayRun);
         return List.of(new Transfer.Piece(notes, bytes)).iterator();
     }
@@ -584,11 +591,10 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     public void onTookOver(NodeId from, Verdict answer) {
-        if (answer.getAccepted()) {
-            full.remove(from);
-
-        } else {
+        if (!answer.getAccepted()) {
             full.add(from);
+        } else if (answer.getSerial() != 0) { // Any heir has room for the empty parcel that urges it.
+            full.remove(from);
         }
         onAnswer(from, answer.getSerial(), answer.getAccepted());
         if (peers.has(from, Capability.TRANSFER)) {

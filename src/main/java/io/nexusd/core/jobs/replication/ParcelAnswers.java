@@ -28,7 +28,7 @@ final class ParcelAnswers {
     /** The windows of their senders bound them. */
     private final List<Answer> withheld = new ArrayList<>();
 
-    /** The replies to parcels that any member could have taken, with their senders. */
+    /** The replies that are due, with their receivers. */
     private final Map<Consumer<Boolean>, NodeId> unsent = new LinkedHashMap<>();
 
     ParcelAnswers(JobParts parts, Replication replication, StandbyCopies copies, HandedJobs handed) {
@@ -40,25 +40,21 @@ final class ParcelAnswers {
         this.handed = handed;
     }
 
-    /** Replies whether the jobs are kept. After a failed commit the sender keeps them too, at the risk that they run twice. */
-    void whenKept(NodeId sender, List<JobCopy> jobs, Consumer<Boolean> reply) {
-        if (peers.isDraining(sender)) {
-            await(new Answer(sender, jobs.stream().map(JobCopy::id).toList(), reply));
-        } else {
-            durability.await(Durability.Scope.ADDITIONS, outcome -> reply.accept(outcome.isCommitted()));
-        }
-    }
-
-    /** The same for a parcel that could go to another heir too. An urgent one ends the wait for the standby for all parcels of its sender. */
-    void whenHanded(NodeId sender, List<JobCopy> jobs, boolean isUrgent, Consumer<Boolean> reply) {
+    /**
+     * Replies whether the jobs are kept. After a failed commit the sender keeps them too, at the risk that they run twice. An urgent parcel ends
+     * the wait for the standby for all parcels of its sender.
+     */
+    void whenKept(NodeId sender, List<JobCopy> jobs, boolean isUrgent, Consumer<Boolean> reply) {
         unsent.put(reply, sender);
         if (isUrgent) {
             List<Consumer<Boolean>> due = unsent.keySet().stream()
                     .filter(one -> unsent.get(one).equals(sender))
                     .toList();
             disk.whenCommitted(failure -> due.forEach(one -> replyOnce(one, failure.isEmpty())));
+        } else if (peers.isDraining(sender)) {
+            await(new Answer(sender, jobs.stream().map(JobCopy::id).toList(), isKept -> replyOnce(reply, isKept)));
         } else {
-            whenKept(sender, jobs, isKept -> replyOnce(reply, isKept));
+            durability.await(Durability.Scope.ADDITIONS, outcome -> replyOnce(reply, outcome.isCommitted()));
         }
     }
 

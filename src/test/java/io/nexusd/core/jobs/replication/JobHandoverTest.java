@@ -315,4 +315,15 @@ class JobHandoverTest extends DispatchFixture {
                 .map(this::jobsIn, note -> note.getHanded().getUrgent())
                 .containsExactly(tuple(0, true));
     }
+
+    @Test
+    void shouldUrgeTheHolderOfKeysAtTheEndOfADrain() {
+        disk.isOn = false;
+        admit(ordered("k"));
+        handover.proceed(DrainPhase.TAKEOVER);
+
+        assertThat(toHolder())
+                .map(this::jobsIn, note -> note.getHanded().getUrgent())
+                .containsExactly(tuple(1, false), tuple(0, true));
+    }
 }
