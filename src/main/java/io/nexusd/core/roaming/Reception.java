@@ -14,7 +14,9 @@ import java.util.function.Predicate;
 
 /** Takes the sessions that other nodes send, and declines the stored ones for which there is no room. Does no I/O. Not thread-safe. */
 final class Reception {
-    private record Received(NodeId from, long serial, Parcel parcel) {}
+    private static final long GREETING_NS = 1_000_000_000L;
+
+    private record Received(NodeId from, long serial, Parcel parcel, long atNs) {}
 
     private record Unconfirmed(NodeId from, long serial, long sinceNs) {}
 
@@ -23,7 +25,7 @@ final class Reception {
     private final Holdings holdings;
     private final RivalEpochs rivals;
     private final Parcels parcels;
-    /** They wait until another copy has left this node, whose rows they would replace. The windows of their senders bound them. */
+    /** They wait until another copy has left this node, whose rows they would replace, or for a greeting. The windows of their senders bound them. */
     private final List<Received> waiting = new ArrayList<>();
     /** They wait for a keeper, as long as their senders wait. */
     private final List<Unconfirmed> unconfirmed = new ArrayList<>();
@@ -48,14 +50,15 @@ final class Reception {
             return;
         }
         parcels.onPiece(from, piece)
-                .map(parcel -> new Received(from, piece.getSerial(), parcel))
+                .map(parcel -> new Received(
+                        from, piece.getSerial(), parcel, peers.clock().nowNs()))
                 .filter(received -> !adopt(received))
                 .ifPresent(waiting::add);
     }
 
     private boolean adopt(Received received) {
         Title epoch = received.parcel().epoch();
-        if (received.parcel().isStored() && holdings.isLeaving(epoch.getKey())) {
+        if (received.parcel().isStored() && (holdings.isLeaving(epoch.getKey()) || precedesGreeting(received))) {
             return false;
         }
         if (rivals.isOlder(received.from()) && !SessionEpochs.isName(epoch)) {
@@ -75,6 +78,13 @@ final class Reception {
             }
         });
         return true;
+    }
+
+    /** The messages of a second copy would overtake those in the log of its sender, which is out of reach until that has greeted this node. */
+    private boolean precedesGreeting(Received received) {
+        return holdings.get(received.parcel().epoch().getKey()) != null
+                && !peers.isReachable(received.from())
+                && peers.clock().nowNs() - received.atNs() < GREETING_NS;
     }
 
     private void confirm(NodeId sender, long serial) {

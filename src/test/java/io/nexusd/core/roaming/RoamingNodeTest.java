@@ -144,6 +144,25 @@ class RoamingNodeTest {
         assertThat(frontend.arrived).hasSize(continued);
     }
 
+    @ParameterizedTest(name = "its sender comes into reach: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldTakeASecondCopyOnlyWhenTheLogOfItsSenderCanBeRead(boolean isReached) {
+        NodeId from = TestPeers.add(peers, "from", NodeIdentity.CAPABILITIES);
+        TestPeers.setLinked(peers, from, false);
+        node.onRestored(CLIENT);
+        Parcel copy = new Parcel(
+                CLIENT.toBuilder().setStamp(9).build(), Bytes.utf8("state"), List.of(), Bytes.utf8("runs"), true);
+
+        node.onNote(from, Parcels.cut(copy, 1, peers.clock()).next().notes().get(0));
+        node.advance();
+        assertThat(frontend.arrived).isEmpty();
+
+        TestPeers.setLinked(peers, from, isReached);
+        nowNs += isReached ? 0 : 1_000_000_000L;
+        node.advance();
+        assertThat(frontend.arrived).hasSize(1);
+    }
+
     @Test
     void shouldCountAWillAtItsNodeAndAtOneStandby() {
         List.of("one", "other").forEach(name -> TestPeers.add(peers, name, NodeIdentity.CAPABILITIES));
