@@ -300,7 +300,8 @@ final class Reach {
                         && restartNs(killed) <= toNs)
                 .anyMatch(killed -> {
                     List<Daemon> others = daemons.stream()
-                            .filter(other -> other.startNs < killed.endNs && other.endNs > killed.endNs)
+                            .filter(other -> other.endNs > killed.endNs
+                                    && (other.startNs < killed.endNs || isLastOfTwo(other, restartNs(killed))))
                             .toList();
                     // It cannot have met one that was still opening its directory.
                     return !others.isEmpty()
@@ -309,5 +310,12 @@ final class Reach {
                                     .allMatch(other -> other.endNs <= restartNs(killed) + REDIAL_NS
                                             && restartNs(other) > restartNs(killed) + REDIAL_NS);
                 });
+    }
+
+    /** Whether there are two machines, and a daemon is the last that has started on its own before a moment. */
+    private boolean isLastOfTwo(Daemon daemon, long beforeNs) {
+        return daemons.stream().map(any -> any.ip).distinct().count() == 2
+                && daemon.startNs < beforeNs
+                && restartNs(daemon) >= beforeNs;
     }
 }
