@@ -315,7 +315,16 @@ public final class JobStore {
         continueAt(job, node, attempt, holdMs);
     }
 
+    /** A job that goes on before its confirmation cannot leave its row for later. */
+    private void writeIfUnconfirmed(Job job) {
+        if (job.state == State.UNCONFIRMED) {
+            successions.writeAll();
+            writeRow(job);
+        }
+    }
+
     private void continueAt(Job job, NodeId node, int attempt, int holdMs) {
+        writeIfUnconfirmed(job);
         boolean isWritten = job.isLeaseCopied || job.status.hasLease() || node.equals(self);
         job.status = JobStatus.due(attempt - 1, 0, job.status.error(), 0);
         job.holdMs = holdMs;
@@ -381,6 +390,7 @@ public final class JobStore {
 
     /** Gives a job that is neither leased nor failed the status of a later attempt. */
     public void merge(Job job, JobStatus status) {
+        writeIfUnconfirmed(job);
         setStatus(job, status);
         if (job.state != State.UNCERTAIN || status.isFailed()) {
             table.rest(job, Transition.MERGE);
@@ -427,9 +437,7 @@ public final class JobStore {
 
     /** Keeps a job from the workers while it is on its way to another owner. A running one follows when its lease ends. */
     public void send(Job job) {
-        if (job.state == State.UNCONFIRMED) {
-            successions.writeAll();
-        }
+        writeIfUnconfirmed(job);
         job.isLeaving = true;
         if (!job.mayRun() && job.state != State.LEAVING) {
             table.rest(job, Transition.SEND);

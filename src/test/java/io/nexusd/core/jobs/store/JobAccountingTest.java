@@ -96,6 +96,14 @@ class JobAccountingTest extends JobFixture {
     }
 
     @Test
+    void shouldWriteAJobThatIsClaimedBeforeItsConfirmation() {
+        Job job = store.admit(job(), JobStore.Entry.UNWRITTEN);
+        assertThat(disk.rows(Table.JOBS)).isEmpty();
+        store.claim(job, PEER, 1, 7000);
+        assertThat(disk.rows(Table.JOBS)).hasSize(1);
+    }
+
+    @Test
     void shouldWriteAClaimedLeaseLikeAGrantedOne() {
         Job job = admit(job());
         store.claim(job, PEER, 3, 7000);
