@@ -495,6 +495,7 @@ public final class CatchUp {
         }
         if (early != null && early.remove(envelope.messageId())) {
             anticipate(envelope);
+            journal.onAnticipated(envelope);
             return true;
         }
         if (!cursor.advance(envelope.source(), envelope.number())) {

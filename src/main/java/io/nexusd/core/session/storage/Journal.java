@@ -150,6 +150,13 @@ public final class Journal {
         }
     }
 
+    /** A message is delivered ahead of the position. */
+    public void onAnticipated(Envelope message) {
+        if (notesPassed) {
+            passed.addSingle(message.source(), message.number());
+        }
+    }
+
     /** Messages of an origin after this number are lost. */
     public void onGap(String origin, long after) {
         if (notesPassed) {

@@ -46,6 +46,14 @@ public final class PassedMessages {
         onChanged();
     }
 
+    /** Adds a message that says nothing about its neighbours. It takes the place of no other run. */
+    void addSingle(String origin, long number) {
+        if (closed.size() + open.size() < MAX_RUNS && !contains(origin, number)) {
+            closed.add(0, new Run(hash(origin), number, number));
+            onChanged();
+        }
+    }
+
     /** Messages of an origin after this number are missing. */
     void onGap(String origin, long after) {
         gaps.put(origin, after);

@@ -39,4 +39,14 @@ class PassedMessagesTest {
         passed.add("y", 1);
         assertThat(Stream.of("new", "n0", "n1").filter(passed::hasAnyOf)).containsExactly("n1");
     }
+
+    @Test
+    void shouldKnowSingleMessagesOnlyWhileTheyDisplaceNoRange() {
+        List.of(1, 3).forEach(number -> passed.add("a", number));
+        IntStream.range(0, 40).forEach(i -> passed.addSingle("a", 10 + 2L * i));
+
+        assertThat(IntStream.range(0, 14).filter(number -> passed.contains("a", number)))
+                .containsExactly(1, 2, 3, 10, 12);
+        assertThat(passed.bytes()).isEqualTo(PassedMessages.MAX_BYTES);
+    }
 }
