@@ -448,4 +448,23 @@ class SubmissionMeshTest {
         assertThat(reason(sidecar.await(answer))).contains("publish it again, with a deduplication id");
         assertThat(other.node.open()).isZero();
     }
+
+    @Test
+    void shouldNotDoubtARepetitionBecauseAnotherSubmissionFails() {
+        chooseHolder();
+        List<Acceptance> answer = submitUnanswered();
+        assertThat(owner.work()).hasSize(1);
+        owner.disk.hangs = true;
+        List<Acceptance> other = owner.submit("j/2");
+        owner.disk.whenCommitted(failure -> owner.disk.setFailing(false));
+        mesh.reset(sidecar, owner);
+
+        owner.disk.setFailing(true);
+        owner.disk.hangs = false;
+        mesh.settle();
+
+        assertThat(owner.await(other).refusal()).isPresent();
+        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
+        assertThat(mesh.open()).isZero();
+    }
 }

@@ -67,9 +67,7 @@ public final class Submitted {
     private final Supplier<JobRules> rules;
     private final Digests digests = new Digests();
     /** By the group of their ids, the notes whose jobs may still be withdrawn. */
-    private final Map<String, Integer> open = new HashMap<>();
-    /** The notes that have failed. A later one may have relied on their ids. */
-    private long withdrawals;
+    private final Map<String, List<Decision>> open = new HashMap<>();
 
     public Submitted(
             JobParts parts,
@@ -181,7 +179,9 @@ public final class Submitted {
         /** The jobs that this node has had before, by the sequence numbers of their submissions. */
         private final Map<Long, JobId> known = new HashMap<>(0);
 
-        private final long withdrawalsBefore = withdrawals;
+        /** Whether an earlier note has failed, on whose ids or mark this one may have relied. */
+        private boolean followsFailure;
+
         private long row;
 
         Decision(NodeId origin, KeyNote note, String idGroup, boolean isRestoring) {
@@ -221,7 +221,7 @@ public final class Submitted {
                     follow(jobs.get(i).id(), origin, submission.getReceipt());
                 }
             }
-            open.merge(idGroup, 1, Integer::sum);
+            open.computeIfAbsent(idGroup, first -> new ArrayList<>(1)).add(this);
             batch.confirm(
                     () -> row = ids.store(
                             idGroup,
@@ -362,12 +362,16 @@ public final class Submitted {
         }
 
         private void settle(Intake.Confirmation outcome) {
-            open.computeIfPresent(idGroup, (group, count) -> count == 1 ? null : count - 1);
+            List<Decision> others = open.get(idGroup);
+            others.remove(this);
+            if (others.isEmpty()) {
+                open.remove(idGroup);
+            }
             if (outcome.failure().isPresent()) {
                 ids.deleteRow(idGroup, row);
                 entries.forEach(ids::remove);
                 submissions.forEach(submission -> raiseMark(submission.getSequence(), false));
-                withdrawals++;
+                others.forEach(other -> other.followsFailure |= isKeyed || other.markId.equals(markId));
                 withdrawKnown();
             }
             for (int i = 0; i < submissions.size(); i++) {
@@ -381,7 +385,7 @@ public final class Submitted {
                                     : verdict(
                                             Verdict.Kind.UNAVAILABLE,
                                             outcome.failure().get()));
-                } else if (reliesOnEarlier && withdrawals != withdrawalsBefore) {
+                } else if (reliesOnEarlier && followsFailure) {
                     verdicts.setJobs(i, IN_DOUBT);
                 }
             }
