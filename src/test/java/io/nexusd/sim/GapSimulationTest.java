@@ -1,10 +1,12 @@
 package io.nexusd.sim;
 
+import static io.nexusd.sim.GrpcClient.awaiting;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.List;
@@ -281,5 +283,31 @@ class GapSimulationTest {
         pause.end();
 
         sim.checkNothingLost();
+    }
+
+    @ParameterizedTest(name = "with a position: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldRepeatAGapThatItsSubscriberMayNotHaveRead(boolean hasPosition) {
+        Simulation mesh = new Simulation(1, 2).up();
+        GrpcClient client = mesh.node(0).client();
+        GrpcSubscription abandoned = client.subscribe(awaiting("t").setAcceptPositions(hasPosition));
+        mesh.node(1).client().publish("t", "received");
+        mesh.run(ofSeconds(45));
+        ResumeSubscribeRequest.Builder request =
+                abandoned.resumption().setOptions(awaiting("t").setAcceptPositions(hasPosition));
+        abandoned.events().stream()
+                .map(event -> event.getHeartbeat().getPosition())
+                .filter(text -> !text.isEmpty())
+                .forEach(request::setPosition);
+        assertThat(request.getPosition().isEmpty()).isNotEqualTo(hasPosition);
+        mesh.isolate(0);
+        mesh.node(1).client().publish("t", "lost");
+        mesh.node(1).kill();
+        mesh.await("the gap", abandoned::hasGap);
+
+        GrpcSubscription resumed = client.resume(request);
+        mesh.run(ofSeconds(1));
+
+        assertThat(resumed.hasGap()).isTrue();
     }
 }

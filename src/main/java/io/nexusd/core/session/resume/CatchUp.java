@@ -40,6 +40,9 @@ import java.util.function.Consumer;
 public final class CatchUp {
     /** A member that is new to a resumed subscription may route by an interest without it, if they met within this time. */
     private static final long YOUNG_NS = 10_000_000_000L;
+
+    private static final long ABANDONED_NS = 40_000_000_000L;
+
     /** More than the clocks of nodes that have met differ by. */
     private static final long SKEW_NS = 1_000_000_000L;
 
@@ -112,6 +115,9 @@ public final class CatchUp {
 
     /** The clock of the mesh when the router added the subscription. */
     private long begunAt;
+
+    /** The floor of the position when the last gap was written. */
+    private long floorAtGap = -1;
 
     private long mergedThrough;
     private long anticipatedThrough;
@@ -375,6 +381,7 @@ public final class CatchUp {
         }
         List<Notice.Gap> gaps = unreported.take();
         gaps.forEach(gap -> meters.gap(gap.reason()));
+        floorAtGap = floor();
         hasNewPosition = true;
         if (replay != null) {
             replay.onGap();
@@ -603,6 +610,16 @@ public final class CatchUp {
     /** Whether the history of this node does not reflect what the subscription has received or lacks. */
     boolean hasLeftHistory() {
         return state.lacksSurvey() || (cursor != null && mergedThrough > cursor.floor());
+    }
+
+    /** Whether a subscriber that states this position may not have got the last gap. Only the logs can tell it again. */
+    boolean mayPrecedeGap(Position position) {
+        return position.floor() <= floorAtGap;
+    }
+
+    /** The same for a subscriber that states none. A stream that it has abandoned does not last longer. */
+    boolean hasRecentGap() {
+        return floorAtGap >= 0 && floor() - floorAtGap < ABANDONED_NS;
     }
 
     /** Whether logs may have messages that the subscription lacks. */

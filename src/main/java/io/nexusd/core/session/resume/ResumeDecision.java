@@ -49,13 +49,18 @@ public record ResumeDecision(
             return fromHistory(found, !catchUp.skip());
         } else if (stated.isPresent()) {
             return fromLogs(stated.get(), found, true, nowNs);
-        } else if (catchUp.hasLeftHistory() || (isKnown && found.isTruncated())) {
+        } else if (catchUp.hasLeftHistory() || catchUp.hasRecentGap() || (isKnown && found.isTruncated())) {
             String last = request.lastMessageId();
             boolean hasAll = lastWrittenId.isEmpty()
                     || last.equals(lastWrittenId)
                     || (last.isEmpty() && request.lastSequences().isEmpty());
             return fromLogs(
-                    hasAll ? catchUp.position() : catchUp.position().with(Position.Flag.INEXACT), found, true, nowNs);
+                    hasAll && !catchUp.hasRecentGap()
+                            ? catchUp.position()
+                            : catchUp.position().with(Position.Flag.INEXACT),
+                    found,
+                    true,
+                    nowNs);
         } else if (catchUp.isInterrupted()) {
             Map<String, Long> lowest = new HashMap<>();
             messages(found)
@@ -84,7 +89,11 @@ public record ResumeDecision(
         Replayed found = after(position, all);
         long lacking = plans.apply(GapRecovery.REPLAY, found)
                 .settle(isReliable ? Meters.Dropped.SUPERSEDED : Meters.Dropped.QUEUE_FULL);
-        boolean isCounted = isKnown && found.exact() && request.unstated() >= 0 && !catchUp.hasLeftHistory();
+        boolean isCounted = isKnown
+                && found.exact()
+                && request.unstated() >= 0
+                && !catchUp.hasLeftHistory()
+                && !(isReliable && catchUp.mayPrecedeGap(position));
         long missing = isCounted ? lacking + request.unstated() : SubscriptionInfo.UNKNOWN;
         boolean isSurveyed = isReliable && missing != 0;
         List<QueuedMessage> history = messages(found)
