@@ -17,7 +17,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
 import io.nexusd.model.Rank;
-import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.telemetry.SafeText;
@@ -130,10 +129,6 @@ public final class NoteExchange {
             wake();
         });
         bus.on(Membership.PEER_DOWN, down -> {
-            if (down.reason() == RemovalReason.LEFT) {
-                // Its departure may have overtaken the notes that tell of its drain.
-                peers.onDraining(down.id());
-            }
             protocols.forEach(protocol -> protocol.onDown(down));
             peers.onDown(down.id());
             gate.onDown(down.id());

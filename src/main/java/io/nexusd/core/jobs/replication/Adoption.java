@@ -328,8 +328,9 @@ public final class Adoption {
         if (reason == RemovalReason.LEFT) {
             handed.onLeft(owner);
         }
-        if (reason == RemovalReason.DEAD || reason == RemovalReason.REPLACED || peers.isDraining(owner)) {
-            adoptCopies(owner);
+        if (reason != RemovalReason.DISMISSED || peers.isDraining(owner)) {
+            // A departure may overtake the note that tells a new member of the drain.
+            adoptCopies(owner, reason == RemovalReason.LEFT || peers.isDraining(owner));
         } else {
             copies.take(owner);
         }
@@ -350,11 +351,15 @@ public final class Adoption {
     }
 
     private void adoptCopies(NodeId owner) {
+        adoptCopies(owner, peers.isDraining(owner));
+    }
+
+    private void adoptCopies(NodeId owner, boolean hasDrained) {
         long through = copies.storedThrough(owner);
         List<IdTable> ids = copies.ids(owner);
 
         if (through > 0
-                && peers.isDraining(owner)
+                && hasDrained
                 && (peers.isDraining(peers.self()) || peers.placement().isAbove(owner))) {
             // The owner has left its jobs on its disk, where they are safer.
             copies.leaveOnDisk(owner);

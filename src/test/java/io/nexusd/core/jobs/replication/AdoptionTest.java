@@ -130,8 +130,8 @@ class AdoptionTest extends DispatchFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"DEAD, 1", "REPLACED, 1", "LEFT, 0", "DISMISSED, 0"})
-    void shouldAdoptTheJobsOfAnOwnerThatHasFailed(RemovalReason reason, int adopted) {
+    @CsvSource({"DEAD, 1", "REPLACED, 1", "LEFT, 1", "DISMISSED, 0"})
+    void shouldAdoptTheJobsOfAnOwnerThatHasEnded(RemovalReason reason, int adopted) {
         copy(peer, job);
         assertThat(adoption.hasCopy(job.id())).isTrue();
         assertThat(adoption.hasCopy(job().id())).isFalse();
