@@ -72,6 +72,14 @@ final class LeaseCauses {
                         "repeated job: the only disk that recorded its end was destroyed",
                         hasLostItsRecord(job, last, next, holders))
                 || excuses.apply(
+                        "repeated job: the only server had no disk, and ended before it confirmed the job",
+                        holders.stream()
+                                .anyMatch(lost -> !lost.isSidecar
+                                        && !lost.hasDisk
+                                        && lost.endNs + Reach.IN_TRANSIT_NS >= last.startNs()
+                                        && lost.endNs <= next.startNs()
+                                        && wasSubmittedAgain(job, lost)))
+                || excuses.apply(
                         "repeated job: the node of its worker ended before any server could learn of its end",
                         hadNobodyToTell(last, next))
                 || excuses.apply(
@@ -118,12 +126,15 @@ final class LeaseCauses {
     private boolean hasLostItsRecord(Publication job, Run last, Run next, List<Daemon> holders) {
         return reach.daemons().stream()
                 .filter(lost -> lost.diskLostNs <= next.startNs() && lost.endNs + Reach.IN_TRANSIT_NS >= last.startNs())
-                .anyMatch(lost ->
-                        (job.answeredNs > lost.endNs && !reach.ofServers().hasSuccessor(lost))
-                                || holders.stream()
-                                        .anyMatch(away -> away.keepsDisk()
-                                                && away.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
-                                                && reach.restartNs(away) + Reach.REDIAL_NS >= lost.endNs));
+                .anyMatch(lost -> wasSubmittedAgain(job, lost)
+                        || holders.stream()
+                                .anyMatch(away -> away.keepsDisk()
+                                        && away.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
+                                        && reach.restartNs(away) + Reach.REDIAL_NS >= lost.endNs));
+    }
+
+    private boolean wasSubmittedAgain(Publication job, Daemon lost) {
+        return job.answeredNs > lost.endNs && !reach.ofServers().hasSuccessor(lost);
     }
 
     /** All servers were down from the end of a run, or before their commit, until the end of the node of its worker. */
