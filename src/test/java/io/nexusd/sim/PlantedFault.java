@@ -12,7 +12,10 @@ import javax.tools.ToolProvider;
 
 /** Faults that the random runs must find. Each replaces one piece of the source of a class, and keeps its methods and lambdas. */
 enum PlantedFault {
-    STANDBY_NEVER_TAKES_OVER("core/jobs/replication/Adoption", "adoptCopies(owner);", "copies.take(owner);"),
+    STANDBY_NEVER_TAKES_OVER(
+            "core/jobs/replication/Adoption",
+            "adoptCopies(owner, reason == RemovalReason.LEFT || peers.isDraining(owner));",
+            "copies.take(owner);"),
     NEW_STANDBY_GETS_NO_OLD_JOBS(
             "core/jobs/replication/Replication", "concat(store.get().all().stream(),", "concat(Stream.<Job>empty(),"),
     JOB_IS_CONFIRMED_BEFORE_ITS_COPY(
