@@ -24,11 +24,13 @@ public final class Attempts {
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobStore store;
+    final ClaimWaits claims;
 
     public Attempts(NotePeers peers, GroupTable groups, JobStore store) {
         this.peers = peers;
         this.groups = groups;
         this.store = store;
+        claims = new ClaimWaits(peers, groups);
     }
 
     /** How long a job stays with a worker whose node has ended: until that could have claimed it, and with a key for a whole lease. */
@@ -137,7 +139,7 @@ public final class Attempts {
         } else {
             store.retry(
                     job,
-                    status,
+                    claims.deferred(job, status),
                     reported.deliveries() > job.status().deliveries()
                             && group != null
                             && group.workers() > 1

@@ -3,10 +3,13 @@ package io.nexusd.core.jobs.dispatch;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.store.Job;
+import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The time that workers get to claim uncertain jobs. An owner records a lease only when it has lasted, so after the end of both the owner and the
@@ -19,9 +22,14 @@ public final class ClaimWaits {
     /** From the return of a worker until its claims have reached each owner. */
     private static final long CLAIM_NS = 1_000_000_000L;
 
+    private static final int ID_BYTES = 48;
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final Map<String, Long> untilNsByGroup = new HashMap<>();
+
+    /** The uncertain jobs whose workers repeat a rejection while others may still claim them. */
+    private final Set<JobId> claimed = new HashSet<>();
 
     /** The workers at the end of the last process, while ordered jobs wait for them; otherwise 0. */
     private int formerWorkers;
@@ -76,7 +84,33 @@ public final class ClaimWaits {
         } else if (formerWorkers > 0 && presentWorkers() >= formerWorkers) {
             orderedUntilNs = Math.min(orderedUntilNs, nowNs + CLAIM_NS);
         }
-        return untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0) || isOver;
+        isOver |= untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0);
+        if (isOver) {
+            claimed.removeIf(job -> !untilNsByGroup.containsKey(job.group()));
+        }
+        return isOver;
+    }
+
+    void onRejection(Job job) {
+        if (job.state() == Job.State.UNCERTAIN && untilNsByGroup.containsKey(job.id.group())) {
+            claimed.add(job.id);
+        }
+    }
+
+    /** The status of a job whose worker has returned it. After a repeated rejection it waits, since another worker may have got it since. */
+    JobStatus deferred(Job job, JobStatus status) {
+        if (claimed.isEmpty() || !claimed.remove(job.id) || status.deliveries() == 0) {
+            return status;
+        }
+        long nowNs = peers.clock().nowNs();
+        long waitMs = (untilNsByGroup.get(job.id.group()) - nowNs) / 1_000_000;
+        return waitMs > status.delayMs(nowNs)
+                ? JobStatus.due(status.deliveries(), waitMs, status.error(), nowNs)
+                : status;
+    }
+
+    long bytes() {
+        return (long) ID_BYTES * claimed.size();
     }
 
     boolean holds(Job job) {

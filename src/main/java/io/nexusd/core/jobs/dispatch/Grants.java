@@ -107,7 +107,7 @@ public final class Grants {
         this.pauses = pauses;
         this.effects = effects;
         this.post = post;
-        claims = new ClaimWaits(peers, groups);
+        claims = attempts.claims;
     }
 
     private Offers offers(GroupQueue queue) {

@@ -126,6 +126,9 @@ public final class LeaseOwner {
         if (!isClaimable(job, order, node)) {
             return LeaseVerdict.LEASE_OVER;
         }
+        if (order.getVerb() == Verb.CLAIM_REJECTED) {
+            attempts.claims.onRejection(job);
+        }
         int holdMs = Attempts.holdMs(terms.toBuilder().setClaims(true).build(), job.order != null);
         if (grants.isServed(node)) {
             store.regrant(job, node, order.getAttempt(), holdMs);
@@ -200,6 +203,6 @@ public final class LeaseOwner {
     }
 
     public long bytes() {
-        return (long) ENTRY_BYTES * ended.size();
+        return (long) ENTRY_BYTES * ended.size() + attempts.claims.bytes();
     }
 }

@@ -20,6 +20,7 @@ import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobStatus;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.jobs.LeaseOrder;
@@ -186,5 +187,20 @@ class LeaseOwnerTest extends DispatchFixture {
             readPages(false, store::advanceKeys);
         }
         assertThat(next.state()).isEqualTo(State.WAITING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLAIM_REJECTED, DELAYED", "CLAIM, WAITING"})
+    void shouldAwaitLaterAttemptsAfterARepeatedRejection(Verb verb, State state) {
+        JobCopy copy = job();
+        store.adopt(copy, true, null);
+        Job adopted = store.get(copy.id());
+        grants.claims().onRestart(1);
+        assertThat(send(order(adopted, verb, 1))).containsExactly(LEASE_APPLIED);
+
+        attempts.onOutcome(peer, new JobOutcome(adopted.id, JobOutcome.Result.RETURNED, JobStatus.due(1, 0, "", 0)));
+
+        assertThat(adopted.state()).isEqualTo(state);
+        assertThat(send(order(adopted, Verb.CLAIM, 2))).containsExactly(LEASE_APPLIED);
     }
 }
