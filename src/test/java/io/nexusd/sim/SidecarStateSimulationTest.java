@@ -429,12 +429,13 @@ class SidecarStateSimulationTest {
         sim.untilAsserted(() -> assertThat(returned.texts()).isEqualTo(numbers(0, 5)));
     }
 
-    @Test
-    void shouldKeepWhatFollowsAFirstFilterThatWasCommittedWithoutAPosition() {
+    @ParameterizedTest(name = "after {0} ms")
+    @ValueSource(ints = {0, 15_000})
+    void shouldKeepWhatFollowsAFirstFilterThatWasCommittedWithoutAPosition(int ageMs) {
         Simulation sim = new Simulation(1, 2).set("mqtt.port", SimNode.MQTT_PORT);
         sim.node(0).set("data.dir", "data").disk().setLatency(ofMillis(20));
         sim.node(1).set("node.role", "sidecar");
-        sim.up().run(ofSeconds(15));
+        sim.up().run(ofMillis(ageMs));
         MqttDevice device = sim.mqtt(1);
         device.connect("device");
         device.send(MqttMessageBuilders.subscribe()

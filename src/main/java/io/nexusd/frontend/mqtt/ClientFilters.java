@@ -231,7 +231,10 @@ final class ClientFilters {
 
     /** Passes the changes to the router, and adds the retained messages of some filters. */
     Future<?> apply(List<Filter> retainedOf) {
-        session.journal().onHeadChanged();
+        if (feed == null || feed.subscription().hasBegun()) {
+            // A first filter is stored with its position, or the next holder would not know where it began.
+            session.journal().onHeadChanged();
+        }
         if (feed == null) {
             return Future.succeededFuture();
         }

@@ -152,6 +152,11 @@ public final class HeldSubscription {
                 && message.envelope().number() <= session.mailbox().start();
     }
 
+    /** Whether it has a position. */
+    public boolean hasBegun() {
+        return position().isPresent();
+    }
+
     /** The number of messages that wait for the sink or for their acknowledgements. */
     public int waiting() {
         return session.mailbox().queued() + session.mailbox().inFlight();
