@@ -67,9 +67,12 @@ final class OptionRules {
     /** A holder that is cut off before its answer keeps the job, and the other side may have got the id from another publish. */
     private boolean hasHadTwoHolders(Publication job) {
         return excuses.apply(
-                "duplicate ran: a partition began during its publish",
+                "duplicate ran: a partition cut off the answer to its publish",
                 sim.timeline.any(
-                        span -> servers.isPartition(span) && span.fromNs >= job.sentNs, job.sentNs, job.answeredNs));
+                        span -> servers.isPartition(span)
+                                && span.fromNs >= job.sentNs - (span.isOneWay ? Reach.REDIAL_NS : 0),
+                        job.sentNs,
+                        job.answeredNs));
     }
 
     private LongStream starts(Publication job) {

@@ -182,7 +182,9 @@ public final class Simulation {
 
     /** Drops the packets of one direction. */
     public Fault cutOneWay(List<SimNode> senders, List<SimNode> receivers) {
-        return fault(Kind.CUT, "one-way cut", senders, receivers, (from, to) -> List.of(Rule.cut(from, to)));
+        Fault cut = fault(Kind.CUT, "one-way cut", senders, receivers, (from, to) -> List.of(Rule.cut(from, to)));
+        timeline.spans().get(timeline.spans().size() - 1).isOneWay = true;
+        return cut;
     }
 
     /** Drops new connections of one direction, as a firewall does. */

@@ -33,6 +33,9 @@ final class Timeline {
         final long fromNs;
         long toNs = OPEN;
 
+        /** Whether a cut lets the packets of {@code other} pass. */
+        boolean isOneWay;
+
         /** What a delay adds to a round trip. */
         long roundTripNs;
 
