@@ -423,10 +423,10 @@ public final class Adoption {
     public void onHanded(NodeId owner, Handed parcel, List<JobCopy> jobs, long roomBytes) {
         boolean spills = parcel.getToDisk() && !parcel.getMayRun() && room.spills();
         long bytes = unknownBytes(owner, jobs);
-        // The sender's copies become jobs when it ends. Only those of a node up to 0.4 may be stale.
+        // The copies of a draining node become jobs when it ends. Only those of a sender up to 0.4 may be stale.
         Predicate<NodeId> mayYield = other -> parcel.getSurplus()
                 ? other.equals(owner) || standsBySeveralBesides(owner)
-                : !other.equals(owner) || !peers.has(owner, Capability.JOB_LEASES);
+                : other.equals(owner) ? !peers.has(owner, Capability.JOB_LEASES) : !peers.isDraining(other);
         boolean areKnown = jobs.stream().allMatch(job -> store.get(job.id()) != null);
         // Jobs that are merged with those of a running node take no further room.
         boolean needsRoomOnDisk = !areKnown || peers.isDraining(owner) || disk.isFailing();

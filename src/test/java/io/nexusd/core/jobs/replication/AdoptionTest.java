@@ -256,6 +256,16 @@ class AdoptionTest extends DispatchFixture {
     }
 
     @Test
+    void shouldEvictNoReplicasOfAnotherDrainingNode() {
+        NodeId draining = server("draining");
+        copy(draining, job, job(), job());
+        peers.onDraining(draining);
+
+        assertThat(takes(0, large(2))).isFalse();
+        assertThat(adoption.copyBytes()).isEqualTo(bytes(3));
+    }
+
+    @Test
     void shouldEvictTheFewestReplicasFirstButNotThoseOfTheSender() {
         NodeId many = server("many");
         NodeId few = server("few");
