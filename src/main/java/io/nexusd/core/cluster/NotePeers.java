@@ -252,6 +252,11 @@ public final class NotePeers {
                 .isPresent();
     }
 
+    /** Whether a member that can take state has lately confirmed some. */
+    public boolean hasProvenHeir() {
+        return hasStandby(member -> hasConfirmedSince(member, clock.nowNs() - PATIENCE_NS));
+    }
+
     /** Whether the greeting for a member has what this node knows about others. */
     public boolean wantsAll(NodeId id) {
         return isNeighbour(id) || correspondents.getOrDefault(id, false);

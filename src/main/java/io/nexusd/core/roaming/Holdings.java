@@ -37,6 +37,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** More than the windows of several senders. */
     private static final int REMEMBERED_ARRIVALS = 4096;
 
+    private static final long DIAL_NS = 2_000_000_000L;
+
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
     private final Consumer<Title> onGone;
@@ -250,7 +252,13 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     @Override
     public boolean isLost(NodeId receiver, long silentNs) {
-        return peers.isDraining(receiver) || silentNs > NotePeers.PATIENCE_NS;
+        // A drain cannot await the timeout of a dial, and a receiver without a link has got nothing.
+        return peers.isDraining(receiver)
+                || silentNs > NotePeers.PATIENCE_NS
+                || (silentNs > DIAL_NS
+                        && peers.isDraining(peers.self())
+                        && !peers.isLinked(receiver)
+                        && peers.hasProvenHeir());
     }
 
     @Override

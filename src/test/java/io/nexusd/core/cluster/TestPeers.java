@@ -77,4 +77,8 @@ public final class TestPeers {
     public static void locate(NotePeers peers, NodeIdentity own) {
         peers.locate(own);
     }
+
+    public static void setIdle(NotePeers peers, NodeId member) {
+        peers.onIdle(member);
+    }
 }

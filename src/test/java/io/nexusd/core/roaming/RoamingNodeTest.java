@@ -164,6 +164,30 @@ class RoamingNodeTest {
     }
 
     @Test
+    void shouldPassOverAnHeirWithoutALinkForOneThatHasConfirmed() {
+        NodeId proven = TestPeers.add(peers, "proven", NodeIdentity.CAPABILITIES);
+        TestPeers.setNeighbours(peers, proven);
+        peers.onDraining(SELF);
+        node.onReleased(new Roaming.Released(
+                CLIENT, Optional.of(new Parcel(CLIENT, Bytes.EMPTY, List.of())), Optional.empty()));
+        pass(1);
+        node.onNote(
+                proven,
+                Note.newBuilder()
+                        .setTaken(sentTo(proven, Piece.class).get(0).getSerial())
+                        .build());
+        NodeId distant = TestPeers.add(peers, "distant", NodeIdentity.CAPABILITIES);
+        TestPeers.setIdle(peers, distant);
+
+        node.onReleased(
+                new Roaming.Released(NAME, Optional.of(new Parcel(NAME, Bytes.EMPTY, List.of())), Optional.empty()));
+        pass(4);
+
+        assertThat(sentTo(distant, Piece.class)).hasSize(1);
+        assertThat(sentTo(proven, Piece.class)).extracting(Piece::getTitle).containsExactly(CLIENT, NAME);
+    }
+
+    @Test
     void shouldCountAWillAtItsNodeAndAtOneStandby() {
         List.of("one", "other").forEach(name -> TestPeers.add(peers, name, NodeIdentity.CAPABILITIES));
         node.onWillChanged(Testament.newBuilder()
