@@ -26,7 +26,7 @@ public final class Placement {
     private final Set<NodeId> superiors = new LinkedHashSet<>();
 
     /** The names of the members of at least that rank which were removed without a drain, and have not returned. */
- private final Set<String> lostEquals = BoundedMap.newSet(MAX_LOST);
+    private final Set<String> lostEquals = BoundedMap.newSet(MAX_LOST);
 
     private boolean hasMetSuperior;
 
@@ -44,13 +44,16 @@ public final class Placement {
 
     void onDown(NodeId member) {
         superiors.remove(member);
-        if (peers.isMember(member) && isStayingEqual(member)) { lostEquals.add(peers.name(member));
+        if (peers.isMember(member) && isStayingEqual(member)) {
+            lostEquals.add(peers.name(member));
         }
     }
 
     /** Whether a node of at least the rank of this one may be cut off or restarting. */
     public boolean missesEqual() {
-        return !lostEquals.isEmpty() || peers.members(Capability.JOBS).stream().anyMatch(member -> isStayingEqual(member) && !peers.isReachable(member));
+        return !lostEquals.isEmpty()
+                || peers.members(Capability.JOBS).stream()
+                        .anyMatch(member -> isStayingEqual(member) && !peers.isReachable(member));
     }
 
     private boolean isStayingEqual(NodeId member) {

@@ -381,7 +381,10 @@ public final class CatchUp {
         }
         List<Notice.Gap> gaps = unreported.take();
         gaps.forEach(gap -> meters.gap(gap.reason()));
-        floorAtGap = floor();
+        if (gaps.stream().anyMatch(gap -> gap.reason() != Loss.UNKNOWN_POSITION)) {
+            // A repetition has that reason, and must not cause the next one.
+            floorAtGap = floor();
+        }
         hasNewPosition = true;
         if (replay != null) {
             replay.onGap();
