@@ -272,7 +272,9 @@ public final class CatchUp {
         if (isNewLoss && !(isLost && cursor.isReported(origin, found.lostSince()))) {
             unreported.add(
                     found.loss().orElseThrow(), origin, after, isLost ? found.through() : found.evictedThrough());
-            cursor.setReported(origin, isLost ? found.through() : 0);
+            // A log that is only out of reach has no end. Its next interruption must begin here, whatever has arrived
+            // on other topics.
+            cursor.setReported(origin, isLost ? Math.max(found.through(), after + 1) : 0);
         } else if (!found.messages().isEmpty()) {
             cursor.setReported(origin, 0);
         }
