@@ -89,13 +89,9 @@ public record ResumeDecision(
         Replayed found = after(position, all);
         long lacking = plans.apply(GapRecovery.REPLAY, found)
                 .settle(isReliable ? Meters.Dropped.SUPERSEDED : Meters.Dropped.QUEUE_FULL);
-        boolean isCounted = isKnown
-                && found.exact()
-                && request.unstated() >= 0
-                && !catchUp.hasLeftHistory()
-                && !(isReliable && catchUp.mayPrecedeGap(position));
+        boolean isCounted = isKnown && found.exact() && request.unstated() >= 0 && !catchUp.hasLeftHistory();
         long missing = isCounted ? lacking + request.unstated() : SubscriptionInfo.UNKNOWN;
-        boolean isSurveyed = isReliable && missing != 0;
+        boolean isSurveyed = isReliable && (missing != 0 || catchUp.mayPrecedeGap(position));
         List<QueuedMessage> history = messages(found)
                 .map(one -> new QueuedMessage(one.envelope(), one.sequence(), Kind.REPLAYED, false, nowNs))
                 .toList();
