@@ -247,14 +247,16 @@ public final class NotePeers {
         find(id).ifPresent(peer -> peer.confirmedNs = OptionalLong.of(nowNs));
     }
 
-    boolean hasConfirmedSince(NodeId id, long sinceNs) {
+    /** Whether a member has lately confirmed a parcel. */
+    boolean isProven(NodeId id) {
+        long sinceNs = clock.nowNs() - PATIENCE_NS;
         return find(id).filter(peer -> peer.confirmedNs.orElse(sinceNs) - sinceNs > 0)
                 .isPresent();
     }
 
     /** Whether a member that can take state has lately confirmed some. */
     public boolean hasProvenHeir() {
-        return hasStandby(member -> hasConfirmedSince(member, clock.nowNs() - PATIENCE_NS));
+        return hasStandby(this::isProven);
     }
 
     /** Whether the greeting for a member has what this node knows about others. */

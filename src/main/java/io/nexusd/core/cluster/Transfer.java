@@ -170,9 +170,7 @@ public final class Transfer<P> {
         if (nowNs - lostNs > STALLED_NS && !cargo.isUrgent()) {
             return members;
         }
-        List<NodeId> proven = members.stream()
-                .filter(member -> peers.hasConfirmedSince(member, nowNs - NotePeers.PATIENCE_NS))
-                .toList();
+        List<NodeId> proven = members.stream().filter(peers::isProven).toList();
         if (!proven.isEmpty()) {
             return proven;
         }

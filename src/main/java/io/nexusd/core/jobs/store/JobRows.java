@@ -89,6 +89,13 @@ final class JobRows {
         }
     }
 
+    /** Writes the row that was reserved for a job, unless that has ended. */
+    void write(Job job) {
+        if (job.isOpen()) {
+            update(job, job.status);
+        }
+    }
+
     void update(Job job, JobStatus status) {
         if (job.row != 0) {
             disk.put(Row.ofJob(Table.JOBS, job.id.group(), job.row, state(status), job.copy()));

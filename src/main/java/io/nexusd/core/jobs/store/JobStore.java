@@ -114,9 +114,7 @@ public final class JobStore {
     }
 
     public void writeRow(Job job) {
-        if (job.isOpen()) {
-            rows.update(job, job.status);
-        }
+        rows.write(job);
     }
 
     /** Gives an unconfirmed job to the workers. */
@@ -315,7 +313,7 @@ public final class JobStore {
         continueAt(job, node, attempt, holdMs);
     }
 
-    /** A job that goes on before its confirmation cannot leave its row for later. */
+    /** An unconfirmed job may have no row yet. It needs one before it is claimed, merged or sent. */
     private void writeIfUnconfirmed(Job job) {
         if (job.state == State.UNCONFIRMED) {
             successions.writeAll();

@@ -46,7 +46,7 @@ final class Successions {
     void write(Exchange exchange) {
         if (unwritten.remove(exchange)) {
             exchange.replaced.forEach(rows::remove);
-            exchange.added.stream().filter(Job::isOpen).forEach(job -> rows.update(job, job.status));
+            exchange.added.forEach(rows::write);
         }
     }
 

@@ -41,6 +41,7 @@ public final class CatchUp {
     /** A member that is new to a resumed subscription may route by an interest without it, if they met within this time. */
     private static final long YOUNG_NS = 10_000_000_000L;
 
+    /** The longest time in which this node writes to a stream that its subscriber has abandoned. */
     private static final long ABANDONED_NS = 40_000_000_000L;
 
     /** More than the clocks of nodes that have met differ by. */
@@ -622,7 +623,7 @@ public final class CatchUp {
         return position.floor() <= floorAtGap;
     }
 
-    /** The same for a subscriber that states none. A stream that it has abandoned does not last longer. */
+    /** The same for a subscriber that states none. */
     boolean hasRecentGap() {
         return floorAtGap >= 0 && floor() - floorAtGap < ABANDONED_NS;
     }
