@@ -310,4 +310,20 @@ class GapSimulationTest {
 
         assertThat(resumed.hasGap()).isTrue();
     }
+
+    @Test
+    void shouldReportAGapForANodeThatHasPublishedAndEndedWhileThisOneWasFrozen() {
+        Simulation sim = new Simulation(1, 2).up();
+        GrpcSubscription subscription = sim.node(0).client().subscribe(awaiting("t"));
+        sim.run(ofSeconds(15));
+        Fault pause = sim.node(0).pause();
+        sim.run(ofSeconds(8));
+        sim.node(1).client().publish("t", "lost");
+        sim.node(1).kill();
+        sim.node(1).start();
+        sim.run(ofSeconds(3));
+        pause.end();
+
+        sim.await("the gap", subscription::hasGap);
+    }
 }

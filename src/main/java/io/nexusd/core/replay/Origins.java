@@ -50,6 +50,9 @@ final class Origins {
     private long forgottenThrough;
     private long tickedNs;
 
+    /** Until then, this node is meeting its members again after it was stopped for long. */
+    private long returningUntilNs;
+
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
     private long settledNs = Long.MAX_VALUE;
 
@@ -58,6 +61,7 @@ final class Origins {
         this.clock = peers.clock();
         this.interruptions = interruptions;
         tickedNs = clock.nowNs();
+        returningUntilNs = tickedNs;
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
@@ -261,6 +265,8 @@ final class Origins {
         Origin member = obtain(id.value());
         member.isRemoved = hasFailed;
         member.isReplaced = reason == RemovalReason.REPLACED;
+        // It has probably removed this node meanwhile, and then announced nothing more.
+        member.isSilent |= hasFailed && wasStopped();
         news.briefings.forget(id);
         if (hasFailed && (member.isSilent || member.isRefused)) {
             news.spread.relay(member, new LinkedHashSet<>());
@@ -345,7 +351,13 @@ final class Origins {
                 }
             }
         }
+        returningUntilNs =
+                nowNs - tickedNs < NotePeers.PATIENCE_NS ? returningUntilNs : nowNs + ReplayLimits.DETECTION_NS;
         tickedNs = nowNs;
+    }
+
+    private boolean wasStopped() {
+        return clock.nowNs() - tickedNs >= NotePeers.PATIENCE_NS || returningUntilNs - clock.nowNs() > 0;
     }
 
     /** Remembers since when messages may be missing, until the origin has had the time to greet this node and to name its topics. */
