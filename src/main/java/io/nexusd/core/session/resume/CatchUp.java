@@ -158,6 +158,7 @@ public final class CatchUp {
     /** Continues at a position. With {@code isSurveyed}, the next replay reads all logs from there, and not only the interrupted ones. */
     public void moveTo(Position position, boolean isSurveyed) {
         cursor = new Cursor(position);
+        journal.onContinued(position);
         state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
         if (position.is(Position.Flag.MESHED)) {
@@ -442,7 +443,11 @@ public final class CatchUp {
 
     private void applyEnds() {
         if (ready.isEmpty() && !ends.isEmpty()) {
-            ends.forEach(cursor::advance);
+            ends.forEach((origin, end) -> {
+                if (cursor.advance(origin, end)) {
+                    journal.onReadThrough(origin, end);
+                }
+            });
             if (completed != null) {
                 // After a restart of all nodes nobody knows these origins, which is no gap then.
                 ends.keySet().stream()

@@ -150,6 +150,20 @@ public final class Journal {
         }
     }
 
+    /** The position moves to the end of what a log had. */
+    public void onReadThrough(String origin, long number) {
+        if (notesPassed) {
+            passed.extend(origin, number);
+        }
+    }
+
+    /** The session continues at a position, which it has had in another process or on another node. */
+    public void onContinued(Position position) {
+        if (notesPassed) {
+            passed.continueAt(position);
+        }
+    }
+
     /** A message is delivered ahead of the position. */
     public void onAnticipated(Envelope message) {
         if (notesPassed) {

@@ -4,11 +4,13 @@ import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.codec.SessionRowCodec.Run;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Position;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -32,18 +34,35 @@ public final class PassedMessages {
 
     /** Adds the next message of an origin. */
     void add(String origin, long number) {
-        Run run = open.get(origin);
+        if (!extend(origin, number)) {
+            open.put(origin, new Run(hash(origin), number, number));
+            onChanged();
+        }
+    }
+
+    /** Lets the growing run of an origin end at a number; false if it has none, or a gap lies between. */
+    boolean extend(String origin, long number) {
         if (!gaps.isEmpty() && number > gaps.getOrDefault(origin, Long.MAX_VALUE)) {
             gaps.remove(origin);
-            if (run != null) {
-                closed.add(run);
-                run = null;
-            }
+            Optional.ofNullable(open.remove(origin)).ifPresent(closed::add);
         }
-        open.put(
-                origin,
-                run == null ? new Run(hash(origin), number, number) : new Run(run.origin(), run.first(), number));
-        onChanged();
+        boolean grows =
+                open.computeIfPresent(origin, (same, run) -> new Run(run.origin(), run.first(), number)) != null;
+        isChanged |= grows;
+        return grows;
+    }
+
+    /** Lets the runs that end at a position grow again, so that a session which moves often needs no more of them. */
+    void continueAt(Position position) {
+        position.numbers().forEach((origin, number) -> {
+            if (!position.reported().containsKey(origin) && !open.containsKey(origin)) {
+                closed.stream()
+                        .filter(run -> run.last() == number && run.origin() == hash(origin))
+                        .min(Comparator.comparingLong(Run::first))
+                        .filter(closed::remove)
+                        .ifPresent(run -> open.put(origin, run));
+            }
+        });
     }
 
     /** Adds a message that says nothing about its neighbours. It takes the place of no other run. */
@@ -63,6 +82,8 @@ public final class PassedMessages {
     void addAll(Bytes encoded) {
         for (Run run : SessionRowCodec.runs(encoded)) {
             if (!covers(run.origin(), run.first(), run.last())) {
+                closed.removeIf(part ->
+                        part.origin() == run.origin() && run.first() <= part.first() && part.last() <= run.last());
                 closed.add(run);
             }
         }

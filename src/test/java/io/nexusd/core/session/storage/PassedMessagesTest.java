@@ -2,7 +2,10 @@ package io.nexusd.core.session.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.model.Position;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,5 +51,33 @@ class PassedMessagesTest {
         assertThat(IntStream.range(0, 14).filter(number -> passed.contains("a", number)))
                 .containsExactly(1, 2, 3, 10, 12);
         assertThat(passed.bytes()).isEqualTo(PassedMessages.MAX_BYTES);
+    }
+
+    @Test
+    void shouldKeepOneRangeForASessionThatMovesWithoutAGap() {
+        PassedMessages moved = passed;
+        for (long number = 1; number < 200; number += 2) {
+            moved.add("a", number);
+            moved.extend("a", number + 1);
+            PassedMessages next = new PassedMessages();
+            next.addAll(moved.encode());
+            next.continueAt(new Position(0, "home", 0, Map.of("a", number + 1), Map.of(), Set.of()));
+            moved = next;
+        }
+
+        assertThat(moved.bytes()).isEqualTo(80);
+        assertThat(moved.contains("a", 1)).isTrue();
+    }
+
+    @Test
+    void shouldNotContinueARangeAcrossAReportedGap() {
+        passed.add("a", 1);
+        PassedMessages next = new PassedMessages();
+        next.addAll(passed.encode());
+        next.continueAt(new Position(0, "home", 0, Map.of("a", 1L), Map.of("a", 5L), Set.of()));
+        next.add("a", 9);
+
+        assertThat(IntStream.range(0, 11).filter(number -> next.contains("a", number)))
+                .containsExactly(1, 9);
     }
 }
