@@ -72,7 +72,7 @@ final class Causes {
 
     /** A retained message is confirmed from one disk. That one was destroyed, and this daemon ended before its own commit. */
     private boolean hasMissedTheCommit(Daemon last, Publication message) {
-        return (last.endNs - message.answeredNs < IN_TRANSIT_NS || !reach.hasSaved(last))
+        return (reach.lastRanNs(last) - message.answeredNs < IN_TRANSIT_NS || !reach.hasSaved(last))
                 && daemons.stream()
                         .anyMatch(other -> other.hasDisk
                                 && !other.keepsDisk()

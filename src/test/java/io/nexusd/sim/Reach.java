@@ -77,6 +77,17 @@ final class Reach {
         return arrivalNs;
     }
 
+    /** The end of a daemon, or the start of the freeze in which it ended. */
+    long lastRanNs(Daemon ended) {
+        return timeline.spans().stream()
+                .filter(span -> span.kind == Kind.PAUSE
+                        && span.touches(ended.ip)
+                        && span.fromNs >= ended.startNs
+                        && span.toNs >= ended.endNs)
+                .mapToLong(span -> span.fromNs)
+                .reduce(ended.endNs, Math::min);
+    }
+
     /** Whether a daemon has ended with its state on a disk that worked and still exists. */
     boolean hasSaved(Daemon ended) {
         return ended.keepsDisk()
