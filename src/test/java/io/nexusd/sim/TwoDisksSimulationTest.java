@@ -407,4 +407,26 @@ class TwoDisksSimulationTest {
         awaitTwoCopies(1, 150);
         assertThat(desk(1).take("w", "j/#")).containsExactlyInAnyOrderElementsOf(ids);
     }
+
+    @Test
+    void shouldKeepTheOrderWhenAServerThatRanAloneStartsAMomentAfterTheFormerHolder() {
+        mesh(1, 3).up();
+        List<String> done = put(1, 1, 2, ORDER_KEY, "k");
+        assertThat(desk(1).take("w", "j/#")).isEqualTo(done);
+        sim.node(0).kill().loseDisk();
+        sim.node(2).kill();
+        sim.run(ofSeconds(20));
+        sim.node(1).stop();
+        sim.up(0).run(ofSeconds(6));
+        List<String> ordered = put(0, 3, 1, ORDER_KEY, "k");
+        sim.node(0).stop();
+
+        sim.node(2).start();
+        sim.node(1).start();
+        sim.after(ofMillis(1500), sim.node(0)::start);
+        sim.run(ofSeconds(1));
+        ordered.addAll(put(1, 1, 2, ORDER_KEY, "k"));
+
+        assertThat(desk(1).take("w", "j/#")).isEqualTo(ordered);
+    }
 }

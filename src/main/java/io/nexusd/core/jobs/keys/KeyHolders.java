@@ -71,6 +71,9 @@ public final class KeyHolders {
         /** The member that has the data directory of an ended process. A failing disk may not have recorded that process itself. */
         Optional<NodeId> successor(NodeId process);
 
+        /** Whether a data directory may appear in a moment. */
+        boolean expectsDirectory();
+
         /** The processes whose data directories are not waited for. */
         List<String> dismissed();
 
@@ -307,7 +310,8 @@ public final class KeyHolders {
         if (isNeeded
                 && claim.poll == 0
                 && claim.nextInquiryNs - peers.clock().nowNs() <= 0
-                && (peers.joining().isSettled(true) || peers.joining().isLeftAlone())) {
+                && (peers.joining().isSettled(true) || peers.joining().isLeftAlone())
+                && !keys.expectsDirectory()) {
             inquire(claim);
         }
         return !isNeeded;

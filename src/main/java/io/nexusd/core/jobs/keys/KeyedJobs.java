@@ -143,6 +143,11 @@ public final class KeyedJobs {
         }
 
         @Override
+        public boolean expectsDirectory() {
+            return volumes.mayBeStarting();
+        }
+
+        @Override
         public List<String> dismissed() {
             return volumes.dismissed().toList();
         }

@@ -276,6 +276,11 @@ public final class JobVolumes implements Replication.Volumes {
                         .anyMatch(volume -> peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS);
     }
 
+    /** Whether this node has just started, and a server with keys of its own may be about to do so. */
+    public boolean mayBeStarting() {
+        return volumes.mayBeStarting();
+    }
+
     /** Whether stored jobs may be loaded. Another volume may have run them while this one was away. */
     public boolean mayLoad(RunId run) {
 

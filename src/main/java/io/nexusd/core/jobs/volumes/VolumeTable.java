@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * that is missing: not if it has run later than this one, because it may have finished jobs meanwhile. Does no I/O. Not thread-safe.
  */
 final class VolumeTable {
-    /** Nodes that end within this time have ended together. */
+    /** Nodes that end or start within this time do so together. */
     private static final long TOGETHER_NS = 2_000_000_000L;
 
     private static final int MAX_EARLIER = 8;
@@ -244,7 +244,16 @@ final class VolumeTable {
         return all().stream().filter(volume -> volume.wasRunning && !volume.wasSeen && !volume.row.getReplaced());
     }
 
-    /** Those of them that have run later than this one, and may have taken its jobs over. */
+    /** Whether a volume may be starting together with this one. Even one that had ended before may have run alone since. */
+    boolean mayBeStarting() {
+        return all().stream()
+                .anyMatch(volume -> !volume.wasSeen
+                        && !volume.row.getReplaced()
+                        && !volume.row.getGivenUp()
+                        && peers.clock().nowNs() - volume.awaySinceNs < TOGETHER_NS);
+    }
+
+    /** The missing ones that have run later than this one, and may have taken its jobs over. */
     Stream<Volume> missingAhead() {
         return missing().filter(volume -> volume.row.getAhead());
     }

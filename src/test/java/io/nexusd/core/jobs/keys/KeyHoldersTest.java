@@ -43,6 +43,11 @@ class KeyHoldersTest extends JobFixture {
         private final Set<String> receivers = new HashSet<>();
 
         @Override
+        public boolean expectsDirectory() {
+            return false;
+        }
+
+        @Override
         public boolean has(String group) {
             return has;
         }
