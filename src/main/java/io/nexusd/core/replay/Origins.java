@@ -265,8 +265,8 @@ final class Origins {
         Origin member = obtain(id.value());
         member.isRemoved = hasFailed;
         member.isReplaced = reason == RemovalReason.REPLACED;
-        // It has probably removed this node meanwhile, and then announced nothing more.
-        member.isSilent |= hasFailed && wasStopped();
+        // It has probably removed this node meanwhile. In a sparse mesh, its other neighbours have its last topics.
+member.isSilent |= hasFailed && wasStopped() && !peers.isSparse();
         news.briefings.forget(id);
         if (hasFailed && (member.isSilent || member.isRefused)) {
             news.spread.relay(member, new LinkedHashSet<>());
