@@ -266,7 +266,7 @@ final class Origins {
         member.isRemoved = hasFailed;
         member.isReplaced = reason == RemovalReason.REPLACED;
         // It has probably removed this node meanwhile. In a sparse mesh, its other neighbours have its last topics.
-member.isSilent |= hasFailed && wasStopped() && !peers.isSparse();
+        member.isSilent |= hasFailed && wasStopped() && !peers.isSparse();
         news.briefings.forget(id);
         if (hasFailed && (member.isSilent || member.isRefused)) {
             news.spread.relay(member, new LinkedHashSet<>());
@@ -366,8 +366,9 @@ member.isSilent |= hasFailed && wasStopped() && !peers.isSparse();
         if (origin.isOlder || !peers.isReachable(id) || peers.isOnDemand(id)) {
             origin.heardNs = clock.nowNs();
         }
-        // A member that cannot dial this node still answers on the link from here, but its messages and notes stay
-        // away.
+        // A report of its silence may have arrived after it was heard again.
+        origin.isSilent &= !peers.isReachable(id);
+        // A member that cannot dial this node still answers on the link from here, but sends no notes.
         long unheardNs = clock.nowNs() - origin.heardNs;
         long awayNs = Math.max(
                 sinceTickNs, unheardNs > ClockReadings.INTERVAL_NS + ReplayLimits.DETECTION_NS ? unheardNs : 0);

@@ -1,0 +1,40 @@
+package io.nexusd.core.replay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Recovery.Interrupted;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Rank;
+import io.nexusd.model.RemovalReason;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OriginsTest {
+    private static final long SECOND_NS = 1_000_000_000L;
+
+    private final List<Interrupted> interruptions = new ArrayList<>();
+
+    @ParameterizedTest(name = "in reach since: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldReportAllTopicsOfASilentNodeUnlessItWasInReachSince(boolean wasInReach) {
+        NotePeers peers = new NotePeers(new NodeId("self"), new MeshClock(() -> 0, SECOND_NS), (to, note) -> {});
+        TestPeers.setNeighbours(peers);
+        NodeId member = TestPeers.add(peers, "member", Rank.SERVER);
+        Origins origins = new Origins(peers, interruptions::add);
+        origins.onUp(peers.identity(member).orElseThrow());
+        origins.get(member.value()).topics.add("news", 1);
+        origins.get(member.value()).isSilent = true;
+        if (wasInReach) {
+            origins.tick(new ReplayLimits(1 << 20, 0, 30 * SECOND_NS));
+        }
+
+        origins.onDown(member, RemovalReason.REPLACED);
+
+        assertThat(interruptions).extracting(Interrupted::topics).containsExactly(List.of(wasInReach ? "news" : "#"));
+    }
+}
