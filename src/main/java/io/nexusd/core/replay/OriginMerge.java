@@ -88,6 +88,9 @@ final class OriginMerge {
         }
         if (isRelayed && !isNew) {
             isNews |= mergeEnd(origin, fact);
+        } else if (fact.getRefused() && !fact.getSilent()) {
+            // The sender has heard it to its end, and so knows all its topics.
+            origin.isSilent = false;
         }
         if (isNew && isGreeting && mayBeCutOff(fact)) {
             peers.joining().onCutOff();

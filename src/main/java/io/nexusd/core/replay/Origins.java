@@ -50,9 +50,6 @@ final class Origins {
     private long forgottenThrough;
     private long tickedNs;
 
-    /** Until then, this node is meeting its members again after it was stopped for long. */
-    private long returningUntilNs;
-
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
     private long settledNs = Long.MAX_VALUE;
 
@@ -61,7 +58,7 @@ final class Origins {
         this.clock = peers.clock();
         this.interruptions = interruptions;
         tickedNs = clock.nowNs();
-        returningUntilNs = tickedNs;
+
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
@@ -265,8 +262,7 @@ final class Origins {
         Origin member = obtain(id.value());
         member.isRemoved = hasFailed;
         member.isReplaced = reason == RemovalReason.REPLACED;
-        // It has probably removed this node meanwhile. In a sparse mesh, its other neighbours have its last topics.
-        member.isSilent |= hasFailed && wasStopped() && !peers.isSparse();
+        member.isSilent |= hasFailed && mayHaveRemovedThisNode(member);
         news.briefings.forget(id);
         if (hasFailed && (member.isSilent || member.isRefused)) {
             news.spread.relay(member, new LinkedHashSet<>());
@@ -351,13 +347,16 @@ final class Origins {
                 }
             }
         }
-        returningUntilNs =
-                nowNs - tickedNs < NotePeers.PATIENCE_NS ? returningUntilNs : nowNs + ReplayLimits.DETECTION_NS;
+
         tickedNs = nowNs;
     }
 
-    private boolean wasStopped() {
-        return clock.nowNs() - tickedNs >= NotePeers.PATIENCE_NS || returningUntilNs - clock.nowNs() > 0;
+    /** A member announces nothing more to a node that was stopped for long. In a sparse mesh, it has other neighbours. */
+    private boolean mayHaveRemovedThisNode(Origin origin) {
+        return clock.nowNs() - tickedNs >= NotePeers.PATIENCE_NS
+                && !origin.isRefused
+                && !peers.isSparse()
+                && peers.isMember(new NodeId(origin.id));
     }
 
     /** Remembers since when messages may be missing, until the origin has had the time to greet this node and to name its topics. */
@@ -367,7 +366,7 @@ final class Origins {
             origin.heardNs = clock.nowNs();
         }
         // A report of its silence may have arrived after it was heard again.
-        origin.isSilent &= !peers.isReachable(id);
+        origin.isSilent = (origin.isSilent && !peers.isReachable(id)) || mayHaveRemovedThisNode(origin);
         // A member that cannot dial this node still answers on the link from here, but sends no notes.
         long unheardNs = clock.nowNs() - origin.heardNs;
         long awayNs = Math.max(

@@ -282,7 +282,8 @@ public final class ReplayNode {
     /** A member has become silent, or was heard again. */
     public void onSuspected(NodeId id, boolean isSuspected) {
         Optional.ofNullable(origins.get(id.value()))
-                .ifPresent(origin -> origin.isSilent = isSuspected && peers.isLinked(id) && !hasLeft);
+                .ifPresent(origin ->
+                        origin.isSilent = isSuspected && (origin.isSilent || (peers.isLinked(id) && !hasLeft)));
     }
 
     /** This node has left the mesh. It no longer learns that a link has closed, so it cannot tell a killed member from a silent one. */
