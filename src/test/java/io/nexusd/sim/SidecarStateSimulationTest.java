@@ -334,15 +334,18 @@ class SidecarStateSimulationTest {
         sim.publisher(2).publish("t/a", 1).retain("state").awaitConfirmed();
     }
 
-    @Test
-    void shouldStoreSessionsAgainSoonAfterTheDisksHaveRecovered() {
+    @ParameterizedTest(name = "failing after {0} ms")
+    @ValueSource(ints = {0, 250, 500, 750})
+    void shouldStoreSessionsAgainSoonAfterTheDisksHaveRecovered(int afterMs) {
         Simulation sim = mesh().up();
         Visits visits = halfDone(sim);
+        sim.run(ofMillis(afterMs));
         sim.select(0, 1).forEach(server -> server.disk().setFailing(true));
         sim.publisher(2).publish("t/a", 1).awaitAnswers();
         sim.run(ofSeconds(1));
         sim.select(0, 1).forEach(server -> server.disk().setFailing(false));
-        sim.run(ofSeconds(3));
+        sim.await("the next commit", () -> sim.node(0).log().stream().anyMatch(line -> line.contains("works again")));
+        sim.run(ofMillis(200));
 
         assertThat(sim.mqtt(2).connect("new").connectReturnCode()).isEqualTo(MqttConnectReturnCode.CONNECTION_ACCEPTED);
         assertThat(visits.come(2).leave().ofDevice).containsAll(numbers(0, 10));

@@ -245,7 +245,8 @@ final class KeptSessions {
 
     /** Takes over from the holders that have ended; returns whether a decision waits for time to pass. */
     boolean advance() {
-        boolean waits = false;
+        inviteDeclined();
+        boolean waits = !awaitingDisk.isEmpty();
         for (NodeId holder : List.copyOf(replicas.keySet())) {
             Replica replica = replicas.get(holder);
             if (!replica.isOrphaned && hasEnded(holder, replica)) {
@@ -306,10 +307,16 @@ final class KeptSessions {
         }
     }
 
-    /** To be called about once a second. Repeats the commits of takeovers that have failed, and invites the declined holders. */
+    /** To be called about once a second. Repeats the commits of takeovers that have failed. */
     void tick() {
         if (!disk.isFailing()) {
             replicas.values().forEach(replica -> replica.isOrphaned = false);
+        }
+    }
+
+    /** A holder may be draining, and have little time left. */
+    private void inviteDeclined() {
+        if (!disk.isFailing() && !awaitingDisk.isEmpty()) {
             // Earlier releases ignore a verdict with this serial.
             Verdict vacancy = Verdict.newBuilder()
                     .setSerial(Long.MAX_VALUE)
