@@ -112,7 +112,7 @@ class GapSimulationTest {
         cut.last(ofSeconds(100));
 
         sim.check();
-        assertThat(subscriber.gaps()).singleElement().asString().contains("evicted");
+        assertThat(subscriber.gaps()).singleElement().asString().contains("node_lost");
     }
 
     @Test
@@ -325,5 +325,21 @@ class GapSimulationTest {
         pause.end();
 
         sim.await("the gap", subscription::hasGap);
+    }
+
+    @Test
+    void shouldReportAGapWhileTwoServersReachOnlyAThird() {
+        Simulation sim = new Simulation(1, 3);
+        sim.cut(sim.select(1), sim.select(2));
+        sim.nodes().forEach(SimNode::start);
+        sim.run(ofSeconds(100));
+        Subscriber subscriber = sim.subscriber("news", 2);
+        Subscriber other = sim.subscriber("other", 2);
+        sim.publisher(1).publish("news", 3).awaitConfirmed();
+
+        sim.await("a gap", ofSeconds(50), () -> !subscriber.gaps().isEmpty());
+        assertThat(other.gaps()).isEmpty();
+        assertThat(sim.node(0).metric("nexusd_mesh_unreachable", "from", "n1", "to", "n2"))
+                .isOne();
     }
 }

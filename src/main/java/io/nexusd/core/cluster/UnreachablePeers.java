@@ -72,13 +72,13 @@ public final class UnreachablePeers implements NoteExchange.Protocol {
 
     @Override
     public void onNote(NodeId from, Note note) {
-        if (note.hasContacts() && peers.placement().isAbove(from)) {
+        if (note.hasContacts() && mayRelay(from)) {
             contactsByServer.put(from, NodeId.all(note.getContacts().getNodesList()));
         } else if (note.hasUnreachable()) {
             Unreachable report = note.getUnreachable();
             if (!report.getTo().equals(peers.self().value())) {
                 forward(from, new NodeId(report.getTo()), report);
-            } else if (peers.placement().isAbove(from) && !report.getFrom().isEmpty()) {
+            } else if (mayRelay(from) && !report.getFrom().isEmpty()) {
                 onReport(new NodeId(report.getFrom()), report);
             }
         }
@@ -104,8 +104,15 @@ public final class UnreachablePeers implements NoteExchange.Protocol {
         }
     }
 
+    /** Whether a member is a server of at least the rank of this node. */
+    private boolean mayRelay(NodeId member) {
+        return peers.has(member, Capability.KEEPER)
+                && !peers.placement().isSidecar(member)
+                && !peers.placement().isBelow(member);
+    }
+
     private boolean isServed(NodeId member) {
-        return peers.placement().isBelow(member) && peers.isReachable(member) && !peers.isDraining(member);
+        return !peers.placement().isAbove(member) && peers.isReachable(member) && !peers.isDraining(member);
     }
 
     private void onReport(NodeId other, Unreachable report) {
@@ -155,7 +162,7 @@ public final class UnreachablePeers implements NoteExchange.Protocol {
         if (!peers.placement().isSidecar(peers.self())) {
             announce();
         }
-        if (peers.placement().isOutranked()) {
+        if (peers.placement().isOutranked() || !peers.isSparse()) {
             findMissing();
             Set<NodeId> due = new LinkedHashSet<>();
             missingSinceNs.keySet().stream()
@@ -217,7 +224,7 @@ public final class UnreachablePeers implements NoteExchange.Protocol {
                 .setAnswer(!isOverdue(other))
                 .putAllPublished(node.published())
                 .addAllInterest(limited(node.interest()));
-        peers.standby(server -> peers.placement().isKeeper(server)
+        peers.standby(server -> mayRelay(server)
                         && (peers.isSparse()
                                 || contactsByServer
                                         .getOrDefault(server, List.of())

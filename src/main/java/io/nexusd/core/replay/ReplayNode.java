@@ -159,9 +159,9 @@ public final class ReplayNode {
     /** A running origin has stated its {@link #lastNumbers} through a server, because it has had no link to this node for some time. */
     public void onBlocked(NodeId id, Map<String, Long> published, long ageNs) {
         Origin known = origins.get(id.value());
-        // A link that has worked may be interrupted for as long as any other before that is a gap.
+        // Sidecars that have never met are probably closed to each other. Any other link may be interrupted for a time.
         boolean isStranger = !peers.isMember(id) && (known == null || !known.isRemoved);
-        if (isStranger || ageNs >= limits.lingerNs()) {
+        if ((isStranger && peers.placement().isOutranked()) || ageNs >= limits.lingerNs()) {
             origins.onBlocked(id, published);
         }
     }

@@ -271,7 +271,7 @@ public final class CatchUp {
             completed = completed == null ? new HashSet<>() : completed;
             completed.add(origin);
         }
-        if (isNewLoss && !(isLost && cursor.isReported(origin, found.lostSince()))) {
+        if (isNewLoss && !cursor.isReported(origin, isLost ? found.lostSince() : found.evictedThrough())) {
             unreported.add(
                     found.loss().orElseThrow(), origin, after, isLost ? found.through() : found.evictedThrough());
             // A log that is only out of reach has no end. Its next interruption must begin here, whatever has arrived
