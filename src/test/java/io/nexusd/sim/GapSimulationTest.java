@@ -342,4 +342,25 @@ class GapSimulationTest {
         assertThat(sim.node(0).metric("nexusd_mesh_unreachable", "from", "n1", "to", "n2"))
                 .isOne();
     }
+
+    @Test
+    void shouldRecoverFromAStrangerWithAnEarlierClockWhoseMessagesArriveBeforeItsLogIsInReach() {
+        Simulation sim = new Simulation(1, 2).up(0);
+        sim.node(0).stepWallClock(ofMinutes(20));
+        sim.node(0).kill();
+        Fault cut = sim.isolate(0);
+        Fault oneWay = sim.blockDials(sim.select(0), sim.select(1));
+        sim.nodes().forEach(SimNode::start);
+        sim.run(ofSeconds(6));
+        Subscriber subscriber = sim.subscriber("m", 0);
+        sim.run(ofSeconds(1));
+        Publisher publisher = sim.publisher(1).publish("m", 3).awaitConfirmed();
+        cut.end();
+        sim.run(ofSeconds(10));
+        publisher.publish("m", 3).awaitConfirmed();
+        oneWay.last(ofSeconds(2));
+
+        sim.checkNothingLost();
+        assertThat(subscriber.messages()).hasSize(6);
+    }
 }

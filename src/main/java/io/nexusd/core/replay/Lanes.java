@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -156,10 +157,12 @@ public final class Lanes {
         return lane != null && lane.state == State.BEHIND && lane.through < message.number();
     }
 
-    /** Whether a live message would overtake earlier ones of its origin. The lane reads it later. */
-    public boolean isPremature(Envelope message) {
-        Lane lane = lanes.isEmpty() ? null : lanes.get(message.source());
-        return lane != null && lane.state == State.AWAY && message.number() > lane.through;
+    /** Whether a live message would overtake earlier ones of its origin. The lane reads it later, even below its start if that {@code isByAge}. */
+    public boolean isPremature(Envelope message, BiPredicate<String, Long> isByAge) {
+        Lane lane = lanes.get(message.source());
+        return lane != null
+                && lane.state == State.AWAY
+                && (message.number() > lane.through || isByAge.test(lane.origin, lane.through));
     }
 
     /** Keeps a premature message in case its log is lost, unless the lane has {@code maxBytes} of them. */

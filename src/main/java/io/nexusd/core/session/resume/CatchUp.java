@@ -237,9 +237,15 @@ public final class CatchUp {
     }
 
     private void read(String origin, long after, long awayNs, Consumer<Found> reply) {
-        boolean isFromStart = cursor.isStart(origin, after) && (cursor.floor() == begunAt || lanes.isStranger(origin));
+
         outlet.read(
-                new Read(origin, options.filters(), after, outlet.pageBytes(lanes.size()), awayNs, isFromStart),
+                new Read(
+                        origin,
+                        options.filters(),
+                        after,
+                        outlet.pageBytes(lanes.size()),
+                        awayNs,
+                        isFromStart(origin, after)),
                 found -> {
                     // Unless it repeats the question, such an answer ends at the clock of the origin.
                     boolean hasClock = found.progress() == Progress.LIVE && found.through() != after;
@@ -256,6 +262,11 @@ public final class CatchUp {
                     }
                     reply.accept(found);
                 });
+    }
+
+    /** Whether a log is read by the age of the subscription, because its origin may have had another clock. */
+    private boolean isFromStart(String origin, long after) {
+        return cursor.isStart(origin, after) && (cursor.floor() == begunAt || lanes.isStranger(origin));
     }
 
     private void onFound(String origin, long after, Found found, boolean isNewLoss) {
@@ -495,7 +506,7 @@ public final class CatchUp {
 
     /** Whether a message is left to a log that is out of reach. A stored one is not, because that log may never return. */
     private boolean awaitsLog(Envelope message) {
-        if (!lanes.isPremature(message)) {
+        if (lanes.isEmpty() || !lanes.isPremature(message, this::isFromStart)) {
             return false;
         }
         if (message.number() > storedThrough || anticipates(message)) {
