@@ -429,4 +429,19 @@ class TwoDisksSimulationTest {
 
         assertThat(desk(1).take("w", "j/#")).isEqualTo(ordered);
     }
+
+    @Test
+    void shouldNotBringBackAJobThatWasDeletedBeforeItWasLoaded() {
+        mesh(1, 2).set("jobs.backlog-bytes", 1_000_000).up();
+        List<String> ids = put(0, 150, 2);
+        sim.nodes().forEach(SimNode::vanish);
+        sim.set("jobs.backlog-bytes", 100_000).node(0).disk().setLatency(ofMillis(200));
+        sim.up();
+        desk(0).act("DeleteJobs", ChangeJobsRequest.newBuilder().setGroup("w").addIds(ids.remove(149)));
+
+        lose(0);
+        sim.run(ofSeconds(15));
+
+        assertThat(desk(1).take("w", "j/#")).hasSameSizeAs(ids).containsAll(ids);
+    }
 }

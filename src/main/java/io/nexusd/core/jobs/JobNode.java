@@ -629,6 +629,7 @@ public final class JobNode {
                 + adoption.twinBytes()
                 + handover.bytes()
                 + paging.bytes()
+                + replication.bytes()
                 + pauses.bytes()
                 + pollers.bytes()
                 + leaseCalls.bytes()

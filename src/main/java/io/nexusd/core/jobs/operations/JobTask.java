@@ -14,6 +14,7 @@ import io.nexusd.core.jobs.store.RowVisitor;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillStamp;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
@@ -57,6 +58,9 @@ final class JobTask implements RowVisitor {
     private final JobProgress.Builder progress = JobProgress.newBuilder();
     private final Set<Job> inMemory = new LinkedHashSet<>();
     private final Deque<RunId> onDisk = new ArrayDeque<>();
+
+    /** The jobs that were taken from the present page, and that an earlier process had in memory. */
+    private final List<JobId> takenFound = new ArrayList<>();
 
     /** Later jobs are left alone, also those that this task has made. */
     private final long lastNumber;
@@ -386,7 +390,11 @@ final class JobTask implements RowVisitor {
         boolean mayKeyBeBusy = onDisk.element().table() == Table.JOBS
                 && state != JobState.STATE_FAILED
                 && OrderKey.of(job.message()) != null;
-        return !isQuery() && change(job, state, true, mayKeyBeBusy);
+        boolean isTaken = !isQuery() && change(job, state, true, mayKeyBeBusy);
+        if (isTaken && onDisk.element().table() == Table.JOBS) {
+            takenFound.add(job.id());
+        }
+        return isTaken;
     }
 
     /** Most lists need only the first rows. */
@@ -406,6 +414,8 @@ final class JobTask implements RowVisitor {
     public void onPage(long lastRow) {
         progressNs = peers.clock().nowNs();
         changes.flush();
+        store.withdrawReplicas(takenFound);
+        takenFound.clear();
         store.confirmPending();
         if (isQuery() || lastRow < 0) {
             endPage(lastRow);

@@ -143,6 +143,9 @@ public final class Replication implements Replicator, Standby.Source {
     @Override
     public void onAdded(Replica added) {
         isUsed |= !(added instanceof Replica.Barrier);
+        if (added instanceof Job job) {
+            coverage.onAdded(job.id);
+        }
         enqueue(added);
         if (!hasOptions && hasOptions(added)) {
             hasOptions = true;
@@ -202,6 +205,15 @@ public final class Replication implements Replicator, Standby.Source {
             changes.add(new JobOutcome(job.id, Result.DONE));
         }
         former.onRemoved(job.id, job.serial <= everSentSerial);
+        if (store.get().isRestoring() && !store.get().hasWritten(job)) {
+            coverage.onWithdrawn(job.id);
+        }
+    }
+
+    @Override
+    public void onWithdrawn(JobId job) {
+        coverage.onWithdrawn(job);
+        onAdded(new Replica.Replaced(job));
     }
 
     @Override
@@ -421,6 +433,7 @@ public final class Replication implements Replicator, Standby.Source {
             // The standby deletes its replicas of these jobs once they have left the memory.
             former.stowing().forEach(spilled::repeat);
             unsent.addAll(spilled.takeWaiting());
+            coverage.withdrawn().map(Replica.Replaced::new).forEach(unsent::add);
             queued += unsent.size();
             initial = queued;
         }
@@ -516,6 +529,9 @@ public final class Replication implements Replicator, Standby.Source {
             // Its answer says whether its disk has recovered.
             enqueue(new Replica.Barrier());
         }
+        if (isStored() && !store.get().isRestoring()) {
+            coverage.forgetWithdrawn();
+        }
         Collection<Job> jobs = store.get().all();
         standby.reconsider();
         if (standby.exists()
@@ -525,6 +541,10 @@ public final class Replication implements Replicator, Standby.Source {
                         <= Standby.NOTE_BYTES) {
             standby.rebalance();
         }
+    }
+
+    public long bytes() {
+        return coverage.bytes();
     }
 
     public Standby standby() {

@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.SpillRow;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
@@ -10,15 +11,23 @@ import io.nexusd.proto.notes.Wire.Copy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Tells a standby which stored rows its copies stand for, so that these do not run again after a takeover. Not thread-safe. */
 final class RowCoverage {
+    private static final int MAX_WITHDRAWN = 32_768;
+    private static final int WITHDRAWN_BYTES = 96;
+
     /** The standby has all rows up to this one when it has this many of the queued jobs. */
     private record Mark(long queued, long row) {}
 
     /** The rows from which unsent jobs were loaded. */
     private final Map<JobId, Wire.LoadedRow.Builder> loaded = new HashMap<>();
+
+    /** The removed jobs of earlier processes. A standby keeps their old replicas until it has newer ones of all jobs. */
+    private final Set<JobId> withdrawn = BoundedMap.newSet(MAX_WITHDRAWN);
 
     private final Takeovers takeovers;
 
@@ -46,6 +55,29 @@ final class RowCoverage {
 
     boolean hasUnsent() {
         return sentTakeovers != takeovers.revision();
+    }
+
+    void onWithdrawn(JobId job) {
+        withdrawn.add(job);
+    }
+
+    /** A job may return from the spill or from another owner. */
+    void onAdded(JobId job) {
+        if (!withdrawn.isEmpty()) {
+            withdrawn.remove(job);
+        }
+    }
+
+    Stream<JobId> withdrawn() {
+        return withdrawn.stream();
+    }
+
+    void forgetWithdrawn() {
+        withdrawn.clear();
+    }
+
+    long bytes() {
+        return (long) WITHDRAWN_BYTES * withdrawn.size();
     }
 
     void onLoaded(JobId job, SpillRow row, long stamp) {

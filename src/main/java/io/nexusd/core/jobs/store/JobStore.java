@@ -502,6 +502,11 @@ public final class JobStore {
         });
     }
 
+    /** Tells the standby of jobs that were removed before they were loaded. It may have their replicas from an earlier process. */
+    public void withdrawReplicas(List<JobId> unloaded) {
+        unloaded.forEach(replicator::onWithdrawn);
+    }
+
     /** Whether a worker may have got a job that an earlier process had in memory. */
     private boolean mayHaveStarted(JobCopy stored) {
         return !stored.status().isFailed() && isInDoubt(stored.group());

@@ -41,6 +41,9 @@ public interface Replicator {
     /** Jobs that were added are about to take the place of others with the same messages. */
     default void onReplaced(List<Job> replaced, List<Job> successors) {}
 
+    /** A job of an earlier process was removed before it was loaded. */
+    default void onWithdrawn(JobId job) {}
+
     /** Jobs have left the memory, so a standby that has declined them may have room now. */
     default void onShrunk() {}
 

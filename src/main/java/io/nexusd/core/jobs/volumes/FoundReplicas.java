@@ -151,10 +151,12 @@ final class FoundReplicas {
     void onCopy(Wire.Copy note) {
         if (!byKey.isEmpty()
                 && byKey.values().stream().anyMatch(head -> head.getVolume().equals(note.getVolume()))) {
-            JobCodec.decodeOutcomes(note.getOutcomesList(), 0).stream()
-                    .filter(outcome -> outcome.result() == JobOutcome.Result.DONE
-                            && outcome.job().number() < startedAt)
-                    .forEach(outcome -> removed.add(new Removed(note.getVolume(), outcome.job())));
+            Stream<JobId> done = JobCodec.decodeOutcomes(note.getOutcomesList(), 0).stream()
+                    .filter(outcome -> outcome.result() == JobOutcome.Result.DONE)
+                    .map(JobOutcome::job);
+            Stream.concat(done, JobCodec.decodeIds(note.getReplacedList()).stream())
+                    .filter(job -> job.number() < startedAt)
+                    .forEach(job -> removed.add(new Removed(note.getVolume(), job)));
         }
     }
 
