@@ -243,6 +243,10 @@ public final class JobStore {
             // It was on disk only, and has also been taken over from a node that had got it earlier.
             effects.superseded();
             rows.remove(copy.group(), row);
+            if (row == 0 && !hasWritten(known)) {
+                // A node that has taken the old row over may have given the job back into the spill.
+                rows.store(known);
+            }
             return known;
         }
         Job job = table.add(

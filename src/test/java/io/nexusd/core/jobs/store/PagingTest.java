@@ -406,4 +406,18 @@ class PagingTest extends JobFixture {
         assertThat(load()).containsExactly(jobs.get(1).id());
         assertThat(store.spilled()).isZero();
     }
+
+    @Test
+    void shouldKeepAFoundJobThatItsTakerHasGivenBackIntoTheSpill() {
+        findRows(1);
+        JobId found = load().get(0);
+        store.admitSpilled(store.get(found).copy());
+        disk.answer();
+        load();
+
+        paging.dropTaken(1, 0, List.of());
+
+        assertThat(load()).containsExactly(found);
+        assertThat(disk.rows(Table.JOBS)).hasSize(1);
+    }
 }
