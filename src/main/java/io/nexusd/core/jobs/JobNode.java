@@ -495,6 +495,7 @@ public final class JobNode {
         grants.setThawing(freezes.isThawing());
         adoption.setThawing(freezes.isThawing());
         operations.setThawing(freezes.isThawing());
+        submitted.setThawing(freezes.isThawing());
     }
 
     /** Whether this node knows which jobs of a run other nodes have taken while it was away. */

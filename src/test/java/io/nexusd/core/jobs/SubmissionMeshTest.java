@@ -467,4 +467,18 @@ class SubmissionMeshTest {
         assertThat(sidecar.await(answer).copies().isJob()).isTrue();
         assertThat(mesh.open()).isZero();
     }
+
+    @Test
+    void shouldNotTakeASubmissionThatHasWaitedThroughAFreeze() {
+        owner.isFrozen = true;
+        List<Acceptance> answer = sidecar.submit("j/1");
+        List.of(sidecar, standby).forEach(other -> other.lose(owner));
+        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
+        assertThat(standby.work()).hasSize(1);
+        mesh.pass(10 * SECOND);
+
+        owner.thaw();
+
+        assertThat(mesh.open()).isZero();
+    }
 }

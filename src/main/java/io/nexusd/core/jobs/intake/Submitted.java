@@ -69,6 +69,8 @@ public final class Submitted {
     /** By the group of their ids, the notes whose jobs may still be withdrawn. */
     private final Map<String, List<Decision>> open = new HashMap<>();
 
+    private boolean isThawing;
+
     public Submitted(
             JobParts parts,
             Admissions admissions,
@@ -91,6 +93,10 @@ public final class Submitted {
         return Verdict.newBuilder().setKind(kind).setText(text).build();
     }
 
+    public void setThawing(boolean lasts) {
+        isThawing = lasts;
+    }
+
     /** Whether jobs with an id or key under a name wait for their confirmation. */
     public boolean isBusy(String name) {
         return open.containsKey(name);
@@ -100,7 +106,8 @@ public final class Submitted {
     public void take(NodeId origin, KeyNote note, List<JobCopy> jobs, KeyHolders holders) {
         if (note.getSubmissions().getKeyless()) {
             Decision decision = new Decision(origin, note, IdTable.MARKS, false);
-            if (peers.isDraining(peers.self()) && !origin.equals(peers.self()) && !decision.wasBegun()) {
+            // A note that has waited through a freeze may have gone to another owner too. Otherwise it comes again.
+            if ((peers.isDraining(peers.self()) || isThawing) && !origin.equals(peers.self()) && !decision.wasBegun()) {
                 decision.answer();
             } else {
                 decision.decide(jobs);
