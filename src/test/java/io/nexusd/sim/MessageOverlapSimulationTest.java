@@ -855,4 +855,25 @@ class MessageOverlapSimulationTest {
 
         assertThat(sim.node(0).log()).noneMatch(line -> line.contains("the origin log"));
     }
+
+    @Test
+    void shouldReportALogWhoseOnlyHeirHasDiedDuringTheDrain() {
+        Simulation sim = new Simulation(1, 3).declare("w", "j");
+        sim.select(0, 2).forEach(node -> node.set("data.dir", "data"));
+        sim.up().subscriber("t", 2);
+        sim.isolate(2);
+        sim.run(ofSeconds(7));
+        // The job finds no other disk, so the drain takes all its time.
+        sim.publisher(0).publish("t", 3).publish("j", 1).awaitConfirmed();
+        Daemon origin = sim.node(0).drain().daemon();
+        sim.await(
+                "the handover",
+                () -> Contents.of(sim, sim.node(1).daemon()).logs().contains(origin));
+        sim.run(ofSeconds(1));
+
+        sim.node(1).kill();
+
+        sim.await("the exit", () -> origin.end != null);
+        assertThat(sim.node(0).log()).anyMatch(line -> line.contains("what=messages count=4"));
+    }
 }

@@ -137,8 +137,9 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private void recallFromSilent() {
         placed.keySet().removeIf(peers::isDraining);
         for (NodeId heir : List.copyOf(placed.keySet())) {
-            if (!peers.isReachable(heir)
-                    && !peers.placement().heirs(this::suits, false).isEmpty()) {
+            if (!peers.isMember(heir)
+                    || (!peers.isReachable(heir)
+                            && !peers.placement().heirs(this::suits, false).isEmpty())) {
                 unplaced.addAll(placed.get(heir));
                 unsent.addAll(placed.remove(heir));
             }
