@@ -186,12 +186,13 @@ final class Reach {
         return isAloneFrom(daemon.stopNs, daemon);
     }
 
-    /** Whether a drain has left its state on its disk, and so had no reason to wait for a daemon that had not started before it. */
+    /** Whether a drain has left its state on its disk, since no earlier daemon stayed until its last deliveries had ended. It awaits no later one. */
     boolean hasSavedAlone(Daemon drained) {
+        long handoverNs = Math.min(drained.endNs, drained.stopNs + DRAIN_NS * 2 / 3);
         return hasSaved(drained)
                 && daemons.stream()
                         .noneMatch(other ->
-                                other != drained && other.startNs < drained.stopNs && other.endNs > drained.stopNs);
+                                other != drained && other.startNs < drained.stopNs && other.stopNs >= handoverNs);
     }
 
     /** Whether the last possible heir was killed during a drain. */
