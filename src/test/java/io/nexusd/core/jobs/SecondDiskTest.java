@@ -137,4 +137,24 @@ class SecondDiskTest {
         assertThat(owner.disk.rows(Table.VOLUMES))
                 .anyMatch(row -> RowStates.parse(row, StoredVolume.parser()).getHasReplicas());
     }
+
+    @Test
+    void shouldLeaveRowsWithADrainingOwnerWhenItsOnlyHeirDrainsToo() {
+        mesh.isolate(owner);
+        mesh.roomBytes = NO_ROOM;
+        owner.peers.onDraining(owner.id);
+        owner.meet(standby);
+        standby.meet(owner);
+        mesh.beginDrain(owner);
+        mesh.pass(2 * SECOND);
+        mesh.beginDrain(standby);
+        mesh.pass(2 * SECOND);
+        mesh.kill(owner, standby);
+        mesh.roomBytes = Long.MAX_VALUE;
+
+        mesh.withDisk("b");
+        mesh.restart(owner);
+
+        assertEachRunsOnce();
+    }
 }

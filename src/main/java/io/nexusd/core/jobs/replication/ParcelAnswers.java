@@ -52,7 +52,9 @@ final class ParcelAnswers {
                     .toList();
             disk.whenCommitted(failure -> due.forEach(one -> replyOnce(one, failure.isEmpty())));
         } else if (peers.isDraining(sender)) {
-            await(new Answer(sender, jobs.stream().map(JobCopy::id).toList(), isKept -> replyOnce(reply, isKept)));
+            await(
+                    new Answer(sender, jobs.stream().map(JobCopy::id).toList(), isKept -> replyOnce(reply, isKept)),
+                    false);
         } else {
             durability.await(Durability.Scope.ADDITIONS, outcome -> replyOnce(reply, outcome.isCommitted()));
         }
@@ -64,10 +66,10 @@ final class ParcelAnswers {
         }
     }
 
-    private void await(Answer answer) {
+    private void await(Answer answer, boolean wasWithheld) {
         durability.await(Durability.Scope.HANDOVER, outcome -> {
             if (outcome.isCommitted() && !answer.jobs().isEmpty()) {
-                if (outcome.replica() != Replicator.Kept.ON_DISK && servesAsSecondDisk(answer.sender())) {
+                if (outcome.replica() != Replicator.Kept.ON_DISK && servesAsSecondDisk(answer.sender(), wasWithheld)) {
                     answer.jobs().forEach(job -> copies.remove(answer.sender(), job));
                     withheld.add(answer);
                     return;
@@ -79,8 +81,12 @@ final class ParcelAnswers {
     }
 
     /** Without an answer, the sender leaves the rows on its disk. Its next process learns that they were taken over. */
-    private boolean servesAsSecondDisk(NodeId sender) {
-        return replication.returnsWithDisk(sender) && !peers.isDraining(peers.self());
+    private boolean servesAsSecondDisk(NodeId sender, boolean wasWithheld) {
+        // A drain of this node stores the jobs on a second disk only if it has an heir.
+        return replication.returnsWithDisk(sender)
+                && (!peers.isDraining(peers.self())
+                        || (wasWithheld
+                                && peers.placement().heirs(any -> true, true).isEmpty()));
     }
 
     /** While all standbys decline the jobs of this node, those of a sender with a disk would lose their second copy here. */
@@ -95,7 +101,7 @@ final class ParcelAnswers {
     void tick() {
         List<Answer> due = List.copyOf(withheld);
         withheld.clear();
-        due.stream().filter(answer -> peers.isMember(answer.sender())).forEach(this::await);
+        due.stream().filter(answer -> peers.isMember(answer.sender())).forEach(answer -> await(answer, true));
     }
 
     /** A sender that ends without an answer has not told its standby of these jobs. */
