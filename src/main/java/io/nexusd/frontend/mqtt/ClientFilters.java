@@ -107,6 +107,11 @@ final class ClientFilters {
         apply(List.of());
     }
 
+    /** The memory of the {@link EarlyMessages}. */
+    long earlyBytes() {
+        return feed == null ? 0 : feed.early().bytes();
+    }
+
     private boolean wasWanted(Envelope message) {
         return matches(message, QueuedMessage.Kind.REPLAYED)
                 || (feed != null && feed.early().contains(message));

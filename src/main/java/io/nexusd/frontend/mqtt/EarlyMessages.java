@@ -10,6 +10,7 @@ import java.util.List;
  */
 final class EarlyMessages {
     private static final int MAX_RUNS = 16;
+    private static final int RUN_BYTES = 96;
 
     /** The messages of an origin on a topic, from a number on. */
     private record Run(String origin, String topic, long first) {
@@ -27,6 +28,14 @@ final class EarlyMessages {
             }
             runs.add(new Run(message.source(), message.topic(), message.number()));
         }
+    }
+
+    long bytes() {
+        long bytes = 0;
+        for (Run run : runs) {
+            bytes += RUN_BYTES + run.topic().length();
+        }
+        return bytes;
     }
 
     /** Whether the session has accepted a message, if it has arrived. */

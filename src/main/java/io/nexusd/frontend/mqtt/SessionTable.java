@@ -304,9 +304,11 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     void tick(long nowNs) {
         held.tick();
+        long earlyBytes = 0;
         for (ClientSession session : held.opened()) {
             session.tick(nowNs);
             session.judge();
+            earlyBytes += session.filters().earlyBytes();
         }
         for (RetainedOrder.Correction correction : services.order().takeDue(nowNs)) {
             Optional.ofNullable(held.get(correction.subscriber()))
@@ -315,7 +317,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         if (held.openedSize() == 0) {
             services.order().clear();
         }
-        memory.set(services.order().bytes());
+        memory.set(services.order().bytes() + earlyBytes);
     }
 
     boolean isEmpty() {
