@@ -537,7 +537,7 @@ public final class JobNode {
         leases.flush();
         waits |= grants.offerElsewhere();
         waits |= handover.advance();
-        handover.spread(rules.backlogBytes(), adoption.isCrowded());
+        handover.spread(rules.backlogBytes(), adoption.isCrowded(), paging::mayBeGivenBack);
         waits |= keyed.advanceSpill();
         waits |= store.advanceLeases(peers.isDraining(peers.self()));
         waits |= volumes.advance(run -> !operations.pins(run));

@@ -247,4 +247,28 @@ class FullMeshTest {
         assertThat(owner.node.open()).isEqualTo(6);
         mesh.check();
     }
+
+    @Test
+    void shouldKeepOneOwnerOfJobsWithIdsWhenAServerJoinsDuringAPartition() {
+        mesh.rules.maxIds = 100;
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        mesh.roomBytes = mesh.rules.backlogBytes * 12 / 5;
+        List.of("a", "b", "c").forEach(name -> mesh.server(name).jobBytes = JOB_BYTES);
+        MeshNode holder = mesh.nodes.get(0);
+        int jobsEach = BACKLOG_JOBS - 1;
+        IntStream.range(0, jobsEach).forEach(id -> holder.publish(1, JobHeaders.DEDUP_ID, "id" + id));
+        mesh.nodes.subList(1, 3).forEach(node -> node.publish(jobsEach));
+        mesh.isolate(holder);
+        mesh.nodes.remove(holder);
+        mesh.pass(2 * SECOND);
+        mesh.server("d");
+        mesh.server("e");
+        mesh.pass(10 * SECOND);
+
+        mesh.nodes.add(holder);
+        mesh.connect(holder);
+        mesh.pass(25 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(3L * jobsEach);
+    }
 }

@@ -325,9 +325,7 @@ public final class Adoption {
     public void onDown(NodeId owner, RemovalReason reason) {
         reports.onDown(owner);
         answers.onDown(owner);
-        if (reason == RemovalReason.LEFT) {
-            handed.onLeft(owner);
-        }
+        handed.onDown(owner, reason == RemovalReason.LEFT);
         if (reason != RemovalReason.DISMISSED || peers.isDraining(owner)) {
             // A departure may overtake the note that tells a new member of the drain.
             adoptCopies(owner, reason == RemovalReason.LEFT || peers.isDraining(owner));
@@ -421,6 +419,9 @@ public final class Adoption {
 
     /** Takes jobs of a draining owner if they fit into {@code roomBytes}, if need be in the place of second copies. */
     public void onHanded(NodeId owner, Handed parcel, List<JobCopy> jobs, long roomBytes) {
+        if (parcel.getDraining()) {
+            peers.onDraining(owner);
+        }
         boolean spills = parcel.getToDisk() && !parcel.getMayRun() && room.spills();
         long bytes = unknownBytes(owner, jobs);
         // The copies of a draining node become jobs when it ends. Only those of a sender up to 0.4 may be stale.
@@ -443,7 +444,10 @@ public final class Adoption {
             answer(owner, parcel.getSerial(), false, 0);
             return;
         }
-        List<JobCopy> taken = jobs.stream().map(job -> copies.take(owner, job)).toList();
+        List<JobCopy> taken = jobs.stream()
+                .map(job -> copies.take(owner, job))
+                .filter(job -> handed.take(owner, job.id()))
+                .toList();
         if (spills) {
             taken.forEach(this::store);
         } else if (room.spills() && !room.maySchedule(0)) {

@@ -7,6 +7,7 @@ import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.ReplicaRows;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
@@ -14,20 +15,25 @@ import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finishes a handover whose sender is killed before it has told its standby. The heir does that in its place, so that the last jobs do not get two
  * owners. Does no I/O. Not thread-safe.
  */
 final class HandedJobs {
-    /** More than the window of a handover holds. */
+    /** More than the window of a handover usually holds. */
     private static final int MAX_JOBS = 4096;
 
     static final int JOB_BYTES = 48;
+
+    /** The most that the window of a handover holds, if they are small. */
+    private static final int MAX_TAKEN = 32_768;
 
     private final NotePeers peers;
     private final JobStore store;
@@ -35,11 +41,22 @@ final class HandedJobs {
     private final ReplicaRows rows;
     private final Map<NodeId, Deque<JobId>> bySender = new LinkedHashMap<>();
 
+    /** The last jobs that were taken from each draining node. It sends them again if a reset may have lost the answer. */
+    private final Map<NodeId, Set<JobId>> taken = new HashMap<>();
+
     HandedJobs(JobParts parts, StandbyCopies copies) {
         peers = parts.peers();
         store = parts.store();
         this.copies = copies;
         rows = new ReplicaRows(parts);
+    }
+
+    /** Notes a job of a parcel. Returns false if it has come before, and has since ended or left the memory. */
+    boolean take(NodeId sender, JobId job) {
+        return !peers.isDraining(sender)
+                || taken.computeIfAbsent(sender, first -> BoundedMap.newSet(MAX_TAKEN))
+                        .add(job)
+                || store.get(job) != null;
     }
 
     /** Disk and standby of this node have these jobs of a draining one, which never takes them back. */
@@ -51,8 +68,11 @@ final class HandedJobs {
         }
     }
 
-    void onLeft(NodeId sender) {
-        bySender.remove(sender);
+    void onDown(NodeId sender, boolean hasLeft) {
+        taken.remove(sender);
+        if (hasLeft) {
+            bySender.remove(sender);
+        }
     }
 
     /** Names the jobs of the senders that are out of reach, which precedes their takeover. */
@@ -94,8 +114,13 @@ final class HandedJobs {
     }
 
     long bytes() {
-        return bySender.isEmpty()
+        return bySender.isEmpty() && taken.isEmpty()
                 ? 0
-                : JOB_BYTES * bySender.values().stream().mapToLong(Deque::size).sum();
+                : JOB_BYTES
+                        * (bySender.values().stream().mapToLong(Deque::size).sum()
+                                + 3
+                                        * taken.values().stream()
+                                                .mapToLong(Set::size)
+                                                .sum());
     }
 }

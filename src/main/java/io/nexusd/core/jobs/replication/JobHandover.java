@@ -15,6 +15,7 @@ import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OwnedIds;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobId;
+import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.NodeId;
@@ -197,7 +198,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
      * Offers the members a parcel while a takeover has left this diskless node with more than its limit, and it lacks a standby or the room to be one.
      * The last jobs leave, because members may have replicas of the first.
      */
-    public void spread(long limitBytes, boolean isCrowded) {
+    public void spread(long limitBytes, boolean isCrowded, Predicate<Job> mayBeGivenBack) {
         if (disk.isOn() || transfer.isBusy()) {
             return;
         }
@@ -216,14 +217,17 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                             && !peers.placement().isBelow(member)
                             && !full.contains(member)
                             && peers.has(member, Capability.JOB_LEASES),
-                    () -> transfer.isBusy() ? null : lastParcel());
+                    () -> transfer.isBusy() ? null : lastParcel(mayBeGivenBack));
         } else if (wasSpreading && store.bytes() <= limitBytes) {
             replication.standby().retry();
         }
     }
 
-    /** Null if no job can leave at present. Those of an owner that has returned are about to be given back. */
-    private Parcel lastParcel() {
+    /**
+     * Null if no job can leave at present. Those of an owner that has returned are about to be given back. A job with an id awaits one that is
+     * cut off, since no other node could tell where its twin is.
+     */
+    private Parcel lastParcel(Predicate<Job> mayBeGivenBack) {
         List<Job> latest = new ArrayList<>(store.all());
         Collections.reverse(latest);
         List<Job> jobs = firstParcel(
@@ -231,7 +235,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                 job -> job.isInherited()
                         && job.takenFrom().filter(peers::isMember).isEmpty()
                         && !job.isInOrder()
-                        && job.state() != State.LEASED);
+                        && job.state() != State.LEASED
+                        && !(mayBeGivenBack.test(job)
+                                && JobOptions.of(job.message().unpack()).isKeyed()));
         jobs.forEach(store::send);
         return jobs.isEmpty() ? null : new Parcel(Optional.empty(), jobs, List.of());
     }
@@ -493,6 +499,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                     .setMayRun(mayRun)
                     .setToDisk(needsDisk(heir))
                     .setUrgent(isUrgent())
+                    .setDraining(peers.isDraining(peers.self()))
                     .setSurplus(isSpreading && !peers.isDraining(peers.self()));
             return List.of(note.build());
         }

@@ -37,6 +37,11 @@ public final class Paging {
         shedding.onDown(member);
     }
 
+    /** Whether a job was taken from an owner that runs, or may only be cut off. */
+    public boolean mayBeGivenBack(Job job) {
+        return shedding.mayBeGivenBack(job);
+    }
+
     /** Sets how many processes the directory has had, this one included. */
     public void setGeneration(long generation) {
         store.rows().setGeneration(generation);

@@ -88,7 +88,7 @@ final class Shedding {
         return others;
     }
 
-    private boolean mayBeGivenBack(Job job) {
+    boolean mayBeGivenBack(Job job) {
         return job.takenFrom()
                 .filter(owner -> silentOwners.contains(owner) || parts.peers().isReachable(owner))
                 .isPresent();

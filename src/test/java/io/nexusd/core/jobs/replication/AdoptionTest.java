@@ -403,4 +403,15 @@ class AdoptionTest extends DispatchFixture {
                 .map(note -> note.getTookOver().getSerial())
                 .containsExactly(7L, 0L, 0L);
     }
+
+    @Test
+    void shouldSpillTheJobsOfARepeatedParcelOnce() {
+        admit(64, GROUP);
+        JobCopy[] parcel = {job(), job()};
+
+        hand(Handed.newBuilder().setToDisk(true).setDraining(true), 0, parcel);
+        hand(Handed.newBuilder().setToDisk(true).setDraining(true), 0, parcel);
+
+        assertThat(store.spilled()).isEqualTo(2);
+    }
 }
