@@ -5,6 +5,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
@@ -875,5 +876,31 @@ class MessageOverlapSimulationTest {
 
         sim.await("the exit", () -> origin.end != null);
         assertThat(sim.node(0).log()).anyMatch(line -> line.contains("what=messages count=4"));
+    }
+
+    @Test
+    void shouldNotRepeatAMergedMessageWhenItsLostOriginReturns() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT);
+        sim.select(1, 2).forEach(node -> node.set("data.dir", "data"));
+        sim.node(0).set("node.role", "sidecar");
+        MqttDevice device = sim.up().mqtt(0);
+        device.connect("device");
+        device.subscribe("t");
+        sim.run(ofSeconds(80));
+        int origin = sim.node(1).disk().rows(Table.SESSION_REPLICAS) > 0 ? 2 : 1;
+        sim.node(origin).client().publish("t", "first");
+        sim.run(ofSeconds(1));
+        Fault pause = sim.node(0).pause();
+        sim.run(ofSeconds(8));
+        sim.node(origin).client().publish("t", "merged");
+        sim.run(ofSeconds(1));
+        Fault cut = sim.isolate(origin);
+        pause.end();
+        sim.await("the merge", () -> device.texts().size() == 2);
+
+        cut.last(ofSeconds(90));
+        sim.awaitMesh().run(ofSeconds(5));
+
+        assertThat(device.texts()).containsExactly("first", "merged");
     }
 }

@@ -110,8 +110,12 @@ public final class Cursor {
                         Math.max(start, stated.getOrDefault(event.origin(), start)),
                         Math.min(floor, event.absentSince()));
         // Messages that had arrived were left to a log out of reach, which was then given up.
-        boolean wasLost = reported.containsKey(event.origin()) || lost.containsKey(event.origin());
-        return wasLost ? own : Math.max(own, event.intactThrough());
+        return isLost(event.origin()) ? own : Math.max(own, event.intactThrough());
+    }
+
+    /** Whether the loss of an origin was reported, and it has not returned. */
+    public boolean isLost(String source) {
+        return reported.containsKey(source) || lost.containsKey(source);
     }
 
     /** Whether the loss of an origin was reported after this reading of the clock. */

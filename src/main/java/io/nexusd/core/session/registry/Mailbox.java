@@ -566,7 +566,7 @@ public final class Mailbox {
 
     /** Charges what is held at present, and the given size of positions. */
     void charge(long positionBytes) {
-        memory.charge(positionBytes);
+        memory.charge(positionBytes + catchUp.anticipatedBytes());
     }
 
     /** The memory of the messages if no other subscription had them. */

@@ -47,6 +47,8 @@ public final class CatchUp {
     /** More than the clocks of nodes that have met differ by. */
     private static final long SKEW_NS = 1_000_000_000L;
 
+    private static final int ID_BYTES = 128;
+
     private static final Comparator<QueuedMessage> BY_NUMBER = Comparator.<QueuedMessage>comparingLong(
                     message -> message.envelope().number())
             .thenComparing(message -> message.envelope().source());
@@ -93,8 +95,8 @@ public final class CatchUp {
     private final Gaps unreported = new Gaps();
     /** The drained origins whose logs a stored session has read to the end, until the position has moved there. Null for none. */
     private Set<String> completed;
-    /** The ids of the messages that the subscription has got ahead of its position. Null for none. */
-    private Set<String> anticipated;
+    /** The origins of the messages that the subscription has got ahead of its position, by their ids. Null for none. */
+    private Map<String, String> anticipated;
     /** The ids of the stored messages that are about to be written ahead of a log that is out of reach. Null for none. */
     private Set<String> early;
     /** The highest number of the stored messages with which the queue began. */
@@ -231,8 +233,16 @@ public final class CatchUp {
                         oldest == null
                                 ? floor.floor()
                                 : Math.min(floor.floor(), oldest.envelope().number() - YOUNG_NS));
-                anticipated = cursor.floor() < anticipatedThrough ? anticipated : null;
+                forgetAnticipated();
             }
+        }
+    }
+
+    /** A lost origin is read from below the floor if it returns. */
+    private void forgetAnticipated() {
+        if (anticipated != null && cursor.floor() >= anticipatedThrough) {
+            anticipated.values().removeIf(origin -> !cursor.isLost(origin));
+            anticipated = anticipated.isEmpty() ? null : anticipated;
         }
     }
 
@@ -531,20 +541,20 @@ public final class CatchUp {
             return false;
         }
         journal.onPassed(envelope);
-        return anticipated == null || !anticipated.remove(envelope.messageId());
+        return anticipated == null || anticipated.remove(envelope.messageId()) == null;
     }
 
     /** The subscription has got a message in another way. It does not get it again from a log or a link. */
     public void anticipate(Envelope message) {
-        anticipated = anticipated == null ? new HashSet<>() : anticipated;
-        anticipated.add(message.messageId());
+        anticipated = anticipated == null ? new HashMap<>() : anticipated;
+        anticipated.put(message.messageId(), message.source());
         // An old one waits for its origin, which may be about to return.
         anticipatedThrough = Math.max(anticipatedThrough, Math.max(message.number(), floor() + YOUNG_NS));
     }
 
     /** Whether the subscription has got a message by {@link #anticipate}, and the position has not passed it since. */
     public boolean anticipates(Envelope message) {
-        return anticipated != null && anticipated.contains(message.messageId());
+        return anticipated != null && anticipated.containsKey(message.messageId());
     }
 
     /** Arranges that a message for which the queue has no room is read from its log; false if it is in none. */
@@ -674,6 +684,11 @@ public final class CatchUp {
         return state == State.LIVE && readyMessages == 0 && lanes.isEmpty()
                 ? 0
                 : QueueMemory.weight(readyBytes, readyMessages) + lanes.bytes() + (replay == null ? 0 : replay.bytes());
+    }
+
+    /** The memory of the ids of anticipated messages. */
+    public long anticipatedBytes() {
+        return anticipated == null ? 0 : (long) ID_BYTES * anticipated.size();
     }
 
     public boolean isNextLarge() {
