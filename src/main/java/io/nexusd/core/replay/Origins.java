@@ -58,7 +58,6 @@ final class Origins {
         this.clock = peers.clock();
         this.interruptions = interruptions;
         tickedNs = clock.nowNs();
-
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
@@ -347,7 +346,6 @@ final class Origins {
                 }
             }
         }
-
         tickedNs = nowNs;
     }
 

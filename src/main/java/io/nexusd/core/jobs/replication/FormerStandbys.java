@@ -57,6 +57,10 @@ final class FormerStandbys {
         stowing.put(row.job().id(), row);
     }
 
+    boolean isStowing(JobId job) {
+        return stowing.containsKey(job);
+    }
+
     /** The rows of the jobs that are leaving the memory. */
     Collection<Replica.Spilled> stowing() {
         return stowing.values();

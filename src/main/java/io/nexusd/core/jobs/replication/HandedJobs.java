@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finishes a handover whose sender is killed before it has told its standby. The heir does that in its place, so that the last jobs do not get two
- * owners. Does no I/O. Not thread-safe.
+ * What an heir remembers of the last jobs of a handover, so that they run once. It recognises a repeated parcel, and tells the standby of a sender
+ * that is killed before it has done so itself. Does no I/O. Not thread-safe.
  */
 final class HandedJobs {
     /** More than the window of a handover usually holds. */
@@ -34,6 +34,8 @@ final class HandedJobs {
 
     /** The most that the window of a handover holds, if they are small. */
     private static final int MAX_TAKEN = 32_768;
+
+    private static final int TAKEN_BYTES = 144;
 
     private final NotePeers peers;
     private final JobStore store;
@@ -114,13 +116,12 @@ final class HandedJobs {
     }
 
     long bytes() {
-        return bySender.isEmpty() && taken.isEmpty()
+        return bytes(bySender, JOB_BYTES) + bytes(taken, TAKEN_BYTES);
+    }
+
+    private static long bytes(Map<NodeId, ? extends Collection<JobId>> jobs, long each) {
+        return jobs.isEmpty()
                 ? 0
-                : JOB_BYTES
-                        * (bySender.values().stream().mapToLong(Deque::size).sum()
-                                + 3
-                                        * taken.values().stream()
-                                                .mapToLong(Set::size)
-                                                .sum());
+                : each * jobs.values().stream().mapToLong(Collection::size).sum();
     }
 }

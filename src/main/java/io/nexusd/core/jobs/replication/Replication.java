@@ -204,10 +204,11 @@ public final class Replication implements Replicator, Standby.Source {
         if (job.serial <= sentSerial) {
             changes.add(new JobOutcome(job.id, Result.DONE));
         }
-        former.onRemoved(job.id, job.serial <= everSentSerial);
-        if (store.get().isRestoring() && !store.get().hasWritten(job)) {
+        // The old replica of a job that has spilled may be its only second copy.
+        if (store.get().isRestoring() && !store.get().hasWritten(job) && !former.isStowing(job.id)) {
             coverage.onWithdrawn(job.id);
         }
+        former.onRemoved(job.id, job.serial <= everSentSerial);
     }
 
     @Override

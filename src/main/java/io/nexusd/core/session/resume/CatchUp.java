@@ -247,7 +247,6 @@ public final class CatchUp {
     }
 
     private void read(String origin, long after, long awayNs, Consumer<Found> reply) {
-
         outlet.read(
                 new Read(
                         origin,
