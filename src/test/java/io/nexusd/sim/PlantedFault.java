@@ -36,7 +36,9 @@ enum PlantedFault {
             "wanted == State.CLOSED ||",
             "wanted == State.CLOSED || job.status.deliveries() > 0 ||"),
     NODE_LOST_IS_NOT_REPORTED(
-            "core/session/resume/CatchUp", "!(isLost && cursor.isReported(origin, found.lostSince()))", "!isLost"),
+            "core/session/resume/CatchUp",
+            "!cursor.isReported(origin, isLost ? found.lostSince() : found.evictedThrough())",
+            "!isLost"),
     DRAIN_DROPS_INHERITED_LOGS(
             "core/replay/LogHandover", "offer(new Parcel(List.of(), List.of(log), false))", "unsent.size()"),
     LOGS_LAST_15_SECONDS("core/replay/LogStore", ".ago(limits.logAgeNs())", ".ago(15_000_000_000L)"),
