@@ -903,4 +903,20 @@ class MessageOverlapSimulationTest {
 
         assertThat(device.texts()).containsExactly("first", "merged");
     }
+
+    @ParameterizedTest(name = "it has started {0} ms before the drain")
+    @ValueSource(ints = {200, 1000, 2000})
+    void shouldAwaitTheHeirOfASessionThatIsNoMemberYet(int leadMs) {
+        Simulation sim =
+                new Simulation(1, 3).set("mqtt.port", SimNode.MQTT_PORT).up(0, 1);
+        sim.mqtt(0).connect("device");
+        sim.run(ofSeconds(40));
+        sim.slow(sim.select(1), sim.select(0, 2), Duration.ofMillis(600));
+        sim.node(2).start();
+        sim.run(Duration.ofMillis(leadMs));
+        sim.node(0).drain();
+        sim.run(Duration.ofMillis(100));
+
+        assertThat(sim.mqtt(1).connect("device").isSessionPresent()).isTrue();
+    }
 }

@@ -131,6 +131,17 @@ final class Origins {
         own.sealedAt = clock.next();
         own.endedNs = clock.nowNs();
         news.announce(List.of(own));
+        nameNewcomers(origins.values());
+    }
+
+    /** The heir of this node may be a member that others have yet to meet. They then await it before they conclude that a session is gone. */
+    private void nameNewcomers(Collection<Origin> known) {
+        List<Origin> newcomers = known.stream()
+                .filter(origin -> origin.sealedAt == 0 && peers.hasJustJoined(new NodeId(origin.id)))
+                .toList();
+        if (!newcomers.isEmpty() && !peers.isSparse()) {
+            news.announce(newcomers);
+        }
     }
 
     /** Announces that this node has inherited logs. */
@@ -230,6 +241,9 @@ final class Origins {
         origin.isRefused = false;
         origin.hasDisk = peer.hasDisk();
         hold(origin, peer.id());
+        if (own.sealedAt > 0) {
+            nameNewcomers(List.of(origin));
+        }
         if (origin.sealedAt > 0) {
             peers.onDraining(peer.id());
         }
