@@ -185,7 +185,7 @@ public final class NotePeers {
     }
 
     /** Whether some members are no neighbours. */
-    public boolean isSparse() {
+    boolean isSparse() {
         return neighbours.sparse();
     }
 

@@ -139,7 +139,7 @@ final class Origins {
         List<Origin> newcomers = known.stream()
                 .filter(origin -> origin.sealedAt == 0 && peers.hasJustJoined(new NodeId(origin.id)))
                 .toList();
-        if (!newcomers.isEmpty() && !peers.isSparse()) {
+        if (!newcomers.isEmpty() && !peers.waves().dependsOnRelays()) {
             news.announce(newcomers);
         }
     }
@@ -363,11 +363,11 @@ final class Origins {
         tickedNs = nowNs;
     }
 
-    /** A member announces nothing more to a node that was stopped for long. In a sparse mesh, it has other neighbours. */
+    /** A member announces nothing more to a node that was stopped for long. Where news is relayed, it has other neighbours. */
     private boolean mayHaveRemovedThisNode(Origin origin) {
         return clock.nowNs() - tickedNs >= NotePeers.PATIENCE_NS
                 && !origin.isRefused
-                && !peers.isSparse()
+                && !peers.waves().dependsOnRelays()
                 && peers.isMember(new NodeId(origin.id));
     }
 
