@@ -134,7 +134,7 @@ final class Origins {
         nameNewcomers(origins.values());
     }
 
-    /** The heir of this node may be a member that others have yet to meet. They then await it before they conclude that a session is gone. */
+    /** Announces the members that have just joined. Sessions may move to one, so a node that has not met it must wait for its answer. */
     private void nameNewcomers(Collection<Origin> known) {
         List<Origin> newcomers = known.stream()
                 .filter(origin -> origin.sealedAt == 0 && peers.hasJustJoined(new NodeId(origin.id)))

@@ -107,15 +107,20 @@ class SecondDiskTest {
         assertEachRunsOnce();
     }
 
-    @ParameterizedTest(name = "the heir loses its disk: {0}")
-    @ValueSource(booleans = {false, true})
-    void shouldLeaveRowsWithADrainingOwnerWhoseHeirIsNoLongerItsStandby(boolean isLost) {
+    /** The standby has taken the jobs over during a partition, and is their heir when the owner returns draining. */
+    private void drainOwnerWithoutRoomForReplicas() {
         mesh.isolate(owner);
         mesh.roomBytes = NO_ROOM;
         owner.peers.onDraining(owner.id);
         owner.meet(standby);
         standby.meet(owner);
         mesh.beginDrain(owner);
+    }
+
+    @ParameterizedTest(name = "the heir loses its disk: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveRowsWithADrainingOwnerWhoseHeirIsNoLongerItsStandby(boolean isLost) {
+        drainOwnerWithoutRoomForReplicas();
         mesh.pass(3 * SECOND);
         mesh.kill(owner);
         mesh.roomBytes = Long.MAX_VALUE;
@@ -140,12 +145,7 @@ class SecondDiskTest {
 
     @Test
     void shouldLeaveRowsWithADrainingOwnerWhenItsOnlyHeirDrainsToo() {
-        mesh.isolate(owner);
-        mesh.roomBytes = NO_ROOM;
-        owner.peers.onDraining(owner.id);
-        owner.meet(standby);
-        standby.meet(owner);
-        mesh.beginDrain(owner);
+        drainOwnerWithoutRoomForReplicas();
         mesh.pass(2 * SECOND);
         mesh.beginDrain(standby);
         mesh.pass(2 * SECOND);
