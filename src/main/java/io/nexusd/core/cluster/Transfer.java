@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -130,6 +131,13 @@ public final class Transfer<P> {
         lostNs = peers.clock().nowNs() - 2 * STALLED_NS;
         this.peers = peers;
         this.cargo = cargo;
+    }
+
+    /** The parcel of an attempt that awaits its confirmation. */
+    public Optional<P> parcel(NodeId receiver, long id) {
+        return Optional.ofNullable(lanes.get(receiver))
+                .map(lane -> lane.shipments.get(id))
+                .map(shipment -> shipment.parcel);
     }
 
     /** Queues a parcel for a given member. */

@@ -8,6 +8,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.sim.Seeds;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -72,6 +73,27 @@ class FullMeshTest {
                     .containsOnly(2);
         }
         mesh.check();
+    }
+
+    @ParameterizedTest(name = "node {0} is killed, the jobs are done: {1}")
+    @CsvSource({"0,false", "1,false", "0,true", "1,true"})
+    void shouldKeepTheTwinsOfOrderedJobsAsCopiesWhileTheirHolderHasNoStandby(int killed, boolean areDone) {
+        mesh.rules.backlogBytes = 10_000_000;
+        List.of("a", "b").forEach(name -> mesh.server(name).jobBytes = 100_000);
+        List<String> jobs = mesh.nodes.get(0).publish(10, JobHeaders.ORDER_KEY, "k");
+        mesh.isolate(mesh.nodes.get(0));
+        mesh.pass(5 * SECOND);
+        mesh.roomBytes = 0;
+        mesh.connect(mesh.nodes.get(0));
+        mesh.pass(5 * SECOND);
+        assertThat(mesh.open()).isEqualTo(jobs.size());
+        List<String> done = new ArrayList<>(areDone ? mesh.nodes.get(0).work() : List.of());
+
+        mesh.kill(mesh.nodes.get(killed));
+        mesh.pass(5 * SECOND);
+        done.addAll(mesh.nodes.get(0).work());
+
+        assertThat(done).isEqualTo(jobs);
     }
 
     @Test

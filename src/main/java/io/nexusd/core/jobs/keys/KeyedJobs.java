@@ -40,6 +40,7 @@ public final class KeyedJobs {
     private final NotePeers peers;
     private final JobStore store;
     private final Room room;
+    private final Replication replication;
     private final Adoption adoption;
     private final JobVolumes volumes;
     private final Predicate<String> unconfirmed;
@@ -65,6 +66,7 @@ public final class KeyedJobs {
         peers = parts.peers();
         store = parts.store();
         this.room = room;
+        this.replication = replication;
         this.handover = handover;
         this.adoption = adoption;
         this.volumes = volumes;
@@ -199,22 +201,8 @@ public final class KeyedJobs {
                         note,
                         jobs,
                         roomBytes,
-                        isTaken -> peers.send(
-                                from,
-                                KeyHolders.note(
-                                        claim,
-                                        answer.setParcelTaken(isTaken)
-                                                .setSingleCopy(isTaken
-                                                        && !jobs.isEmpty()
-                                                        && !peers.isDraining(from)
-                                                        && store.replicator()
-                                                                .node()
-                                                                .isEmpty()))));
-            case PARCEL_TAKEN ->
-                handover.onAnswer(
-                        from,
-                        note.getSerial(),
-                        note.getParcelTaken() && !(note.getSingleCopy() && holders.reclaim(claim, from)));
+                        isTaken -> answerParcel(from, claim, answer.setParcelTaken(isTaken), jobs));
+            case PARCEL_TAKEN -> onParcelAnswer(from, claim, note);
             case FETCH -> source.onFetch(from, note.getSerial(), note.getFetch());
             case FETCHED -> fetches.onFetched(from, note.getSerial(), note.getFetched());
             case SPILL_FOUND -> {
@@ -236,6 +224,27 @@ public final class KeyedJobs {
         } else {
             reply.accept(false);
         }
+    }
+
+    private void answerParcel(NodeId sender, KeyClaim claim, KeyNote.Builder answer, List<JobCopy> jobs) {
+        boolean isSingle = answer.getParcelTaken()
+                && !jobs.isEmpty()
+                && !peers.isDraining(sender)
+                && replication.node().isEmpty();
+        peers.send(sender, KeyHolders.note(claim, answer.setSingleCopy(isSingle)));
+        if (isSingle) {
+            replication.onCopiesLeft(sender, jobs);
+        }
+    }
+
+    /** Jobs that would have one copy at their holder stay here: as jobs if they have two that way, and otherwise as its copies. */
+    private void onParcelAnswer(NodeId holder, KeyClaim claim, KeyNote answer) {
+        boolean isTaken = answer.getParcelTaken() && !(answer.getSingleCopy() && holders.reclaim(claim, holder));
+        List<JobCopy> single = isTaken && answer.getSingleCopy() && replication.isEnabled()
+                ? handover.replicasOf(holder, answer.getSerial())
+                : List.of();
+        handover.onAnswer(holder, answer.getSerial(), isTaken);
+        adoption.keepCopies(holder, single);
     }
 
     /** Whether stored jobs of a group are needed in memory, because none of its ordered ones runs before. */

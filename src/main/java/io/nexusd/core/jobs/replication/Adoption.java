@@ -222,6 +222,13 @@ public final class Adoption {
         return peers.placement().isAbove(owner) || (peers.placement().statesRank(owner) && peers.isDraining(owner));
     }
 
+    /** The new owner of jobs has no standby, so they stay here as copies, in the room that they have left. */
+    public void keepCopies(NodeId owner, List<JobCopy> jobs) {
+        if (!jobs.isEmpty() && !peers.placement().isAbove(owner) && !peers.isDraining(peers.self())) {
+            copies.keep(owner, jobs);
+        }
+    }
+
     /** The replicas of an id. */
     public Stream<IdTable.Entry> copiedIds(String group, UUID digest) {
         return copies.owners().stream()

@@ -14,6 +14,7 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OwnedIds;
 import io.nexusd.model.DrainPhase;
+import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobOutcome;
@@ -572,6 +573,14 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         parcel.holder()
                 .ifPresent(holder ->
                         toHolders.computeIfPresent(holder.getGroup(), (name, count) -> count == 1 ? null : count - 1));
+    }
+
+    /** The jobs of a parcel that awaits its answer. */
+    public List<JobCopy> replicasOf(NodeId receiver, long id) {
+        return transfer.parcel(receiver, id).stream()
+                .flatMap(parcel -> parcel.open().stream())
+                .map(Job::replica)
+                .toList();
     }
 
     /** A receiver has answered a parcel. */

@@ -125,6 +125,10 @@ public final class Replication implements Replicator, Standby.Source {
         former = new FormerStandbys(peers, standby, volumes);
     }
 
+    public boolean isEnabled() {
+        return isEnabled;
+    }
+
     public void setEnabled(boolean enabled) {
         if (isEnabled && !enabled) {
             standby.abandon();
@@ -245,6 +249,19 @@ public final class Replication implements Replicator, Standby.Source {
     @Override
     public void onShrunk() {
         standby.retry();
+    }
+
+    /** The former owner of jobs keeps them as copies until this node has a standby, and is told when they end. */
+    public void onCopiesLeft(NodeId member, List<JobCopy> jobs) {
+        standby.onStaleReplica(member);
+        for (JobCopy copy : jobs) {
+            Job job = store.get().get(copy.id());
+            if (job == null) {
+                former.onRemoved(copy.id(), true);
+            } else {
+                everSentSerial = Math.max(everSentSerial, job.serial);
+            }
+        }
     }
 
     /** This node has stored jobs that need a standby. */

@@ -178,6 +178,15 @@ final class StandbyCopies {
         return true;
     }
 
+    /** Keeps copies of jobs that this node has handed to their owner. */
+    void keep(NodeId owner, List<JobCopy> jobs) {
+        Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
+        for (JobCopy job : jobs) {
+            kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
+            uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
+        }
+    }
+
     /** The successors of moved jobs take no more room, and only their copies are replaced by rows if they spill. */
     private void exchange(Kept kept, List<JobId> replaced, List<JobCopy> jobs) {
         Map<String, List<JobCopy>> byMessage = replaced.stream()
