@@ -119,7 +119,8 @@ public final class JobNode {
         replication = new Replication(peers, this::store, this::volumes, takeovers);
 
         store = new JobStore(peers, groups, effects, disk, replication);
-        room = new Room(peers, groups, store, effects, disk, () -> this.rules);
+        JobParts parts = new JobParts(peers, groups, store, effects, disk, freezes);
+        room = new Room(parts, () -> this.rules);
         diskRoom = new DiskRoom(peers.clock(), groups, store, effects, disk);
         admissions = new Admissions(groups, store, room, diskRoom, effects, disk, () -> this.rules);
         attempts = new Attempts(peers, groups, store);
@@ -131,7 +132,7 @@ public final class JobNode {
                 groups,
                 disk,
                 key -> Optional.ofNullable(store.queue(key)).ifPresent(store.changed()::add));
-        JobParts parts = new JobParts(peers, groups, store, effects, disk);
+
         JobChanges changes = new JobChanges(parts, () -> this.rules);
         operations = new JobOperations(parts, pauses, changes, () -> volumes().away());
         clockSteps = new ClockSteps(parts);
@@ -492,10 +493,7 @@ public final class JobNode {
         if (freezes.onActive()) {
             keyed.holders().onFrozen();
         }
-        grants.setThawing(freezes.isThawing());
-        adoption.setThawing(freezes.isThawing());
-        operations.setThawing(freezes.isThawing());
-        submitted.setThawing(freezes.isThawing());
+        grants.withhold(freezes.isThawing());
     }
 
     /** Whether this node knows which jobs of a run other nodes have taken while it was away. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.groups.GroupMembers;
 import io.nexusd.core.jobs.groups.GroupTable;
@@ -78,8 +79,8 @@ public abstract class JobFixture {
     protected final JobPost post = new JobPost(peers);
     protected final GroupTable groups = new GroupTable(clock, disk);
     protected final JobStore store = new JobStore(peers, groups, effects, disk, standby);
-    protected final JobParts parts = new JobParts(peers, groups, store, effects, disk);
-    protected final Room room = new Room(peers, groups, store, effects, disk, rules);
+    protected final JobParts parts = new JobParts(peers, groups, store, effects, disk, new Freezes(clock));
+    protected final Room room = new Room(parts, rules);
     protected final Paging paging = new Paging(parts, room, run -> false);
     protected final Workers workers = new Workers(clock, post);
     protected final GroupMembers members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {

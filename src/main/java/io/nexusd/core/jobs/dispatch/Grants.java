@@ -134,9 +134,10 @@ public final class Grants {
         }
     }
 
-    public void setThawing(boolean lasts) {
+    /** Grants pause during a thaw, if it began with jobs that a standby may have. */
+    public void withhold(boolean thawLasts) {
         boolean wasThawing = isThawing;
-        isThawing = lasts
+        isThawing = thawLasts
                 && (wasThawing || (!store.isEmpty() && store.replicator().node().isPresent()));
         if (wasThawing && !isThawing) {
             store.changed().addAll(store.queues());

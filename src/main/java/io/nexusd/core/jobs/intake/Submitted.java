@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.intake;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.Digests;
+import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.Removal;
@@ -69,7 +70,7 @@ public final class Submitted {
     /** By the group of their ids, the notes whose jobs may still be withdrawn. */
     private final Map<String, List<Decision>> open = new HashMap<>();
 
-    private boolean isThawing;
+    private final Freezes freezes;
 
     public Submitted(
             JobParts parts,
@@ -79,6 +80,7 @@ public final class Submitted {
             JobPost post,
             Supplier<JobRules> rules) {
         peers = parts.peers();
+        freezes = parts.freezes();
         groups = parts.groups();
         store = parts.store();
         ids = store.ids();
@@ -93,10 +95,6 @@ public final class Submitted {
         return Verdict.newBuilder().setKind(kind).setText(text).build();
     }
 
-    public void setThawing(boolean lasts) {
-        isThawing = lasts;
-    }
-
     /** Whether jobs with an id or key under a name wait for their confirmation. */
     public boolean isBusy(String name) {
         return open.containsKey(name);
@@ -107,7 +105,9 @@ public final class Submitted {
         if (note.getSubmissions().getKeyless()) {
             Decision decision = new Decision(origin, note, IdTable.MARKS, false);
             // A note that has waited through a freeze may have gone to another owner too. Otherwise it comes again.
-            if ((peers.isDraining(peers.self()) || isThawing) && !origin.equals(peers.self()) && !decision.wasBegun()) {
+            if ((peers.isDraining(peers.self()) || freezes.isThawing())
+                    && !origin.equals(peers.self())
+                    && !decision.wasBegun()) {
                 decision.answer();
             } else {
                 decision.decide(jobs);

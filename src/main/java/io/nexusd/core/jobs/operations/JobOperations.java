@@ -73,7 +73,6 @@ public final class JobOperations {
     private final Polls<Boolean> polls;
     private final Map<String, Operation> operations = new LinkedHashMap<>();
     private final Map<String, Part> tasks = new LinkedHashMap<>();
-    private boolean isThawing;
 
     public JobOperations(JobParts parts, Pauses pauses, JobChanges changes, Supplier<List<String>> away) {
         this.away = away;
@@ -82,11 +81,6 @@ public final class JobOperations {
         this.pauses = pauses;
         peers = parts.peers();
         polls = new Polls<>(peers, true, TIMEOUT_NS, MAX_OPEN);
-    }
-
-    /** After a freeze, a standby may have the jobs of this node. A job that moved on one side only would stay doubled. */
-    public void setThawing(boolean lasts) {
-        isThawing = lasts;
     }
 
     /** Begins a command under its unique id, or asks for its progress. */
@@ -185,7 +179,7 @@ public final class JobOperations {
 
     /** Its author has reported this node as silent, so the operator may have given other commands since. */
     private boolean isOutdated(JobCommand command) {
-        return isThawing && peers.clock().sinceNs(command.getIssued()) > TIMEOUT_NS;
+        return parts.freezes().isThawing() && peers.clock().sinceNs(command.getIssued()) > TIMEOUT_NS;
     }
 
     private static boolean isValid(JobCommand command) {
@@ -232,7 +226,8 @@ public final class JobOperations {
     /** Returns whether the task can be forgotten. */
     private boolean advanceTask(Map.Entry<String, Part> entry, Predicate<RunId> isCurrent) {
         Part part = entry.getValue();
-        if (!isThawing) {
+        // After a freeze, a standby may have the jobs. One that moved on one side only would stay doubled.
+        if (!parts.freezes().isThawing()) {
             part.task().advance(isCurrent);
         }
         long waitedNs = peers.clock().nowNs() - part.askedNs();

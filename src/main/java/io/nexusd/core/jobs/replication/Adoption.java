@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;
@@ -79,7 +80,7 @@ public final class Adoption {
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
 
-    private boolean isThawing;
+    private final Freezes freezes;
 
     /** Whether submitted jobs have taken the copies beyond their usual limit. The margin lasts until they are within it again. */
     private boolean hasSubmitted;
@@ -97,6 +98,7 @@ public final class Adoption {
             Replication replication) {
         this.handover = handover;
         peers = parts.peers();
+        freezes = parts.freezes();
         groups = parts.groups();
         store = parts.store();
         disk = parts.disk();
@@ -479,13 +481,9 @@ public final class Adoption {
                 > 1;
     }
 
-    public void setThawing(boolean lasts) {
-        isThawing = lasts;
-    }
-
     /** The sender of a parcel that has waited has probably turned to another heir. Without a disk, it may have had no other place for the jobs. */
     private boolean mayBeRecalled(NodeId sender) {
-        return disk.isOn() && peers.placement().hasDisk(sender) && isThawing;
+        return disk.isOn() && peers.placement().hasDisk(sender) && freezes.isThawing();
     }
 
     /** If two nodes took the same job from each other, both would remove it. */

@@ -1,9 +1,11 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.groups.GroupTable;
 
 /** What most classes around the store work on. */
-public record JobParts(NotePeers peers, GroupTable groups, JobStore store, JobEffects effects, JobDisk disk) {}
+public record JobParts(
+        NotePeers peers, GroupTable groups, JobStore store, JobEffects effects, JobDisk disk, Freezes freezes) {}

@@ -51,20 +51,14 @@ public final class Room {
 
     private boolean awaitsCommit;
 
-    public Room(
-            NotePeers peers,
-            GroupTable groups,
-            JobStore store,
-            JobEffects effects,
-            JobDisk disk,
-            Supplier<JobRules> rules) {
-        this.peers = peers;
-        this.groups = groups;
-        this.store = store;
-        this.effects = effects;
-        this.disk = disk;
+    public Room(JobParts parts, Supplier<JobRules> rules) {
+        peers = parts.peers();
+        groups = parts.groups();
+        store = parts.store();
+        effects = parts.effects();
+        disk = parts.disk();
         this.rules = rules;
-        ordered = new OrderedSpill(new JobParts(peers, groups, store, effects, disk), this);
+        ordered = new OrderedSpill(parts, this);
     }
 
     public OrderedSpill ordered() {

@@ -163,11 +163,13 @@ class JobOperationsTest extends DispatchFixture {
     @Test
     void shouldChangeNoJobWhileItsNodeThaws() {
         admit(2, GROUP);
-        operations.setThawing(true);
+        pass(3 * SECOND);
+        parts.freezes().onActive();
         submit(command(Verb.DELETE));
         assertThat(store.all()).hasSize(2);
 
-        operations.setThawing(false);
+        pass(SECOND);
+        parts.freezes().onActive();
         advance();
 
         assertThat(store.all()).isEmpty();
