@@ -298,4 +298,25 @@ class OneOwnerMeshTest {
 
         assertThat(mesh.open()).isZero();
     }
+
+    @Test
+    void shouldMergeTwinsThatHaveMovedOnBothSidesOfAPartitionWhenTheirTurnCame() {
+        MeshNode holder = mesh.server("a");
+        MeshNode standby = mesh.server("b");
+        List<String> jobs = holder.publish(3, JobHeaders.ORDER_KEY, "k");
+        holder.worker(GROUP, 1);
+        holder.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.MOVE)
+                .addGroups(GROUP)
+                .addTargets(JobFixture.OTHER));
+        mesh.isolate(holder);
+        holder.end(Result.DONE, 0);
+        mesh.pass(60 * SECOND);
+        assertThat(standby.work()).containsExactly(jobs.get(0));
+
+        mesh.connect(holder);
+        mesh.pass(5 * SECOND);
+
+        assertThat(holder.work(JobFixture.OTHER, Result.DONE)).isEqualTo(jobs.subList(1, 3));
+    }
 }

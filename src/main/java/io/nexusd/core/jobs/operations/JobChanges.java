@@ -62,10 +62,12 @@ public final class JobChanges {
 
     /** Adds the job that takes the place of another one. */
     void add(JobCopy successor, boolean isOnDisk) {
-        Optional.ofNullable(
-                        parts.groups().obtain(successor.group(), peers.clock().next(), 0))
+        admit(JobEdits.renumbered(successor, peers.self(), peers.clock().next()), isOnDisk);
+    }
+
+    private void admit(JobCopy job, boolean isOnDisk) {
+        Optional.ofNullable(parts.groups().obtain(job.group(), peers.clock().next(), 0))
                 .ifPresent(parts.groups()::touch);
-        JobCopy job = JobEdits.renumbered(successor, peers.self(), peers.clock().next());
         // Only the holder spills a job in the order of its key.
         boolean joinsKey = !job.status().isFailed() && OrderKey.of(job.message()) != null;
         if (isOnDisk && !joinsKey) {
@@ -123,13 +125,10 @@ public final class JobChanges {
                 .toList();
         for (Job job : due) {
             parts.effects().dropped(Removal.MOVED, job.copy());
-            add(
-                    new JobCopy(
-                            targetOf(job).orElseThrow(),
-                            Packed.of(job.message().unpack().without(JobHeaders.MOVES_TO)),
-                            job.status(),
-                            job.copy().principal()),
-                    false);
+            JobCopy successor = JobEdits.unmarked(job.copy(), targetOf(job).orElseThrow());
+            if (store.get(successor.id()) == null) {
+                admit(successor, false);
+            }
         }
         store.replace(due, true, outcome -> {});
         return true;

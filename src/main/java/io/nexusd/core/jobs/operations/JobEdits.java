@@ -91,4 +91,14 @@ final class JobEdits {
                 job.status(),
                 job.principal());
     }
+
+    /** A marked job in its new group. It keeps the number that it got with the mark, so that twins which move on two nodes can still be merged. */
+    static JobCopy unmarked(JobCopy job, String target) {
+        Packed packed = Packed.of(job.message().unpack().without(JobHeaders.MOVES_TO));
+        return new JobCopy(
+                target.intern(),
+                new Packed(job.message().source(), packed.topic(), packed.records(), 0),
+                job.status(),
+                job.principal());
+    }
 }
