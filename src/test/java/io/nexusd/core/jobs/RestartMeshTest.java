@@ -401,4 +401,27 @@ class RestartMeshTest {
 
         assertThat(survivor.work()).isEqualTo(jobs);
     }
+
+    @Test
+    void shouldAwaitAMissingDirectoryWhileAnotherOneIsReplaced() {
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode stale = mesh.withDisk("b");
+        List<String> jobs = owner.publish(3);
+        MeshNode later = mesh.withDisk("c");
+        mesh.pass(SECOND);
+        mesh.kill(stale);
+        mesh.pass(SECOND);
+        assertThat(owner.work()).isEqualTo(jobs);
+        List<String> open = owner.publish(2);
+        mesh.kill(owner, later);
+
+        MeshNode back = mesh.restart(stale);
+        mesh.withDisk("a");
+        mesh.pass(20 * SECOND);
+        assertThat(back.work()).isEmpty();
+        mesh.restart(later);
+        mesh.pass(20 * SECOND);
+
+        assertThat(back.work()).isEqualTo(open);
+    }
 }

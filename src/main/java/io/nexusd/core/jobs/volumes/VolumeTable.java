@@ -213,7 +213,7 @@ final class VolumeTable {
             own.getLastBuilder().setEndedAt(peers.clock().next());
             storeOwn();
         }
-        long missing = missing().count();
+        long missing = unheard().count();
         for (Volume volume : all()) {
             long awayNs = peers.clock().nowNs() - volume.awaySinceNs;
             if (volume.isPresent() && peers.isDraining(volume.node)) {
@@ -222,15 +222,16 @@ final class VolumeTable {
                     && !volume.isCleared
                     && awayNs >= NotePeers.PATIENCE_NS
                     && peers.joining().isSettled(true)) {
-                volume.isCleared = volume.row.getReplaced()
-                        || awayNs >= waitNs
-                        || (!volume.row.getAhead() && (missing <= 1 || !volume.wasRunning));
+                volume.isCleared = awayNs >= waitNs
+                        || (volume.row.getReplaced()
+                                ? !awaitsSeveral()
+                                : !volume.row.getAhead() && (missing <= 1 || !volume.wasRunning));
                 volume.isAwaited = !volume.isCleared;
                 if (volume.isCleared) {
                     volume.row.setAhead(false);
                     noteEnd(volume);
                     store(volume);
-                } else if (!hasWarned) {
+                } else if (!hasWarned && !volume.row.getReplaced()) {
                     hasWarned = true;
                     effects.warn("stored jobs may wait for the data directory of " + volume.row.getName()
                             + "; start all nodes, or lower jobs.holder-wait-ms to go on without it");
@@ -240,8 +241,13 @@ final class VolumeTable {
     }
 
     /** The volumes that were in use at the end of the last process, and have not appeared since. */
+    private Stream<Volume> unheard() {
+        return all().stream().filter(volume -> volume.wasRunning && !volume.wasSeen);
+    }
+
+    /** Those of them that may still appear. */
     Stream<Volume> missing() {
-        return all().stream().filter(volume -> volume.wasRunning && !volume.wasSeen && !volume.row.getReplaced());
+        return unheard().filter(volume -> !volume.row.getReplaced());
     }
 
     /** Whether a volume may be starting together with this one. Even one that had ended before may have run alone since. */
@@ -266,9 +272,10 @@ final class VolumeTable {
                                 && volume.adoptsUntilNs - peers.clock().nowNs() > 0);
     }
 
-    /** Whether more volumes are missing than may be lost. They have probably run the jobs of this one. */
+    /** Whether more volumes are missing than may be lost, including those that were replaced. They have probably run the jobs of this one. */
     boolean awaitsSeveral() {
-        return missing().filter(volume -> !volume.isCleared).count() > 1;
+        return unheard().filter(volume -> !volume.isCleared).count() > 1
+                && missing().anyMatch(volume -> !volume.isCleared);
     }
 
     void store(Volume volume) {
