@@ -29,6 +29,9 @@ public final class LeaseCalls {
     /** It covers a failover. */
     private static final long TIMEOUT_NS = 20_000_000_000L;
 
+    /** The owner of a claimed job that no node knows may be restarting. */
+    private static final long DORMANT_NS = 600_000_000_000L;
+
     private static final long RETRY_NS = 200_000_000L;
     private static final int MAX_ORDERS = 50_000;
     private static final int ORDER_BYTES = 256;
@@ -46,7 +49,8 @@ public final class LeaseCalls {
         private final int size;
         private final long claimant;
         private final Consumer<LeaseVerdict> reply;
-        private long untilNs = peers.clock().nowNs() + TIMEOUT_NS;
+        private final long begunNs = peers.clock().nowNs();
+        private long untilNs = begunNs + TIMEOUT_NS;
 
         /** The serials of the requests that are not answered. */
         private final Map<NodeId, Long> asked = new HashMap<>();
@@ -212,7 +216,8 @@ public final class LeaseCalls {
         long nowNs = peers.clock().nowNs();
         boolean lacksServer = peers.placement().lacksServer();
         for (Call call : List.copyOf(calls)) {
-            if (lacksServer && call.claimant != NO_WORKER) {
+            if ((lacksServer && call.claimant != NO_WORKER)
+                    || (call.isDormant() && nowNs - call.begunNs < DORMANT_NS)) {
                 // No caller waits, and nobody else can tell the server on its return that the job has run.
                 call.untilNs = nowNs + TIMEOUT_NS;
             }

@@ -116,6 +116,24 @@ class LeaseCallsTest extends DispatchFixture {
     }
 
     @Test
+    void shouldStateAClaimThatNoNodeKnewToAnOwnerThatReturnsMinutesLater() {
+        join();
+        worker(GROUP);
+        calls.claim(
+                new Jobs.Claimed(1, List.of(LeaseOrder.newBuilder().setNumber(1).build())));
+        denyRounds(2);
+        for (int second = 0; second < 599; second++) {
+            pass(SECOND);
+            assertThat(calls.advance()).isFalse();
+        }
+        assertThat(calls.onInquiry(peer)).isTrue();
+        answer(peer, LEASE_UNKNOWN);
+        pass(30 * SECOND);
+        calls.advance();
+        assertThat(calls.bytes()).isZero();
+    }
+
+    @Test
     void shouldStateClaimsToANewOwnerUntilEachIsDecided() {
         assertThat(calls.onInquiry(peer)).isFalse();
         worker(GROUP);
