@@ -182,6 +182,24 @@ class OrderedSpillMeshTest {
     }
 
     @Test
+    void shouldMoveThemAllWhileTheirStandbyTakesOver() {
+        MeshNode third = mesh.withDisk("c");
+        mesh.pass(SECOND);
+        // The standby does not claim the group while a member has yet to see the holder end.
+        mesh.nodes.remove(holder);
+        standby.lose(holder);
+        mesh.pass(100);
+
+        List<JobProgress> answer = standby.begin(
+                JobCommand.newBuilder().setVerb(Verb.MOVE).addGroups(GROUP).addTargets(OTHER));
+        mesh.pass(100);
+        third.lose(holder);
+
+        assertThat(standby.await(answer).getChanged()).isEqualTo(20);
+        assertRunInOrder(standby, OTHER);
+    }
+
+    @Test
     void shouldPurgeThem() {
         standby.census(Census.newBuilder().setAction(Action.PURGE));
         ids = holder.publish(2, ORDER_KEY, "k");

@@ -106,10 +106,11 @@ final class JobTask implements RowVisitor {
 
     /** Decides which jobs and rows to visit, unless it is too early for that. */
     private void select() {
-        if (hasSelected || awaitsClaims()) {
+        if (hasSelected || awaitsClaims() || orderedMove.awaitsHolder()) {
             return;
         }
         hasSelected = true;
+        isIncomplete |= orderedMove.lacksHolder();
         progressNs = peers.clock().nowNs();
         NavigableSet<Job> selected = new TreeSet<>(OLDEST_FIRST);
         for (String group : command.getGroupsList()) {

@@ -5,6 +5,8 @@ import io.nexusd.core.jobs.store.Horizon;
 import io.nexusd.core.jobs.store.Horizons;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
+import io.nexusd.core.jobs.store.KeyQueues;
+import io.nexusd.model.SharedFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,6 +21,10 @@ final class OrderedMove {
     private final JobParts parts;
     private final Horizons horizons;
     private final List<String> groups = new ArrayList<>();
+    /** The names with ordered jobs of which this node was not the holder at the beginning. */
+    private final List<String> unheld;
+
+    private final KeyQueues keys;
     private final long lastNumber;
     /** With more ordered jobs in memory, the target has not kept up. */
     private final long maxBytes;
@@ -31,20 +37,36 @@ final class OrderedMove {
         this.parts = parts;
         this.lastNumber = lastNumber;
         horizons = parts.store().horizons();
-        maxBytes = Math.max(backlogBytes, parts.store().keyQueues().jobBytes()) + backlogBytes / 2;
+        keys = parts.store().keyQueues();
+        maxBytes = Math.max(backlogBytes, keys.jobBytes()) + backlogBytes / 2;
         progressNs = parts.peers().clock().nowNs();
         // With a disk, the first jobs may spill while the move waits.
         moved.stream()
                 .filter(group -> horizons.get(group) != null || parts.disk().isOn())
                 .forEach(groups::add);
         groups.forEach(horizons::beginMove);
+        unheld = groups.stream()
+                .map(SharedFilter::nameOf)
+                .filter(name -> !keys.isHeld(name) && keys.groups().contains(name))
+                .toList();
+    }
+
+    /** Whether to wait, because further jobs of the keys in memory may be on a disk that only their next holder asks for. */
+    boolean awaitsHolder() {
+        return unheld.stream()
+                        .anyMatch(name -> !keys.isHeld(name) && keys.groups().contains(name))
+                && parts.peers().clock().nowNs() - progressNs < NotePeers.PATIENCE_NS
+                && !parts.peers().isDraining(parts.peers().self());
+    }
+
+    /** Whether jobs that had no holder at the beginning have gone to another node, or still have none. */
+    boolean lacksHolder() {
+        return !unheld.stream().allMatch(keys::isHeld);
     }
 
     /** The jobs that may move now, those of each key in order. It ends when none is left that was published before the command. */
     List<Job> next(Predicate<Job> isSelected) {
-        if (isEnded()
-                || revision == horizons.revision()
-                || parts.store().keyQueues().jobBytes() > maxBytes) {
+        if (isEnded() || revision == horizons.revision() || keys.jobBytes() > maxBytes) {
             return List.of();
         }
         List<Job> jobs = groups.stream()

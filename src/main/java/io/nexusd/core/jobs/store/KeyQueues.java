@@ -288,6 +288,10 @@ public final class KeyQueues {
         }
     }
 
+    public boolean isHeld(String name) {
+        return held.contains(name);
+    }
+
     /** Blocks and unblocks jobs after the last changes. To be called before any job is granted. */
     void advance(Durability durability) {
         if (revision != groups.revision()) {
