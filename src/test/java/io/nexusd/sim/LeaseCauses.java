@@ -129,7 +129,8 @@ final class LeaseCauses {
                 .anyMatch(lost -> wasSubmittedAgain(job, lost)
                         || holders.stream()
                                 .anyMatch(away -> away.keepsDisk()
-                                        && away.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
+                                        // A drain leaves the mesh before it closes its directory.
+                                        && away.endNs <= last.endNs() + (away.wasKilled() ? 1 : 2) * Reach.IN_TRANSIT_NS
                                         && reach.restartNs(away) + Reach.REDIAL_NS >= lost.endNs));
     }
 
