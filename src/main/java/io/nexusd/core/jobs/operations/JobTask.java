@@ -487,10 +487,15 @@ final class JobTask implements RowVisitor {
             }
         } else if (command.getVerb() != Verb.MOVE) {
             changes.add(successor.orElseThrow(), isOnDisk);
-        } else if (store.get(successor.orElseThrow().id()) == null) {
-            // Otherwise the target has got the message through its own filter.
+        } else if (!isInTarget(successor.orElseThrow())) {
             changes.move(job, successor.orElseThrow().group(), isOnDisk, isKeyBusy);
         }
         return true;
+    }
+
+    /** Whether the target has got the message through its own filter. A marked job of that number is a twin of the predecessor, and may count as ended. */
+    private boolean isInTarget(JobCopy successor) {
+        Job known = store.get(successor.id());
+        return known != null && JobChanges.targetOf(known).isEmpty();
     }
 }

@@ -9,7 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
+import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.RunId;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobHeaders;
+import io.nexusd.model.JobStatus;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobControl;
@@ -173,5 +178,18 @@ class JobOperationsTest extends DispatchFixture {
         advance();
 
         assertThat(store.all()).isEmpty();
+    }
+
+    @Test
+    void shouldNotDropAMovedJobForAMarkedTwinInItsTarget() {
+        JobCopy twin = job(OTHER, JobStatus.NEW, JobHeaders.MOVES_TO, GROUP);
+        Job marked = admit(twin);
+        group(GROUP);
+        admit(JobEdits.unmarked(twin, GROUP));
+
+        submit(command(Verb.MOVE).addTargets(OTHER));
+        store.drop(marked, Removal.MOVED);
+
+        assertThat(store.all()).map(job -> job.id.group()).containsExactly(OTHER);
     }
 }
