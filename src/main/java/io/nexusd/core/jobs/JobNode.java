@@ -307,7 +307,12 @@ public final class JobNode {
             case DISCARD -> adoption.onDiscard(from);
             case TAKE_OVER -> adoption.onTakeOver(from, note.getTakeOver());
             case HANDED -> adoption.onHanded(from, note.getHanded(), jobs, roomBytes);
-            case TOOK_OVER -> handover.onTookOver(from, note.getTookOver());
+            case TOOK_OVER -> {
+                if (note.getTookOver().getAccepted()) {
+                    adoption.onTaken(from, note.getTookOver().getSerial(), false);
+                }
+                handover.onTookOver(from, note.getTookOver());
+            }
             case RETURNED -> volumes.onReturned(from, note);
             case SUCCEEDED -> {
                 volumes.onSucceeded(from, note.getSucceeded());

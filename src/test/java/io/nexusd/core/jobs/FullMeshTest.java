@@ -4,6 +4,7 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
@@ -292,5 +293,28 @@ class FullMeshTest {
         mesh.pass(25 * SECOND);
 
         assertThat(mesh.open()).isEqualTo(3L * jobsEach);
+    }
+
+    @Test
+    void shouldAwaitTheDiskOfAHolderWhoseNewStandbyHadNoRoomForAllKeys() {
+        mesh.rules.backlogBytes = 10_000_000;
+        MeshNode holder = mesh.withDisk("a");
+        holder.jobBytes = 100_000;
+        List<String> jobs = new ArrayList<>(holder.publish(10, JobHeaders.ORDER_KEY, "k"));
+        mesh.roomBytes = 300_000;
+        MeshNode standby = mesh.withDisk("b");
+        mesh.pass(3 * SECOND);
+        mesh.kill(holder);
+        mesh.roomBytes = Long.MAX_VALUE;
+
+        List<Acceptance> later = standby.submit("j/later", JobHeaders.ORDER_KEY, "k");
+        mesh.pass(3 * SECOND);
+        List<String> done = new ArrayList<>(standby.work());
+        mesh.restart(holder);
+        jobs.add(standby.await(later).messageId());
+        mesh.pass(10 * SECOND);
+        done.addAll(standby.work());
+
+        assertThat(done).isEqualTo(jobs);
     }
 }

@@ -11,7 +11,9 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.jobs.KeyNote;
@@ -22,6 +24,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ids and ordered jobs while their holder changes. */
 class KeyMeshTest {
@@ -209,5 +213,27 @@ class KeyMeshTest {
         assertThat(answer).isEmpty();
         mesh.kill(holder);
         assertThat(third.await(answer).messageId()).isEqualTo(withId);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepCopiesOfWhatTheLastServerHandsToASidecarWhileItDrains(boolean isOrdered) {
+        JobMesh own = new JobMesh();
+        own.rules.declare(GROUP, "");
+        MeshNode last = own.server("a");
+        MeshNode sidecar = own.sidecar("s");
+        List<String> jobs = isOrdered ? last.publish(3, ORDER_KEY, "k") : last.publish(3);
+        own.beginDrain(last);
+        last.node.proceed(DrainPhase.HANDOVER);
+        own.pass(2 * SECOND);
+        assertThat(last.node.open()).isZero();
+        sidecar.worker(GROUP, 1);
+        assertThat(sidecar.end(Result.DONE, 0)).isEqualTo(jobs.get(0));
+
+        own.kill(sidecar);
+        MeshNode next = own.server("b");
+        own.pass(40 * SECOND);
+
+        assertThat(next.work()).isEqualTo(jobs.subList(1, 3));
     }
 }

@@ -65,6 +65,9 @@ public final class KeyHolders {
         /** Whether this node has taken over the replicas of a holder. */
         boolean wereAdopted(NodeId holder);
 
+        /** Whether it has taken over only the beginning of a snapshot. */
+        boolean areIncomplete(NodeId holder);
+
         /** Whether this node has stored replicas of a holder, and leaves them alone because that may have run later. */
         boolean areWithheld(NodeId holder);
 
@@ -476,14 +479,15 @@ public final class KeyHolders {
         }
     }
 
-    /** If no running node has seen the holder end, or its standby has ended too, the keys are on their disks. */
+    /** If no running node has seen the holder end, or its standby has ended too or had only some, the keys are on their disks. */
     private boolean awaitsDirectories(KeyClaim claim, KeyState others) {
         Set<String> directories = claim.holder.getDirectoriesMap().keySet();
         boolean lacksBoth = directories.size() > 1
                 && !hasKeys(claim)
                 && !others.getHasKeys()
                 && directories.stream().noneMatch(process -> isRunning(process) || hasDirectoryOf(others, process));
-        boolean waits = (lacksBoth || !others.getKnewHolder())
+        boolean lacksSome = claim.node != null && keys.areIncomplete(claim.node) && !others.getHasKeys();
+        boolean waits = (lacksBoth || lacksSome || !others.getKnewHolder())
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
         // Among several used directories, names may have been swapped.
         boolean replacesNamesake = disk.isOn() && (processes.isEmpty() || directories.size() == 1);

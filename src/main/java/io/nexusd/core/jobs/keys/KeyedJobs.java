@@ -160,6 +160,11 @@ public final class KeyedJobs {
         }
 
         @Override
+        public boolean areIncomplete(NodeId holder) {
+            return adoption.hasAdoptedInPart(holder);
+        }
+
+        @Override
         public void handOver(KeyHolder holder) {
             if (has(holder.getGroup()) && !unconfirmed.test(holder.getGroup())) {
                 handover.sendTo(holder);
@@ -240,11 +245,10 @@ public final class KeyedJobs {
     /** Jobs that would have one copy at their holder stay here: as jobs if they have two that way, and otherwise as its copies. */
     private void onParcelAnswer(NodeId holder, KeyClaim claim, KeyNote answer) {
         boolean isTaken = answer.getParcelTaken() && !(answer.getSingleCopy() && holders.reclaim(claim, holder));
-        List<JobCopy> single = isTaken && answer.getSingleCopy() && replication.isEnabled()
-                ? handover.replicasOf(holder, answer.getSerial())
-                : List.of();
+        if (isTaken) {
+            adoption.onTaken(holder, answer.getSerial(), answer.getSingleCopy());
+        }
         handover.onAnswer(holder, answer.getSerial(), isTaken);
-        adoption.keepCopies(holder, single);
     }
 
     /** Whether stored jobs of a group are needed in memory, because none of its ordered ones runs before. */

@@ -68,6 +68,7 @@ public final class Adoption {
     private final JobDisk disk;
     private final Takeovers takeovers;
     private final JobHandover handover;
+    private final Replication replication;
     private final StandbyCopies copies;
     private final ReplicaRows rows;
     private final Vacancies vacancies;
@@ -76,6 +77,9 @@ public final class Adoption {
     private final TakeoverReports reports;
     private final Twins twins;
     private final LoadNotices loads;
+
+    /** The ended owners of which this node had only the beginning of a snapshot. */
+    private final Set<NodeId> adoptedInPart = BoundedMap.newSet(64);
 
     /** The origins whose jobs were taken over without their consent. */
     private final Set<NodeId> presumedDead = BoundedMap.newSet(1024);
@@ -97,6 +101,7 @@ public final class Adoption {
             JobHandover handover,
             Replication replication) {
         this.handover = handover;
+        this.replication = replication;
         peers = parts.peers();
         freezes = parts.freezes();
         groups = parts.groups();
@@ -192,6 +197,7 @@ public final class Adoption {
     public boolean keepsNeededCopies(Predicate<NodeId> hasOtherDisk) {
         return copies.bytes() > 0
                 && copies.owners().stream()
+                        .filter(owner -> !(peers.placement().isSidecar(owner) && peers.isReachable(owner)))
                         .anyMatch(owner ->
                                 !copies.areStored(owner) || !peers.isReachable(owner) || hasOtherDisk.test(owner));
     }
@@ -224,10 +230,18 @@ public final class Adoption {
         return peers.placement().isAbove(owner) || (peers.placement().statesRank(owner) && peers.isDraining(owner));
     }
 
-    /** The new owner of jobs has no standby, so they stay here as copies, in the room that they have left. */
-    public void keepCopies(NodeId owner, List<JobCopy> jobs) {
-        if (!jobs.isEmpty() && !peers.placement().isAbove(owner) && !peers.isDraining(peers.self())) {
-            copies.keep(owner, jobs);
+    /**
+     * A receiver has taken a parcel. If it has no standby, the jobs stay here as copies, in the room that they leave. A sidecar never has one, and gets
+     * jobs only from the last server. To be called before the handover gets the answer.
+     */
+    public void onTaken(NodeId receiver, long parcel, boolean lacksStandby) {
+        boolean keeps = peers.isDraining(peers.self())
+                ? !disk.isOn()
+                        && peers.placement().isSidecar(receiver)
+                        && !peers.placement().isSidecar(peers.self())
+                : lacksStandby && !peers.placement().isAbove(receiver);
+        if (keeps && replication.isEnabled()) {
+            copies.keep(receiver, handover.replicasOf(receiver, parcel));
         }
     }
 
@@ -242,6 +256,10 @@ public final class Adoption {
     /** Whether this node has taken over the replicas of an owner that has a data directory. */
     public boolean hasAdopted(NodeId owner) {
         return takeovers.through(List.of(owner)) > 0;
+    }
+
+    public boolean hasAdoptedInPart(NodeId owner) {
+        return adoptedInPart.contains(owner);
     }
 
     public List<NodeId> ownersOfKeys() {
@@ -378,6 +396,9 @@ public final class Adoption {
         earlier.keySet()
                 .removeIf(id -> Stream.concat(Stream.of(peers.self()), peers.reachable().stream())
                         .anyMatch(running -> !running.equals(owner) && Takeovers.concerns(id, running)));
+        if (standsBy(owner) && !copies.wereComplete(owner)) {
+            adoptedInPart.add(owner);
+        }
         Collection<JobCopy> jobs = copies.take(owner);
         if (!jobs.isEmpty()) {
             presumedDead.add(owner);

@@ -576,7 +576,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     }
 
     /** The jobs of a parcel that awaits its answer. */
-    public List<JobCopy> replicasOf(NodeId receiver, long id) {
+    List<JobCopy> replicasOf(NodeId receiver, long id) {
         return transfer.parcel(receiver, id).stream()
                 .flatMap(parcel -> parcel.open().stream())
                 .map(Job::replica)

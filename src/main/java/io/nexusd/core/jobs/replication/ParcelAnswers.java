@@ -46,6 +46,9 @@ final class ParcelAnswers {
      */
     void whenKept(NodeId sender, List<JobCopy> jobs, boolean isUrgent, Consumer<Boolean> reply) {
         unsent.put(reply, sender);
+        if (peers.placement().isSidecar(peers.self()) && !peers.placement().isSidecar(sender) && !jobs.isEmpty()) {
+            replication.onCopiesLeft(sender, jobs);
+        }
         if (isUrgent) {
             List<Consumer<Boolean>> due = unsent.keySet().stream()
                     .filter(one -> unsent.get(one).equals(sender))

@@ -125,7 +125,7 @@ public final class Replication implements Replicator, Standby.Source {
         former = new FormerStandbys(peers, standby, volumes);
     }
 
-    public boolean isEnabled() {
+    boolean isEnabled() {
         return isEnabled;
     }
 

@@ -180,8 +180,8 @@ final class StandbyCopies {
 
     /** Keeps copies of jobs that this node has handed to their owner. */
     void keep(NodeId owner, List<JobCopy> jobs) {
-        Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
         for (JobCopy job : jobs) {
+            Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
             kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
             uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
         }

@@ -73,6 +73,11 @@ class KeyHoldersTest extends JobFixture {
         }
 
         @Override
+        public boolean areIncomplete(NodeId holder) {
+            return false;
+        }
+
+        @Override
         public boolean wereAdopted(NodeId holder) {
             return false;
         }
