@@ -317,4 +317,26 @@ class FullMeshTest {
 
         assertThat(done).isEqualTo(jobs);
     }
+
+    @Test
+    void shouldEvictNoCopiesForAFewKeys() {
+        MeshNode holder = mesh.server("a");
+        MeshNode owner = mesh.server("b");
+        List<String> jobs = new ArrayList<>(owner.publish(5));
+        mesh.pass(SECOND);
+        MeshNode third = mesh.server("c");
+        mesh.isolate(third);
+        jobs.addAll(third.publish(1, JobHeaders.ORDER_KEY, "k"));
+        jobs.addAll(holder.publish(1, JobHeaders.ORDER_KEY, "k"));
+        mesh.roomBytes = holder.node.bytes() + holder.node.copyBytes() - 1;
+        owner.isFrozen = true;
+        mesh.connect(third);
+        mesh.pass(SECOND);
+
+        mesh.kill(owner);
+        mesh.roomBytes = Long.MAX_VALUE;
+        mesh.pass(10 * SECOND);
+
+        assertThat(holder.work()).containsExactlyInAnyOrderElementsOf(jobs);
+    }
 }

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
@@ -533,7 +534,7 @@ public final class Adoption {
                 || mayBeRecalled(owner)
                 || isSendingAny(jobs)
                 || (parcel.getToDisk() && !disk.isOn())
-                || !makeRoom(bytes, roomBytes, any -> true)) {
+                || !(fitsInMargin(bytes, roomBytes) || makeRoom(bytes, roomBytes, any -> true))) {
             reply.accept(false);
             return;
         }
@@ -546,6 +547,12 @@ public final class Adoption {
         }
         store.ids().adopt(parcel.getIds().getGroup(), ids);
         answers.whenKept(owner, jobs, false, reply);
+    }
+
+    /** Copies may exceed the room by a note. Keys take that margin before they evict any, whose owner may just have ended. */
+    private boolean fitsInMargin(long bytes, long roomBytes) {
+        return bytes - Standby.NOTE_BYTES <= roomBytes
+                && copies.owners().stream().anyMatch(peers::isReachable);
     }
 
     private boolean hasRoomOnDisk(List<JobCopy> jobs) {
