@@ -319,4 +319,24 @@ class OneOwnerMeshTest {
 
         assertThat(holder.work(JobFixture.OTHER, Result.DONE)).isEqualTo(jobs.subList(1, 3));
     }
+
+    @Test
+    void shouldAwaitTheClaimsOfWorkersWhoseNodeFallsSilentDuringTheInquiry() {
+        MeshNode owner = mesh.server("a");
+        MeshNode standby = mesh.server("b");
+        MeshNode sidecar = mesh.sidecar("s");
+        sidecar.worker(GROUP, 0);
+        List<String> jobs = owner.publish(1);
+        sidecar.isFrozen = true;
+        mesh.kill(owner);
+        standby.worker(GROUP, 1);
+        mesh.pass(SECOND);
+
+        mesh.disconnect(sidecar);
+        mesh.pass(6 * SECOND);
+        assertThat(standby.running()).isEmpty();
+
+        mesh.pass(3 * SECOND);
+        assertThat(standby.running()).isEqualTo(jobs);
+    }
 }

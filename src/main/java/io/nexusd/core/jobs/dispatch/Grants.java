@@ -78,6 +78,9 @@ public final class Grants {
 
     private final ClaimWaits claims;
 
+    /** Whether the last inquiry has yet to end. A node may fall silent during it. */
+    private boolean isInquiring;
+
     /** After a freeze, the standby may have run the jobs. None is granted until the members have had the time to say so. */
     private boolean isThawing;
 
@@ -122,6 +125,10 @@ public final class Grants {
         isUncertain |= claims.expire();
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
+            if (isInquiring) {
+                isInquiring = false;
+                awaitClaimsOfSilent(inquiries.keySet());
+            }
             inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
             resolve();
         }
@@ -385,9 +392,8 @@ public final class Grants {
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
         store.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
-        concerned.stream()
-                .filter(node -> peers.isMember(node) && !peers.isReachable(node) && !peers.isArriving(node))
-                .forEach(claims::onLost);
+        awaitClaimsOfSilent(concerned);
+        isInquiring = true;
         // The question must not overtake the grants that are on their way.
         Set<NodeId> lessees = new LinkedHashSet<>();
         store.select(job -> job.state() == State.LEASED && peers.isMember(job.node()))
@@ -403,6 +409,12 @@ public final class Grants {
             peers.waves()
                     .ask(audience.together(), Note.newBuilder().setInquire(note).build(), this::awaitsShared);
         }
+    }
+
+    private void awaitClaimsOfSilent(Set<NodeId> nodes) {
+        nodes.stream()
+                .filter(node -> peers.isMember(node) && !peers.isReachable(node) && !peers.isArriving(node))
+                .forEach(claims::onLost);
     }
 
     private boolean awaitsShared(NodeId node) {

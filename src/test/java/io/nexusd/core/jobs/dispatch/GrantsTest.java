@@ -199,6 +199,9 @@ class GrantsTest extends DispatchFixture {
         assertThat(grants.offerElsewhere()).isTrue();
         assertThat(store.queue(GROUP).availableFor(peer)).isZero();
         answerInquiry(SELF);
+        assertThat(offered()).isEmpty();
+        // The workers of the silent node may claim the job through another one.
+        pass(Attempts.CLAIM_MS);
         assertThat(offered()).containsExactly(peer);
     }
 
