@@ -68,7 +68,7 @@ final class RequestReader {
 
     void pause() {
         isPaused = true;
-        request.pause();
+        onConnectionLoop(this::applyFlow);
     }
 
     void resume() {
@@ -77,7 +77,7 @@ final class RequestReader {
             if (isStalled && !call.hasEnded()) {
                 readRestSoon();
             } else {
-                readOn();
+                onConnectionLoop(this::applyFlow);
             }
         }
     }
@@ -91,16 +91,20 @@ final class RequestReader {
     void onResponsesRead() {
         if (isUnread) {
             isUnread = false;
-            readOn();
+            onConnectionLoop(this::applyFlow);
         }
     }
 
     /** The call has ended. The rest of the request is read and discarded, so that it does not fill the window of the connection. */
     void release() {
+        onConnectionLoop(this::discardRest);
+    }
+
+    private void onConnectionLoop(Runnable action) {
         if (crosses) {
-            connectionLoop.runOnContext(v -> discardRest());
+            connectionLoop.runOnContext(v -> action.run());
         } else {
-            discardRest();
+            action.run();
         }
     }
 
@@ -109,7 +113,7 @@ final class RequestReader {
             isPaused = false;
             isStalled = false;
             isUnread = false;
-            request.resume();
+            applyFlow();
         }
         if (account != null) {
             account.answered();
@@ -171,12 +175,18 @@ final class RequestReader {
             readRestSoon();
         } else {
             isStalled = false;
-            readOn();
+            applyFlow();
         }
     }
 
-    private void readOn() {
-        if (!isStopped()) {
+    /** The request may end before handlers on another event loop have got its last messages. */
+    private void applyFlow() {
+        if (request.isEnded()) {
+            return;
+        }
+        if (isStopped()) {
+            request.pause();
+        } else {
             request.resume();
         }
     }

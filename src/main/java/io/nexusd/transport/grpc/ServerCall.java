@@ -102,7 +102,7 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
     }
 
     /**
-     * Creates a call whose handlers run on another event loop. It cannot be paused.
+     * Creates a call whose handlers run on another event loop.
      *
      * @param maxMessageBytes the size limit, which may change during the call; called on the event loop of the connection
      * @param handlerLoop runs actions on the event loop of the handlers, in order

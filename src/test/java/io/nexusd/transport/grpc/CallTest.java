@@ -6,6 +6,7 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
 import io.nexusd.proto.mesh.Ack;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -21,6 +22,7 @@ import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -53,6 +55,29 @@ class CallTest {
                 .onComplete(context.succeeding(reply -> context.verify(() -> {
                     assertThat(reply.parsed(Ack.parser()).getSuccess()).isTrue();
                     assertThat(reply.parsed(Ack.parser()).getMessageId()).isEqualTo("m1");
+                    context.completeNow();
+                })));
+    }
+
+    @Test
+    void shouldPauseFromAnotherEventLoopAfterTheRequestHasEnded(Vertx vertx, VertxTestContext context) {
+        connected(vertx, request -> {
+                    Future<Void> ended = request.end();
+                    Context loop = Vertx.currentContext();
+                    Executor late = action -> ended.onComplete(any -> loop.runOnContext(v -> action.run()));
+                    ServerCall call = new ServerCall(request, () -> MAX_BYTES, late);
+                    call.onMessages(messages -> {
+                        call.pause();
+                        call.resume();
+                        call.write(GrpcFrames.frame(
+                                Ack.newBuilder().setSuccess(true).build()));
+                        call.end(GrpcStatus.OK, "");
+                    });
+                })
+                .compose(connection -> new UnaryCalls(connection, server, MAX_BYTES)
+                        .call("/t.T/Late", Ack.getDefaultInstance(), 60_000))
+                .onComplete(context.succeeding(reply -> context.verify(() -> {
+                    assertThat(reply.parsed(Ack.parser()).getSuccess()).isTrue();
                     context.completeNow();
                 })));
     }
