@@ -194,6 +194,14 @@ final class VolumeTable {
             volume.row.setStranded(true);
             store(volume);
         }
+        if (all().stream()
+                .anyMatch(other -> other != volume
+                        && other.isPresent()
+                        && other.row.getName().equals(volume.row.getName()))) {
+            // Its namesake has appeared before this end was known.
+            volume.row.setReplaced(true).setStranded(false).setAhead(false);
+            store(volume);
+        }
         volume.node = null;
         volume.isCleared = true;
         volume.awaySinceNs = peers.clock().nowNs();

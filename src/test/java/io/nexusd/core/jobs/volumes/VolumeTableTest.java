@@ -114,4 +114,14 @@ class VolumeTableTest extends JobFixture {
         table.onMet(peer, "new");
         assertThat(table.get("v").row.getReplaced()).isTrue();
     }
+
+    @Test
+    void shouldSeeAReplacementThatAppearsWhileTheLastProcessSeemsToRun() {
+        table.onMet(peer, "new");
+        assertThat(table.get("v").row.getReplaced()).isFalse();
+
+        table.onDown(table.get("v"), 0);
+
+        assertThat(restart().row.getReplaced()).isTrue();
+    }
 }
