@@ -2,8 +2,8 @@ package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs;
 import io.nexusd.codec.JobCodec;
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobPost;

@@ -3,10 +3,10 @@ package io.nexusd.core.jobs;
 import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.TestPeers;
-import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.groups.GroupMembers;
 import io.nexusd.core.jobs.groups.GroupTable;

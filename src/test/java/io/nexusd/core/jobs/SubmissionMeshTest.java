@@ -481,4 +481,21 @@ class SubmissionMeshTest {
 
         assertThat(mesh.open()).isZero();
     }
+
+    @Test
+    void shouldNotTakeASubmissionThatHasWaitedThroughAPartition() {
+        owner.isFrozen = true;
+        List<Acceptance> answer = sidecar.submit("j/1");
+        List.of(sidecar, standby).forEach(other -> other.lose(owner));
+        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
+        assertThat(standby.work()).hasSize(1);
+
+        for (int second = 0; second < 10; second++) {
+            mesh.pass(SECOND);
+            owner.node.onActive();
+        }
+        owner.thaw();
+
+        assertThat(mesh.open()).isZero();
+    }
 }

@@ -1,8 +1,8 @@
 package io.nexusd.core.jobs.intake;
 
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.Digests;
-import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.Removal;
@@ -17,6 +17,7 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OrderKey;
 import io.nexusd.core.jobs.store.OwnedIds;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
@@ -48,6 +49,9 @@ import java.util.stream.Stream;
  * taken, and the last one that was refused.
  */
 public final class Submitted {
+    /** A sender needs longer to take the receiver of a note for dead. */
+    private static final long STALE_NS = 2_500_000_000L;
+
     private static final Verdict TAKEN = Verdict.getDefaultInstance();
     private static final Verdict UNATTENDED =
             Verdict.newBuilder().setUnattended(true).build();
@@ -69,6 +73,9 @@ public final class Submitted {
     private final Digests digests = new Digests();
     /** By the group of their ids, the notes whose jobs may still be withdrawn. */
     private final Map<String, List<Decision>> open = new HashMap<>();
+
+    /** By the mark of a sender, when its old jobs were last sent back. */
+    private final Map<UUID, Long> declinedNs = new BoundedMap<>(1024);
 
     private final Freezes freezes;
 
@@ -104,10 +111,11 @@ public final class Submitted {
     public void take(NodeId origin, KeyNote note, List<JobCopy> jobs, KeyHolders holders) {
         if (note.getSubmissions().getKeyless()) {
             Decision decision = new Decision(origin, note, IdTable.MARKS, false);
-            // A note that has waited through a freeze may have gone to another owner too. Otherwise it comes again.
-            if ((peers.isDraining(peers.self()) || freezes.isThawing())
-                    && !origin.equals(peers.self())
-                    && !decision.wasBegun()) {
+            // A note that has waited through a freeze or a partition may have gone to another owner too. Otherwise it
+            // comes again.
+            if (!origin.equals(peers.self())
+                    && !decision.wasBegun()
+                    && (peers.isDraining(peers.self()) || freezes.isThawing() || mayBeStale(decision.markId, jobs))) {
                 decision.answer();
             } else {
                 decision.decide(jobs);
@@ -128,6 +136,20 @@ public final class Submitted {
                                     .setSerial(note.getSerial())
                                     .setVerdicts(Verdicts.newBuilder().setProblem(holders.problem(claim)))));
         }
+    }
+
+    /** Whether all jobs are old, and their sender has not lately shown that it still awaits this node. */
+    private boolean mayBeStale(UUID mark, List<JobCopy> jobs) {
+        if (jobs.isEmpty()
+                || peers.clock().sinceNs(jobs.get(jobs.size() - 1).message().number()) < STALE_NS) {
+            return false;
+        }
+        long nowNs = peers.clock().nowNs();
+        if (nowNs - declinedNs.getOrDefault(mark, nowNs - STALE_NS) < STALE_NS) {
+            return false;
+        }
+        declinedNs.put(mark, nowNs);
+        return true;
     }
 
     /** Answers a node whose owner has ended with open submissions. */

@@ -1,9 +1,9 @@
 package io.nexusd.core.jobs.keys;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
-import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;

@@ -2,9 +2,9 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Standby;
-import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;

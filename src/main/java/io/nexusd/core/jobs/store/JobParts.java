@@ -1,7 +1,7 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.jobs.context.Freezes;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.groups.GroupTable;

@@ -1,8 +1,7 @@
-package io.nexusd.core.jobs.context;
+package io.nexusd.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.core.cluster.MeshClock;
 import org.junit.jupiter.api.Test;
 
 class FreezesTest {

@@ -1,6 +1,4 @@
-package io.nexusd.core.jobs.context;
-
-import io.nexusd.core.cluster.MeshClock;
+package io.nexusd.core.cluster;
 
 /** Notices that this process was stopped for so long that members may have gone on without it. Not thread-safe. */
 public final class Freezes {
