@@ -475,4 +475,19 @@ class SidecarStateSimulationTest {
 
         assertThat(sim.mqtt(0).connect("d").isSessionPresent()).isEqualTo(!isAtOnce);
     }
+
+    @Test
+    void shouldAwaitTheReturnOfTheLastServerWithMessagesForItsStoredSessions() {
+        Simulation sim = mesh().up(0, 2);
+        Visits visits = new Visits(sim).come(0).leave();
+        sim.node(0).stop();
+        sim.node(2).client().publishNumbers("t/a", 0, 5);
+
+        sim.node(2).drain();
+        sim.run(ofSeconds(1));
+        sim.node(0).start();
+        sim.await("the exit", () -> !sim.node(2).isUp());
+
+        assertAllOnce(visits.come(0).leave(), 5);
+    }
 }

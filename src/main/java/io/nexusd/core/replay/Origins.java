@@ -3,6 +3,7 @@ package io.nexusd.core.replay;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Surveyed;
 import io.nexusd.core.cluster.ClockReadings;
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.BoundedMap;
@@ -47,6 +48,7 @@ final class Origins {
 
     private final OriginNews news;
     private final Origin own;
+    private final Freezes freezes;
     private long forgottenThrough;
     private long tickedNs;
 
@@ -58,6 +60,7 @@ final class Origins {
         this.clock = peers.clock();
         this.interruptions = interruptions;
         tickedNs = clock.nowNs();
+        freezes = new Freezes(clock);
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
@@ -335,6 +338,7 @@ final class Origins {
     /** Gives up the logs that have stayed out of reach, and forgets origins that ended long ago. */
     void tick(ReplayLimits limits) {
         long nowNs = clock.nowNs();
+        freezes.onActive();
         news.briefings.trim();
         settledNs = limits.memoryNs() / 2;
         for (Origin origin : List.copyOf(origins.values())) {
@@ -361,6 +365,12 @@ final class Origins {
             }
         }
         tickedNs = nowNs;
+    }
+
+    /** Whether a link that seems open may have closed while this node was frozen, and other neighbours can tell better. */
+    boolean leavesSilenceToOthers() {
+        freezes.onActive();
+        return freezes.isThawing() && peers.waves().dependsOnRelays();
     }
 
     /** A member announces nothing more to a node that was stopped for long. Where news is relayed, it has other neighbours. */
@@ -450,11 +460,14 @@ final class Origins {
                         && clock.nowNs() - origin.changedNs < withinNs);
     }
 
-    /** Whether a node with a data directory has failed within this time, whose sessions will read the logs when it returns. */
-    boolean mayStoredSessionsReturn(long withinNs) {
+    /**
+     * Whether a node with a data directory has ended within this time, whose sessions will read the logs when it returns. After a drain, they lack only the
+     * numbers above its seal.
+     */
+    boolean mayStoredSessionsReturn(long withinNs, long lastNumber) {
         return origins.values().stream()
                 .anyMatch(origin -> origin.hasDisk
-                        && origin.isRemoved
+                        && (origin.isRemoved || (origin.sealedAt > 0 && origin.sealedAt < lastNumber))
                         && !origin.isReplaced
                         && clock.nowNs() - origin.changedNs < withinNs);
     }

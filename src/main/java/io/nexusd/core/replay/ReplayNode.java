@@ -282,8 +282,8 @@ public final class ReplayNode {
     /** A member has become silent, or was heard again. */
     public void onSuspected(NodeId id, boolean isSuspected) {
         Optional.ofNullable(origins.get(id.value()))
-                .ifPresent(origin ->
-                        origin.isSilent = isSuspected && (origin.isSilent || (peers.isLinked(id) && !hasLeft)));
+                .ifPresent(origin -> origin.isSilent = isSuspected
+                        && (origin.isSilent || (peers.isLinked(id) && !hasLeft && !origins.leavesSilenceToOthers())));
     }
 
     /** This node has left the mesh. It no longer learns that a link has closed, so it cannot tell a killed member from a silent one. */
@@ -421,7 +421,9 @@ public final class ReplayNode {
                 && (origins.expectsPeers()
                         || !peers.placement().heirs(any -> true, false).isEmpty()
                         || (unplacedMessages() > 0
-                                && (mayBeMissed() || origins.mayStoredSessionsReturn(limits.logAgeNs()))));
+                                && (mayBeMissed()
+                                        || origins.mayStoredSessionsReturn(
+                                                limits.logAgeNs(), logs.own().lastNumber()))));
     }
 
     /** Whether nodes that this one does not reach may lack its messages. */

@@ -11,6 +11,7 @@ import io.nexusd.model.Rank;
 import io.nexusd.model.RemovalReason;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,5 +37,21 @@ class OriginsTest {
         origins.onDown(member, RemovalReason.REPLACED);
 
         assertThat(interruptions).extracting(Interrupted::topics).containsExactly(List.of(wasInReach ? "news" : "#"));
+    }
+
+    @Test
+    void shouldLeaveItToOtherNeighboursToCallANodeSilentRightAfterAFreeze() {
+        long[] nowNs = {0};
+        NotePeers peers = new NotePeers(new NodeId("self"), new MeshClock(() -> nowNs[0], SECOND_NS), (to, note) -> {});
+        TestPeers.setNeighbours(peers);
+        Origins origins = new Origins(peers, interruptions::add);
+        assertThat(origins.leavesSilenceToOthers()).isFalse();
+
+        nowNs[0] += 4 * SECOND_NS;
+        origins.tick(new ReplayLimits(1 << 20, 0, 30 * SECOND_NS));
+        assertThat(origins.leavesSilenceToOthers()).isTrue();
+
+        nowNs[0] += SECOND_NS;
+        assertThat(origins.leavesSilenceToOthers()).isFalse();
     }
 }
