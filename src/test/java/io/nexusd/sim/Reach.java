@@ -119,9 +119,17 @@ final class Reach {
                 .anyMatch(period -> period.contains(fromNs + IN_TRANSIT_NS) && period.contains(toNs));
     }
 
-    /** Whether a fault has kept two daemons apart from the start of the later one. */
+    /** Whether a fault has kept two daemons apart from the start of the later one, or from its first dial on a slow link. */
     boolean isStranger(Daemon one, Daemon other, long atNs) {
-        return isApart(one.ip, other.ip, Math.max(one.startNs, other.startNs), atNs);
+        Daemon later = one.startNs > other.startNs ? one : other;
+        Daemon earlier = later == one ? other : one;
+        return isApart(one.ip, other.ip, later.startNs, atNs)
+                || timeline.any(
+                        span -> span.separates(one.ip, other.ip)
+                                && isJoining(later, earlier, span.fromNs)
+                                && isApart(one.ip, other.ip, span.fromNs, atNs),
+                        later.startNs,
+                        atNs);
     }
 
     /** Whether two daemons ran in each other's reach for a while after some time. */
