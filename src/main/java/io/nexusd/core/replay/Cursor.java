@@ -23,6 +23,9 @@ public final class Cursor {
 
         /** The number when the floor was last raised. */
         private long settled;
+
+        /** Whether its first message was published before the subscription began. */
+        private boolean precedesStart;
     }
 
     private final Map<String, Last> byOrigin = new HashMap<>();
@@ -68,6 +71,11 @@ public final class Cursor {
             }
         }
         return isNew;
+    }
+
+    /** An origin has forwarded a message that had waited since before the start. The position must not ask for the others of that time. */
+    public void onPreceding(String source) {
+        byOrigin.computeIfAbsent(source, this::begin).precedesStart = true;
     }
 
     private Last begin(String source) {
@@ -193,7 +201,8 @@ public final class Cursor {
             numbers.put(source, one.number());
             allReported.putIfAbsent(source, one.reportedAt());
         });
-        byOrigin.forEach((source, entry) -> numbers.put(source, entry.number));
+        byOrigin.forEach((source, entry) ->
+                numbers.put(source, entry.precedesStart ? Math.max(start, entry.number) : entry.number));
         // Such an entry says nothing, but would cause a gap once its origin is forgotten.
         numbers.values().removeIf(number -> number == floor);
         return new Position(node.cluster(), node.home(), floor, numbers, allReported, node.flags());

@@ -45,4 +45,15 @@ class CursorTest {
 
         assertThat(cursor.from(returned)).isEqualTo(20);
     }
+
+    @Test
+    void shouldNotAskForWhatWasPublishedBeforeItsStart() {
+        cursor.onPreceding("waiting");
+        assertThat(cursor.advance("waiting", 3)).isTrue();
+        assertThat(cursor.advance("waiting", 4)).isTrue();
+        assertThat(cursor.position(start).numbers()).isEmpty();
+
+        cursor.advance("waiting", 20);
+        assertThat(cursor.position(start).numbers()).isEqualTo(Map.of("waiting", 20L));
+    }
 }

@@ -488,7 +488,22 @@ public final class CatchUp {
             lanes.keep(message.envelope(), outlet.pageBytes(lanes.size()));
             return !supersede(message);
         }
+        if (precedesStart(message)) {
+            cursor.onPreceding(message.envelope().source());
+            hasNewPosition = true;
+        }
         return pass(message) || !supersede(message);
+    }
+
+    /** Whether a message has waited on its origin, for example for a restart of this node, since before a new subscription. */
+    private boolean precedesStart(QueuedMessage message) {
+        long number = message.envelope().number();
+        return number < begunAt - SKEW_NS
+                && number != 0
+                && message.kind() == Kind.LIVE
+                && cursor != null
+                && cursor.start() == begunAt
+                && !cursor.names(message.envelope().source());
     }
 
     /** A message that was stored before the subscription began here is added to its queue. */
