@@ -561,8 +561,9 @@ class MessageOverlapSimulationTest {
         assertThat(third.texts()).containsExactly("1", "2");
     }
 
-    @Test
-    void shouldHandALogOverAgainWhenItsHeirIsKilledDuringTheDrain() {
+    @ParameterizedTest(name = "in its own drain: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldHandALogOverAgainWhenItsHeirIsKilledDuringTheDrain(boolean drains) {
         Simulation sim = new Simulation(1, 4).declare("w", "j");
         sim.node(0).set("data.dir", "data");
         sim.node(3).set("data.dir", "data");
@@ -577,6 +578,10 @@ class MessageOverlapSimulationTest {
                 "the handover",
                 () -> Contents.of(sim, sim.node(1).daemon()).logs().contains(origin));
         sim.run(ofSeconds(1));
+        if (drains) {
+            sim.node(1).drain();
+            sim.run(ofMillis(5));
+        }
 
         sim.node(1).kill();
 

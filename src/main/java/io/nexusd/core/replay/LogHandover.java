@@ -5,6 +5,7 @@ import io.nexusd.core.cluster.Transfer;
 import io.nexusd.core.store.OriginLog;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.notes.Wire.Bequest;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
@@ -51,7 +52,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private final Deque<Parcel> unsent = new ArrayDeque<>();
     private final List<Parcel> unplaced = new ArrayList<>();
 
-    /** By heir, the parcels that it has taken, until it drains and so passes them on itself. */
+    /** By heir, the parcels that it has taken, until it has passed them on and left. */
     private final Map<NodeId, List<Parcel>> placed = new LinkedHashMap<>();
 
     /** The members to which the own log was sent. */
@@ -135,7 +136,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     /** An heir may be killed while this node still has the logs. */
     private void recallFromSilent() {
-        placed.keySet().removeIf(peers::isDraining);
+
         for (NodeId heir : List.copyOf(placed.keySet())) {
             if (!peers.isMember(heir)
                     || (!peers.isReachable(heir)
@@ -241,8 +242,11 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         transfer.onReset(peer);
     }
 
-    void onDown(NodeId peer) {
+    void onDown(NodeId peer, RemovalReason reason) {
         arriving.remove(peer);
+        if (reason == RemovalReason.LEFT) {
+            placed.remove(peer);
+        }
     }
 
     /** The size of the logs of parcels that are not complete. */

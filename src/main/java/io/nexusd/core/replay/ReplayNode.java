@@ -276,7 +276,7 @@ public final class ReplayNode {
         routed.remove(id);
         ungreeted.remove(id);
         origins.onDown(id, reason);
-        handover.onDown(id);
+        handover.onDown(id, reason);
     }
 
     /** A member has become silent, or was heard again. */
