@@ -221,7 +221,7 @@ final class Reach {
                     .anyMatch(other -> !other.ip.equals(daemon.ip)
                             && other.startNs <= beginNs
                             && other.stopNs > endNs
-                            && !(other.startNs > daemon.stopNs && isJoining(other, daemon, lastNs))
+                            && !(other.startNs > daemon.stopNs && isDialing(other, daemon, beginNs, lastNs))
                             && !timeline.any(span -> span.separates(daemon.ip, other.ip), beginNs, endNs))) {
                 return false;
             }
@@ -250,11 +250,16 @@ final class Reach {
 
     /** Whether a delay has left a new daemon no time yet for its links with another one. */
     boolean isJoining(Daemon newcomer, Daemon other, long atNs) {
-        return newcomer.startNs <= atNs
+        return isDialing(newcomer, other, newcomer.startNs, atNs);
+    }
+
+    /** The same if its first dial could begin only at a later moment. */
+    private boolean isDialing(Daemon newcomer, Daemon other, long sinceNs, long atNs) {
+        return sinceNs <= atNs
                 && timeline.any(
                         span -> span.isBetween(newcomer.ip, other.ip)
-                                && newcomer.startNs + ROUND_TRIPS * span.roundTripNs > atNs,
-                        newcomer.startNs,
+                                && sinceNs + ROUND_TRIPS * span.roundTripNs > atNs,
+                        sinceNs,
                         atNs);
     }
 
