@@ -339,4 +339,22 @@ class OneOwnerMeshTest {
         mesh.pass(3 * SECOND);
         assertThat(standby.running()).isEqualTo(jobs);
     }
+
+    @Test
+    void shouldAskAgainWhatHasRunWhileItAwaitedClaims() {
+        MeshNode owner = mesh.server("a");
+        MeshNode standby = mesh.server("b");
+        MeshNode sidecar = mesh.sidecar("s");
+        owner.worker(GROUP, 0);
+        sidecar.worker(GROUP, 0);
+        List<String> jobs = owner.publish(1);
+        standby.lose(owner);
+        owner.lose(standby);
+        mesh.pass(SECOND);
+        assertThat(sidecar.work()).isEqualTo(jobs);
+
+        mesh.pass(10 * SECOND);
+
+        assertThat(standby.work()).isEmpty();
+    }
 }

@@ -122,7 +122,12 @@ public final class Grants {
         if (store.takeLoadedDoubts()) {
             inquireOfAll();
         }
-        isUncertain |= claims.expire();
+        if (claims.expire()
+                && store.queues().stream()
+                        .anyMatch(queue -> !queue.jobs(State.UNCERTAIN).isEmpty())) {
+            // A former owner may have returned during the wait, and run some of the jobs.
+            ask();
+        }
         if (isUncertain && !awaitsAnswers()) {
             isUncertain = false;
             if (isInquiring) {
@@ -385,6 +390,12 @@ public final class Grants {
 
     /** Asks the nodes that may hold jobs what they hold. Uncertain jobs wait for the answers. */
     public void inquireOfAll() {
+        awaitClaimsOfSilent(ask());
+        isInquiring = true;
+    }
+
+    /** Returns the nodes that have workers, or owe an answer. */
+    private Set<NodeId> ask() {
         isUncertain = true;
         inquiredNs = peers.clock().nowNs();
         inquiredSerial = store.lastSerial();
@@ -392,8 +403,7 @@ public final class Grants {
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
         store.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
-        awaitClaimsOfSilent(concerned);
-        isInquiring = true;
+
         // The question must not overtake the grants that are on their way.
         Set<NodeId> lessees = new LinkedHashSet<>();
         store.select(job -> job.state() == State.LEASED && peers.isMember(job.node()))
@@ -409,6 +419,7 @@ public final class Grants {
             peers.waves()
                     .ask(audience.together(), Note.newBuilder().setInquire(note).build(), this::awaitsShared);
         }
+        return concerned;
     }
 
     private void awaitClaimsOfSilent(Set<NodeId> nodes) {

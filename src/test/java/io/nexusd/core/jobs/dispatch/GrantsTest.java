@@ -202,6 +202,9 @@ class GrantsTest extends DispatchFixture {
         assertThat(offered()).isEmpty();
         // The workers of the silent node may claim the job through another one.
         pass(Attempts.CLAIM_MS);
+        grants.offerHere();
+        answerInquiry(peer);
+        answerInquiry(SELF);
         assertThat(offered()).containsExactly(peer);
     }
 
