@@ -171,19 +171,19 @@ final class Causes {
                 || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs()));
     }
 
-    /** In a sparse mesh, a member that could not see how a node ended reports it as silent: it was cut off from its drain, or frozen at its kill. */
+    /** A member that could not see how a node ended takes it for silent: it was cut off from its drain, or frozen at its kill. A sparse mesh relays that. */
     private boolean mayBeReportedAsSilent(Daemon source, Gap gap) {
         Predicate<Span> hides =
                 span -> source.wasKilled() ? span.kind == Kind.PAUSE : span.kind == Kind.CUT && span.touches(source.ip);
-        return sim.isSparse()
-                && timeline.any(
-                        span -> hides.test(span)
-                                && span.fromNs <= source.stopNs
-                                && span.toNs >= source.endNs
-                                && span.toNs - span.fromNs > Checker.SETTLE.toNanos() / 2
-                                && span.toNs <= gap.atNs(),
-                        source.stopNs,
-                        source.endNs);
+        return timeline.any(
+                span -> hides.test(span)
+                        && (sim.isSparse() || (source.wasKilled() && span.touches(gap.reporter().ip)))
+                        && span.fromNs <= source.stopNs
+                        && span.toNs >= source.endNs
+                        && span.toNs - span.fromNs > Checker.SETTLE.toNanos() / 2
+                        && span.toNs <= gap.atNs(),
+                source.stopNs,
+                source.endNs);
     }
 
     /** Whether a message was published during an MQTT session. */
