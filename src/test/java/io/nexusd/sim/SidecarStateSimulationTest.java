@@ -490,4 +490,21 @@ class SidecarStateSimulationTest {
 
         assertAllOnce(visits.come(0).leave(), 5);
     }
+
+    @Test
+    void shouldAwaitAServerIfTheDrainingSidecarsHaveMetNone() {
+        Simulation sim = mesh().up(0);
+        Visits visits = new Visits(sim).come(0).leave();
+        sim.node(0).stop();
+        sim.select(2, 3).forEach(SimNode::start);
+        sim.run(ofSeconds(4));
+        sim.node(2).client().publishNumbers("t/a", 0, 5);
+
+        sim.select(2, 3).forEach(SimNode::drain);
+        sim.run(ofSeconds(3));
+        sim.node(0).start();
+        sim.await("the exit", () -> !sim.node(2).isUp());
+
+        assertAllOnce(visits.come(0).leave(), 5);
+    }
 }

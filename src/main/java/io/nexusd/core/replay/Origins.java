@@ -49,6 +49,7 @@ final class Origins {
     private final OriginNews news;
     private final Origin own;
     private final Freezes freezes;
+    private boolean hasMetServer;
     private long forgottenThrough;
     private long tickedNs;
 
@@ -243,6 +244,7 @@ final class Origins {
         origin.isOlder = !peer.has(Capability.REPLAY);
         origin.isRefused = false;
         origin.hasDisk = peer.hasDisk();
+        hasMetServer |= !peers.placement().isSidecar(peer.id());
         hold(origin, peer.id());
         if (own.sealedAt > 0) {
             nameNewcomers(List.of(origin));
@@ -470,6 +472,11 @@ final class Origins {
                         && (origin.isRemoved || (origin.sealedAt > 0 && origin.sealedAt < lastNumber))
                         && !origin.isReplaced
                         && clock.nowNs() - origin.changedNs < withinNs);
+    }
+
+    /** Whether this node is a sidecar that has met only its like, so that it knows nothing of the sessions on its servers. */
+    boolean awaitsFirstServer() {
+        return !hasMetServer && peers.joining().hasMet() && peers.placement().needsServer();
     }
 
     /** Whether a running node that is not reachable yet will probably be so in a moment. */

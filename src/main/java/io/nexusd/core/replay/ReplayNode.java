@@ -422,6 +422,7 @@ public final class ReplayNode {
                         || !peers.placement().heirs(any -> true, false).isEmpty()
                         || (unplacedMessages() > 0
                                 && (mayBeMissed()
+                                        || origins.awaitsFirstServer()
                                         || origins.mayStoredSessionsReturn(
                                                 limits.logAgeNs(), logs.own().lastNumber()))));
     }
