@@ -498,4 +498,20 @@ class SubmissionMeshTest {
 
         assertThat(mesh.open()).isZero();
     }
+
+    @Test
+    void shouldTakeAnOldSubmissionWhenItsSenderRepeatsIt() {
+        owner.isFrozen = true;
+        List<Acceptance> answer = sidecar.submit("j/1");
+        for (int second = 0; second < 4; second++) {
+            mesh.pass(SECOND);
+            owner.node.onActive();
+        }
+
+        owner.thaw();
+
+        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
+        assertThat(submissions()).hasSize(2);
+        assertThat(owner.work()).hasSize(1);
+    }
 }

@@ -17,7 +17,6 @@ import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.OrderKey;
 import io.nexusd.core.jobs.store.OwnedIds;
-import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
@@ -33,6 +32,7 @@ import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +51,8 @@ import java.util.stream.Stream;
 public final class Submitted {
     /** A sender needs longer to take the receiver of a note for dead. */
     private static final long STALE_NS = 2_500_000_000L;
+
+    private static final int MAX_DECLINED = 1024;
 
     private static final Verdict TAKEN = Verdict.getDefaultInstance();
     private static final Verdict UNATTENDED =
@@ -75,7 +77,7 @@ public final class Submitted {
     private final Map<String, List<Decision>> open = new HashMap<>();
 
     /** By the mark of a sender, when its old jobs were last sent back. */
-    private final Map<UUID, Long> declinedNs = new BoundedMap<>(1024);
+    private final Map<UUID, Long> declinedNs = new LinkedHashMap<>();
 
     private final Freezes freezes;
 
@@ -145,11 +147,12 @@ public final class Submitted {
             return false;
         }
         long nowNs = peers.clock().nowNs();
-        if (nowNs - declinedNs.getOrDefault(mark, nowNs - STALE_NS) < STALE_NS) {
-            return false;
+        Iterator<Long> oldest = declinedNs.values().iterator();
+        while (oldest.hasNext() && nowNs - oldest.next() >= NotePeers.PATIENCE_NS) {
+            oldest.remove();
         }
-        declinedNs.put(mark, nowNs);
-        return true;
+        // A sender that cannot be remembered would be declined each time.
+        return declinedNs.size() < MAX_DECLINED && declinedNs.putIfAbsent(mark, nowNs) == null;
     }
 
     /** Answers a node whose owner has ended with open submissions. */
