@@ -347,6 +347,7 @@ public final class Adoption {
     }
 
     public void onUp(NodeId member) {
+        adoptedInPart.remove(member);
         twins.onUp(member);
     }
 
