@@ -436,7 +436,7 @@ jobs:
   # Time after a publish in which another one with its deduplication id is a duplicate. Use one value on all nodes.
   # Value: an integer from 1 to 31622400000.
   dedup-window-ms: 300000
-  # After a restart of all nodes, the time to wait for those whose data directories have a group's deduplication ids and ordered
+  # After a kill or restart, the time to wait for the nodes whose data directories have a group's deduplication ids and ordered
   # jobs.
   # Value: an integer from 0 to 315360000000.
   holder-wait-ms: 600000

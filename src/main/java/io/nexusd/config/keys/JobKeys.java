@@ -76,7 +76,7 @@ public final class JobKeys {
                     "jobs.holder-wait-ms",
                     longInteger(0, TEN_YEARS),
                     "core.routing",
-                    "After a restart of all nodes, the time to wait for those whose data directories have a group's deduplication ids and ordered jobs.")
+                    "After a kill or restart, the time to wait for the nodes whose data directories have a group's deduplication ids and ordered jobs.")
             .defaultsTo(Duration.ofMinutes(10).toMillis())
             .in("ms");
 
