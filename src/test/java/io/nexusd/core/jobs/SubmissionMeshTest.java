@@ -67,6 +67,22 @@ class SubmissionMeshTest {
                 .toList();
     }
 
+    private void submitPastSilentOwner() {
+        owner.isFrozen = true;
+        List<Acceptance> answer = sidecar.submit("j/1");
+        List.of(sidecar, standby).forEach(other -> other.lose(owner));
+        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
+        assertThat(standby.work()).hasSize(1);
+    }
+
+    /** The owner reads no notes, and notices no freeze. */
+    private void passWithOwnerCutOff(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            mesh.pass(SECOND);
+            owner.node.onActive();
+        }
+    }
+
     private void chooseHolder() {
         sidecar.publish(1, DEDUP_ID, "first");
         owner.work();
@@ -470,11 +486,7 @@ class SubmissionMeshTest {
 
     @Test
     void shouldNotTakeASubmissionThatHasWaitedThroughAFreeze() {
-        owner.isFrozen = true;
-        List<Acceptance> answer = sidecar.submit("j/1");
-        List.of(sidecar, standby).forEach(other -> other.lose(owner));
-        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
-        assertThat(standby.work()).hasSize(1);
+        submitPastSilentOwner();
         mesh.pass(10 * SECOND);
 
         owner.thaw();
@@ -484,16 +496,9 @@ class SubmissionMeshTest {
 
     @Test
     void shouldNotTakeASubmissionThatHasWaitedThroughAPartition() {
-        owner.isFrozen = true;
-        List<Acceptance> answer = sidecar.submit("j/1");
-        List.of(sidecar, standby).forEach(other -> other.lose(owner));
-        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
-        assertThat(standby.work()).hasSize(1);
+        submitPastSilentOwner();
 
-        for (int second = 0; second < 10; second++) {
-            mesh.pass(SECOND);
-            owner.node.onActive();
-        }
+        passWithOwnerCutOff(10);
         owner.thaw();
 
         assertThat(mesh.open()).isZero();
@@ -503,10 +508,7 @@ class SubmissionMeshTest {
     void shouldTakeAnOldSubmissionWhenItsSenderRepeatsIt() {
         owner.isFrozen = true;
         List<Acceptance> answer = sidecar.submit("j/1");
-        for (int second = 0; second < 4; second++) {
-            mesh.pass(SECOND);
-            owner.node.onActive();
-        }
+        passWithOwnerCutOff(4);
 
         owner.thaw();
 

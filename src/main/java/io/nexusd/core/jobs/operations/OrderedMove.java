@@ -47,14 +47,17 @@ final class OrderedMove {
         groups.forEach(horizons::beginMove);
         unheld = groups.stream()
                 .map(SharedFilter::nameOf)
-                .filter(name -> !keys.isHeld(name) && keys.groups().contains(name))
+                .filter(this::hasUnheldJobs)
                 .toList();
+    }
+
+    private boolean hasUnheldJobs(String name) {
+        return !keys.isHeld(name) && keys.groups().contains(name);
     }
 
     /** Whether to wait, because further jobs of the keys in memory may be on a disk that only their next holder asks for. */
     boolean awaitsHolder() {
-        return unheld.stream()
-                        .anyMatch(name -> !keys.isHeld(name) && keys.groups().contains(name))
+        return unheld.stream().anyMatch(this::hasUnheldJobs)
                 && parts.peers().clock().nowNs() - progressNs < NotePeers.PATIENCE_NS
                 && !parts.peers().isDraining(parts.peers().self());
     }

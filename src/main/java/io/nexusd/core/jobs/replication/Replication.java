@@ -251,7 +251,7 @@ public final class Replication implements Replicator, Standby.Source {
         standby.retry();
     }
 
-    /** The former owner of jobs keeps them as copies until this node has a standby, and is told when they end. */
+    /** Counts the sender of jobs as a former standby, since it keeps them as copies. */
     public void onCopiesLeft(NodeId member, List<JobCopy> jobs) {
         standby.onStaleReplica(member);
         for (JobCopy copy : jobs) {

@@ -146,8 +146,7 @@ final class StandbyCopies {
         kept.serial = note.getSerial();
         kept.storedThrough = Math.max(kept.storedThrough, note.getStoredThrough());
         for (JobCopy job : jobs) {
-            kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
-            uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
+            put(kept, job);
         }
         JobCodec.decodeIds(note.getReplacedList()).forEach(old -> remove(kept, old));
         if (note.getComplete()) {
@@ -181,9 +180,7 @@ final class StandbyCopies {
     /** Keeps copies of jobs that this node has handed to their owner. */
     void keep(NodeId owner, List<JobCopy> jobs) {
         for (JobCopy job : jobs) {
-            Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
-            kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
-            uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
+            put(byOwner.computeIfAbsent(owner, node -> new Kept()), job);
         }
     }
 
@@ -245,6 +242,11 @@ final class StandbyCopies {
     void leaveOnDisk(NodeId owner) {
         Optional.ofNullable(byOwner.get(owner)).ifPresent(kept -> kept.stored = null);
         take(owner);
+    }
+
+    private void put(Kept kept, JobCopy job) {
+        kept.hasKeys = kept.hasKeys || OrderKey.of(job.message()) != null;
+        uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
     }
 
     private void put(Kept kept, IdTable.Entry id, long nowNs) {

@@ -138,8 +138,7 @@ final class VolumeTable {
                     .filter(one -> one.row.getName().equals(peers.name(node))
                             && !(one.isPresent() && peers.isReachable(one.node)))
                     .toList()) {
-                former.row.setReplaced(true).setStranded(false).setAhead(false);
-                store(former);
+                noteReplaced(former);
             }
             byId.put(
                     id,
@@ -199,13 +198,17 @@ final class VolumeTable {
                         && other.isPresent()
                         && other.row.getName().equals(volume.row.getName()))) {
             // Its namesake has appeared before this end was known.
-            volume.row.setReplaced(true).setStranded(false).setAhead(false);
-            store(volume);
+            noteReplaced(volume);
         }
         volume.node = null;
         volume.isCleared = true;
         volume.awaySinceNs = peers.clock().nowNs();
         noteEnd(volume);
+    }
+
+    private void noteReplaced(Volume volume) {
+        volume.row.setReplaced(true).setStranded(false).setAhead(false);
+        store(volume);
     }
 
     private void noteEnd(Volume volume) {
