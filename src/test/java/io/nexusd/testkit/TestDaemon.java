@@ -42,7 +42,8 @@ public final class TestDaemon implements AutoCloseable {
     private ForeignClient client;
 
     private TestDaemon(Builder builder) {
-        String file = STARTED.incrementAndGet() + "-" + builder.name;
+        // Several JVMs of tests share the directory.
+        String file = ProcessHandle.current().pid() + "-" + STARTED.incrementAndGet() + "-" + builder.name;
         log = logDirectory().resolve(file + ".log");
         output = logDirectory().resolve(file + ".out");
         address = builder.address;
