@@ -98,7 +98,7 @@ final class BridgeFixture implements AutoCloseable {
         try {
             await().atMost(PATIENCE).ignoreExceptions().untilAsserted(assertion);
         } catch (ConditionTimeoutException e) {
-            throw new AssertionError(process.log() + " " + process.body("/varz"), e);
+            throw new AssertionError(e.getMessage() + " " + process.log() + " " + process.body("/varz"), e);
         }
     }
 

@@ -12,6 +12,7 @@ import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /**
  * The bridge of the last release writes records, a table and a position, and the current one continues in a mesh that has none of it.
@@ -22,7 +23,13 @@ final class BridgeUpgrade {
 
     private BridgeUpgrade() {}
 
-    static void assertNothingIsLostOrRepeated(Path directory, BridgeFixture current, String engines, String engine) {
+    /**
+     * Runs both bridges.
+     *
+     * @param position asks the engine how many records the route {@code upgrade} has passed
+     */
+    static void assertNothingIsLostOrRepeated(
+            Path directory, BridgeFixture current, String engines, String engine, Callable<Long> position) {
         String in =
                 "upgrade: {direction: source, engine: %s, start: latest, topics: [{from: upgrade.log, to: upgrade/in}]}"
                         .formatted(engine);
@@ -40,6 +47,9 @@ final class BridgeUpgrade {
                 current.eventually(() -> assertThat(process.metric("nexusd_bridge_skipped_total", "route=\"upgrade\""))
                         .as("records that have come back to their cluster")
                         .isEqualTo(5));
+                // A route that ends gives up on its position if the engine is slow.
+                current.eventually(() ->
+                        assertThat(position.call()).as("the stored position").isEqualTo(5));
                 released.configure(both);
                 current.eventually(() ->
                         assertThat(process.logLines()).anyMatch(line -> line.contains("route closed route=upgrade")));

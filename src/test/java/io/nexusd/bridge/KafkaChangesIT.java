@@ -214,7 +214,15 @@ class KafkaChangesIT {
         kafka.addTopic("upgrade.log", 1, Map.of());
         kafka.addTopic("upgrade-state", 1, Map.of("cleanup.policy", "compact"));
         BridgeUpgrade.assertNothingIsLostOrRepeated(
-                directory, bridge, "engines.classic: {type: kafka, servers: '" + kafka.address() + "'}", "classic");
+                directory,
+                bridge,
+                "engines.classic: {type: kafka, servers: '" + kafka.address() + "'}",
+                "classic",
+                () -> admin.listConsumerGroupOffsets("bridge-upgrade")
+                        .partitionsToOffsetAndMetadata()
+                        .get()
+                        .get(new TopicPartition("upgrade.log", 0))
+                        .offset());
     }
 
     @Test

@@ -334,7 +334,11 @@ class NatsChangesIT {
                 .keyValueManagement()
                 .create(KeyValueConfiguration.builder().name("upgrade-state").build());
         BridgeUpgrade.assertNothingIsLostOrRepeated(
-                directory, bridge, "engines.nats.servers: " + nats.address(), "nats");
+                directory,
+                bridge,
+                "engines.nats.servers: " + nats.address(),
+                "nats",
+                () -> streams.getConsumers("upgrade").get(0).getAckFloor().getStreamSequence());
     }
 
     @Test
