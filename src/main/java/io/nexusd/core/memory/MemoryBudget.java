@@ -29,6 +29,7 @@ public final class MemoryBudget {
     // Sums, which are read for each message.
     private final AtomicLong allBytes = new AtomicLong();
     private final AtomicLong firmBytes = new AtomicLong();
+    private final AtomicLong noteBytes = new AtomicLong();
 
     private volatile long limitBytes;
     private volatile long storedBytes;
@@ -58,6 +59,12 @@ public final class MemoryBudget {
         if (holder.isFirm()) {
             firmBytes.addAndGet(bytes);
         }
+    }
+
+    /** Charges the links with notes, or releases them. Unlike messages they cannot be dropped, so they reduce what is guaranteed to others. */
+    public void chargeNotes(long bytes) {
+        charge(Holder.LINKS, bytes);
+        noteBytes.addAndGet(bytes);
     }
 
     public long held(Holder holder) {
@@ -127,7 +134,8 @@ public final class MemoryBudget {
                 left -= other == Holder.QUEUES ? Math.max(0, held(other) - stored) : held(other);
             }
         }
-        return Math.max(left, percent(shared, elastic.guaranteedPercent)) + (elastic == Holder.QUEUES ? stored : 0);
+        long guaranteed = percent(Math.max(shared / 4, shared - noteBytes.get()), elastic.guaranteedPercent);
+        return Math.max(left, guaranteed) + (elastic == Holder.QUEUES ? stored : 0);
     }
 
     private long elasticBytes() {

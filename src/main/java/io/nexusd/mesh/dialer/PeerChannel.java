@@ -70,6 +70,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     private boolean takesNotes;
     private long chargedBytes;
     private int chargedMessages;
+    private long chargedNoteBytes;
     private long overflowed;
     private long overflowLoggedNs = System.nanoTime() - OVERFLOW_LOG_INTERVAL_NS;
     private long heardPublishedNs = System.nanoTime();
@@ -125,12 +126,20 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     /** Charges the queue to the budget, and takes from it the limit for the next messages. */
     void balance() {
         BoundedQueue<?> queue = outbox.queue();
-        long bytes = queue.bytes() + outbox.notes().bytes();
+        long bytes = queue.bytes();
         budget.charge(bytes - chargedBytes, queue.size() - chargedMessages);
+        chargeNotes(outbox.notes().bytes());
         frames.set(link == null ? 0 : link.unwrittenBytes());
         chargedMessages = queue.size();
         chargedBytes = bytes;
         queue.setLimits(queue.limit(), budget.nextLimitBytes(queue.byteLimit(), queue.bytes()));
+    }
+
+    private void chargeNotes(long bytes) {
+        if (bytes != chargedNoteBytes) {
+            budget.chargeNotes(bytes - chargedNoteBytes);
+            chargedNoteBytes = bytes;
+        }
     }
 
     /** Whether no message or note waits or is unacknowledged. */
@@ -240,6 +249,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         logLosses();
         List<Outbox.Entry> left = outbox.takeAll();
         budget.charge(-chargedBytes, -chargedMessages);
+        chargeNotes(0);
         frames.set(0);
         chargedMessages = 0;
         chargedBytes = 0;

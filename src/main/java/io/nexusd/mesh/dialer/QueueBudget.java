@@ -42,6 +42,12 @@ final class QueueBudget {
         memory.charge(Holder.LINKS, bytes + (long) ENTRY_BYTES * messages);
     }
 
+    /** The same for the notes that wait. */
+    void chargeNotes(long bytes) {
+        usedBytes += bytes;
+        memory.chargeNotes(bytes);
+    }
+
     /** The unacknowledged bytes of a link. A peer with the same memory reads them ahead, so notes do not wait behind a slow subscriber there. */
     long windowBytes() {
         return Math.min(MAX_WINDOW_BYTES, Shares.requests(memory.limit()) / 8);

@@ -78,4 +78,15 @@ class MemoryBudgetTest {
         assertThat(Heap.capacity(126 * MIB, 106 * MIB, 256 * MIB) / MIB).isEqualTo(58);
         assertThat(Heap.capacity(32 * MIB, 0, 128 * MIB)).isEqualTo(Heap.MIN_LIMIT_BYTES);
     }
+
+    @Test
+    void shouldGuaranteeOnlyAPartOfWhatTheNotesOfLinksLeave() {
+        budget.charge(Holder.JOB_COPIES, 800_000);
+        assertThat(budget.allowance(Holder.LOG)).isEqualTo(140_000);
+
+        budget.chargeNotes(150_000);
+
+        assertThat(budget.held(Holder.LINKS)).isEqualTo(150_000);
+        assertThat(budget.allowance(Holder.LOG)).isEqualTo(20_000);
+    }
 }
