@@ -73,8 +73,8 @@ final class LeaseCauses {
                         hasLostItsRecord(job, last, next, holders))
                 || excuses.apply(
                         "repeated job: the only server had no disk, and ended before it confirmed the job",
-                        holders.stream()
-                                .anyMatch(lost -> !lost.isSidecar
+                        reach.ofServers().daemons().stream()
+                                .anyMatch(lost -> (holders.contains(lost) || lost.equals(last.at()))
                                         && !lost.hasDisk
                                         && lost.endNs + Reach.IN_TRANSIT_NS >= last.startNs()
                                         && lost.endNs <= next.startNs()

@@ -154,6 +154,12 @@ final class Reach {
         while (hasGrown) {
             hasGrown = informed.addAll(daemons.stream()
                     .filter(other -> informed.stream()
+                            .filter(one -> source.wasKilled()
+                                    || !isApart(
+                                            one.ip,
+                                            other.ip,
+                                            source.stopNs,
+                                            Math.max(one.endNs, source.stopNs + IN_TRANSIT_NS)))
                             .anyMatch(one -> haveTalked(one, other, source.stopNs - REDIAL_NS, atNs + REDIAL_NS)))
                     .toList());
         }
