@@ -569,6 +569,7 @@ public final class JobNode {
         keyed.tick();
         resends.trim();
         submitter.fences().tick();
+        submitted.expire();
         adoption.tick(rules.backlogBytes());
     }
 
@@ -640,6 +641,7 @@ public final class JobNode {
                 + leaseOwner.bytes()
                 + keyed.holders().bytes()
                 + submitter.fences().bytes()
+                + submitted.bytes()
                 + volumes.bytes();
     }
 

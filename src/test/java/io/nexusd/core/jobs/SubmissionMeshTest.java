@@ -26,6 +26,7 @@ import io.nexusd.proto.notes.Wire.Census;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -515,5 +516,10 @@ class SubmissionMeshTest {
         assertThat(sidecar.await(answer).copies().isJob()).isTrue();
         assertThat(submissions()).hasSize(2);
         assertThat(owner.work()).hasSize(1);
+        long charged = owner.node.groupBytes();
+        IntStream.range(0, 6).forEach(second -> mesh.pass(SECOND));
+        assertThat(owner.node.groupBytes())
+                .as("memory after the sender is forgotten")
+                .isEqualTo(charged - 112);
     }
 }

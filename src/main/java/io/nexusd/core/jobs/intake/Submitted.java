@@ -53,6 +53,7 @@ public final class Submitted {
     private static final long STALE_NS = 2_500_000_000L;
 
     private static final int MAX_DECLINED = 1024;
+    private static final int DECLINED_BYTES = 112;
 
     private static final Verdict TAKEN = Verdict.getDefaultInstance();
     private static final Verdict UNATTENDED =
@@ -146,13 +147,22 @@ public final class Submitted {
                 || peers.clock().sinceNs(jobs.get(jobs.size() - 1).message().number()) < STALE_NS) {
             return false;
         }
-        long nowNs = peers.clock().nowNs();
+        expire();
+        // A sender that cannot be remembered would be declined each time.
+        return declinedNs.size() < MAX_DECLINED
+                && declinedNs.putIfAbsent(mark, peers.clock().nowNs()) == null;
+    }
+
+    /** Forgets the senders that were declined long ago. */
+    public void expire() {
         Iterator<Long> oldest = declinedNs.values().iterator();
-        while (oldest.hasNext() && nowNs - oldest.next() >= NotePeers.PATIENCE_NS) {
+        while (oldest.hasNext() && peers.clock().nowNs() - oldest.next() >= NotePeers.PATIENCE_NS) {
             oldest.remove();
         }
-        // A sender that cannot be remembered would be declined each time.
-        return declinedNs.size() < MAX_DECLINED && declinedNs.putIfAbsent(mark, nowNs) == null;
+    }
+
+    public long bytes() {
+        return (long) DECLINED_BYTES * declinedNs.size();
     }
 
     /** Answers a node whose owner has ended with open submissions. */
