@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static io.nexusd.sim.Reach.DRAIN_NS;
+import static io.nexusd.sim.Reach.REDIAL_NS;
 import static io.nexusd.sim.Reach.SECOND;
 
 import io.nexusd.sim.Timeline.Kind;
@@ -44,7 +45,8 @@ final class JobCauses {
                 ended.stream().noneMatch(daemon -> daemon.held.messages().contains(job));
         return ended.stream()
                 .filter(last ->
-                        (last.heldAlone.messages().contains(job) || hasOnlyPassed) && !reach.hasLeftItsDisk(last))
+                        (last.heldAlone.messages().contains(job) || hasOnlyPassed || hasCompetedWithADrain(last))
+                                && !reach.hasLeftItsDisk(last))
                 .anyMatch(last -> last.wasKilled()
                         ? excuses.apply(
                                         "lost job: its holders ended before another copy was possible",
@@ -59,6 +61,16 @@ final class JobCauses {
                                 || excuses.apply(
                                         "lost job: TCP could not carry the backlog in the time of a drain",
                                         exceedsPaths(last)));
+    }
+
+    /** The survivors could keep the jobs of a killed daemon or those of a draining one, but not both. */
+    private boolean hasCompetedWithADrain(Daemon killed) {
+        return killed.wasKilled()
+                && openBytes(killed) > Math.max(1, heirs(killed)) * sim.memoryBytes * 8 / 10
+                && daemons.stream()
+                        .anyMatch(other -> !other.equals(killed)
+                                && other.stopNs <= killed.endNs + REDIAL_NS
+                                && other.endNs > Math.max(other.stopNs, killed.endNs));
     }
 
     private boolean exceedsPaths(Daemon drained) {
