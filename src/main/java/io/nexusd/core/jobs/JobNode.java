@@ -642,6 +642,7 @@ public final class JobNode {
                 + keyed.holders().bytes()
                 + submitter.fences().bytes()
                 + submitted.bytes()
+                + store.doubts().bytes()
                 + volumes.bytes();
     }
 

@@ -31,6 +31,7 @@ public final class Attempts {
         this.groups = groups;
         this.store = store;
         claims = new ClaimWaits(peers, groups);
+        store.doubts().setAwaitsClaims(claims::awaits);
     }
 
     /** How long a job stays with a worker whose node has ended: until that could have claimed it, and with a key for a whole lease. */
@@ -77,7 +78,7 @@ public final class Attempts {
         Job job = store.get(outcome.job());
         if (job == null) {
             if (outcome.result() == Result.RUNNING) {
-                store.onClaimOfAbsent(outcome.job().group());
+                store.doubts().onClaimOfAbsent(outcome.job());
             } else if (!outcome.status().hasLease()) {
                 boolean isLast = outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
                 store.keyQueues()

@@ -113,8 +113,12 @@ public final class ClaimWaits {
         return (long) ID_BYTES * claimed.size();
     }
 
+    boolean awaits(String group) {
+        return untilNsByGroup.containsKey(group);
+    }
+
     boolean holds(Job job) {
-        return (untilNsByGroup.containsKey(job.id.group()) || (formerWorkers > 0 && job.isInOrder()))
+        return (awaits(job.id.group()) || (formerWorkers > 0 && job.isInOrder()))
                 && job.status().delayMs(peers.clock().nowNs()) == 0;
     }
 

@@ -119,7 +119,7 @@ public final class Grants {
 
     /** Offers to the workers of this node, which are preferred unless their group spreads. */
     public void offerHere() {
-        if (store.takeLoadedDoubts()) {
+        if (store.doubts().takeNeedForInquiry()) {
             inquireOfAll();
         }
         if (claims.expire()

@@ -117,7 +117,7 @@ public final class LeaseOwner {
         }
         boolean mayAppear = false;
         for (JobId id : ids) {
-            mayAppear |= store.onClaimOfAbsent(id.group()) || hasCopy.test(id);
+            mayAppear |= store.doubts().onClaimOfAbsent(id) || hasCopy.test(id);
         }
         return mayAppear ? LeaseVerdict.LEASE_IN_DOUBT : LeaseVerdict.LEASE_UNKNOWN;
     }

@@ -280,7 +280,7 @@ final class JobTask implements RowVisitor {
         return command.getVerb() == Verb.MOVE
                 && !command.getDryRun()
                 && !peers.isDraining(peers.self())
-                && command.getGroupsList().stream().anyMatch(store::mayRunUnread);
+                && command.getGroupsList().stream().anyMatch(store.doubts()::mayRunUnread);
     }
 
     private void abort() {

@@ -16,7 +16,6 @@ import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +36,6 @@ public final class JobStore {
     private final NotePeers peers;
     private final NodeId self;
     private final MeshClock clock;
-    private final long startNs;
     private final JobEffects effects;
     private final JobTable table;
     private final JobRows rows;
@@ -55,8 +53,7 @@ public final class JobStore {
 
     private final Successions successions;
 
-    /** The groups of which a worker has a job that may be among the unread rows of an earlier process. */
-    private final Set<String> claimedUnread = new HashSet<>();
+    private final LoadDoubts doubts;
 
     private Consumer<Job> onFound = job -> {};
     private Consumer<Job> onInherited = job -> {};
@@ -64,19 +61,18 @@ public final class JobStore {
     private long leftRows;
     private long chargedBytes;
     private long stowingBytes;
-    private boolean hasLoadedDoubts;
 
     public JobStore(NotePeers peers, GroupTable groups, JobEffects effects, JobDisk disk, Replicator replicator) {
         this.peers = peers;
         self = peers.self();
         clock = peers.clock();
-        startNs = clock.nowNs();
         this.effects = effects;
         this.replicator = replicator;
         table = new JobTable(peers, groups);
         rows = new JobRows(disk, clock);
         successions = new Successions(rows);
         spill = new Spill(disk, rows, effects, replicator, this::load);
+        doubts = new LoadDoubts(clock, spill, this::queue);
         ids = new OwnedIds(clock, new IdTable(), replicator, disk);
         table.keyQueues.keepHoldsIn(ids);
         durability = new Durability(disk, replicator);
@@ -160,29 +156,16 @@ public final class JobStore {
         }
     }
 
-    /** Adds a spilled job with the row 0, or one that an earlier process had in memory. That process may not have recorded its last leases. */
+    /** Adds a spilled job with the row 0, or one that an earlier process had in memory. */
     void load(JobCopy copy, long row) {
-        GroupQueue queue = queue(copy.group());
-        boolean mayRun = row != 0 && mayHaveStarted(copy);
-        hasLoadedDoubts |=
-                (mayRun && (queue == null || queue.jobs(State.UNCERTAIN).isEmpty()))
-                        || (copy.status().hasLease() && copy.status().lease().holder() == 0);
-        boolean waits = row == 0 && awaitsDurability(copy);
+        boolean mayRun = doubts.onLoading(copy, row != 0);
+        boolean waits = row == 0 && !mayRun && awaitsDurability(copy);
         Job job = insert(copy, Transition.LOAD, mayRun ? State.UNCERTAIN : waits ? State.UNCONFIRMED : null, row);
         if (row != 0) {
             onFound.accept(job);
         } else if (waits) {
             pending.add(job);
         }
-    }
-
-    /** A worker has a job of a group that is not in memory. Returns whether it may be about to be loaded. */
-    public boolean onClaimOfAbsent(String group) {
-        boolean isUnread = spill.jobs(Table.JOBS, group) > 0;
-        if (isUnread) {
-            claimedUnread.add(group);
-        }
-        return isUnread;
     }
 
     /** Gives successors, and the jobs that have returned from the spill, to the workers once disk and standby know of them. */
@@ -511,22 +494,6 @@ public final class JobStore {
         unloaded.forEach(replicator::onWithdrawn);
     }
 
-    /** Whether a worker may have got a job that an earlier process had in memory. */
-    private boolean mayHaveStarted(JobCopy stored) {
-        return !stored.status().isFailed() && isInDoubt(stored.group());
-    }
-
-    private boolean isInDoubt(String group) {
-        return queue(group) == null || !queue(group).isRecovered || claimedUnread.contains(group);
-    }
-
-    /** Whether a worker may still run a job of a group that an earlier process had in memory, and that is not loaded yet. */
-    public boolean mayRunUnread(String group) {
-        return spill.jobs(Table.JOBS, group) > 0
-                && isInDoubt(group)
-                && clock.nowNs() - startNs < JobStatus.DEFAULT_LEASE_MS * 1_000_000L;
-    }
-
     /** The handler of a job that an operator removes is not interrupted. */
     private void holdKey(Job job) {
         if (job.isInOrder() && job.state == State.LEASED) {
@@ -540,7 +507,7 @@ public final class JobStore {
 
     /** The same for a job that an operator deletes from a table of the disk. */
     public void holdKey(JobCopy job, Table rows) {
-        holdKey(job, rows == Table.JOBS && mayHaveStarted(job));
+        holdKey(job, rows == Table.JOBS && doubts.mayHaveStarted(job));
     }
 
     /** A lease is recorded only when it has lasted, so the first job of a key may run without one. */
@@ -640,11 +607,8 @@ public final class JobStore {
         return leaseWrites.advance(isDraining);
     }
 
-    /** Whether jobs were loaded since the last call that workers with streams may have got from an earlier process. */
-    public boolean takeLoadedDoubts() {
-        boolean before = hasLoadedDoubts;
-        hasLoadedDoubts = false;
-        return before;
+    public LoadDoubts doubts() {
+        return doubts;
     }
 
     /** To be called about once a second. */
@@ -654,7 +618,7 @@ public final class JobStore {
                     .forEach(job -> drop(job, Removal.EXPIRED));
         }
         spill.tick();
-        claimedUnread.removeIf(group -> spill.jobs(Table.JOBS, group) == 0);
+        doubts.tick();
         ids.tick();
         table.keyQueues.endHolds(clock.nowNs());
         durability.tick();

@@ -133,6 +133,16 @@ final class Spill {
         }
     }
 
+    /** Whether the replicas of another volume count as jobs of this node. */
+    boolean isServing() {
+        return !served.isEmpty();
+    }
+
+    /** Whether some of them are unread. */
+    boolean hasReplicas() {
+        return isServing() && !runs.keySet().stream().allMatch(RunId::isOwn);
+    }
+
     Set<RunId> runs() {
         return runs.keySet();
     }

@@ -221,9 +221,10 @@ class JobAccountingTest extends JobFixture {
     void shouldAskOnceForTheWorkersOfLoadedLeases() {
         store.load(job(), 0);
         store.load(job(GROUP, JobStatus.leased(1, new JobStatus.Lease(5, 10), "", nowNs)), 0);
-        assertThat(store.takeLoadedDoubts()).isFalse();
+        assertThat(store.doubts().takeNeedForInquiry()).isFalse();
         store.load(job(GROUP, JobStatus.leased(1, new JobStatus.Lease(0, 10), "", nowNs)), 0);
-        assertThat(List.of(store.takeLoadedDoubts(), store.takeLoadedDoubts())).containsExactly(true, false);
+        assertThat(List.of(store.doubts().takeNeedForInquiry(), store.doubts().takeNeedForInquiry()))
+                .containsExactly(true, false);
     }
 
     @Test

@@ -335,13 +335,13 @@ class PagingTest extends JobFixture {
         advance();
         disk.answer();
         assertThat(store.all()).isNotEmpty().allMatch(Job::mayRun);
-        assertThat(store.takeLoadedDoubts()).isTrue();
+        assertThat(store.doubts().takeNeedForInquiry()).isTrue();
 
         store.resolve(job -> true);
         load();
 
         assertThat(store.all()).hasSize(5).noneMatch(Job::mayRun);
-        assertThat(store.takeLoadedDoubts()).isFalse();
+        assertThat(store.doubts().takeNeedForInquiry()).isFalse();
     }
 
     @Test
