@@ -236,4 +236,22 @@ class KeyMeshTest {
 
         assertThat(next.work()).isEqualTo(jobs.subList(1, 3));
     }
+
+    @Test
+    void shouldNotGoOnWithoutTheIdsThatADrainingStandbyLeavesOnItsDisk() {
+        MeshNode third = mesh.withDisk("c");
+        mesh.pass(SECOND);
+        mesh.kill(holder, standby, third);
+        MeshNode draining = mesh.restart(standby);
+        MeshNode returned = mesh.restart(holder);
+        mesh.beginDrain(draining);
+        mesh.kill(returned);
+        mesh.pass(6 * SECOND);
+
+        assertThat(draining.publish("j/1", DEDUP_ID, "1")
+                        .refusal()
+                        .orElseThrow()
+                        .reason())
+                .contains("deduplication ids");
+    }
 }

@@ -387,7 +387,7 @@ public final class JobVolumes implements Replication.Volumes {
                 .findAny();
     }
 
-    /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk. */
+    /** The ended owners whose ids or ordered jobs this node is about to adopt from its disk, or would if it were not draining. */
     public Stream<NodeId> ownersOfKeys() {
         return found.all().stream()
                 .filter(replicas -> replicas.getHasKeys() && (isOrphaned(replicas) || isUndecided(replicas)))
@@ -404,6 +404,7 @@ public final class JobVolumes implements Replication.Volumes {
     private boolean isDue(StoredReplicas replicas) {
         Volume volume = volumes.get(replicas.getVolume());
         return isOrphaned(replicas)
+                && !peers.isDraining(peers.self())
                 && (!volume.wasSeen
                         || isLost(volume)
                         || (replicas.getThrough() > 0
@@ -413,7 +414,7 @@ public final class JobVolumes implements Replication.Volumes {
 
     private boolean isOrphaned(StoredReplicas replicas) {
         Volume volume = volumes.get(replicas.getVolume());
-        return volume != null && volume.isCleared && !peers.isDraining(peers.self());
+        return volume != null && volume.isCleared;
     }
 
     /** A node that has started earlier may already go on without their owner. */
