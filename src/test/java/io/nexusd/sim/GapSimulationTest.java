@@ -363,4 +363,22 @@ class GapSimulationTest {
         sim.checkNothingLost();
         assertThat(subscriber.messages()).hasSize(6);
     }
+
+    @Test
+    void shouldReportNoGapFromBeforeASubscriptionWhoseNodeHadAnEarlierClock() {
+        Simulation sim = new Simulation(1, 2).up();
+        sim.publisher(1).publish("m", 3).awaitConfirmed();
+        sim.node(0).stepWallClock(ofMinutes(-20));
+        sim.node(0).kill();
+        sim.run(ofSeconds(90));
+        sim.blockDials(sim.select(1), sim.select(0)).endAfter(ofSeconds(2));
+        sim.node(0).start();
+        sim.run(ofSeconds(1));
+
+        Subscriber subscriber = sim.subscriber("m", 0);
+        sim.publisher(1).publish("m", 3).awaitConfirmed();
+
+        sim.checkNothingLost();
+        assertThat(subscriber.gaps()).isEmpty();
+    }
 }

@@ -206,7 +206,9 @@ final class LogReads {
         Origin origin = origins.get(read.origin());
         boolean isSealed = origin != null && origin.sealedAt > 0;
         Progress progress = !page.isComplete() ? Progress.MORE : isSealed ? Progress.SEALED : Progress.LIVE;
-        Optional<Loss> loss = page.evictedThrough() > read.after() ? Optional.of(Loss.EVICTED) : Optional.empty();
+        Optional<Loss> loss = page.evictedThrough() > read.after() && !precedesStart(read, page.evictedThrough())
+                ? Optional.of(Loss.EVICTED)
+                : Optional.empty();
         List<Envelope> messages = page.messages().stream().map(Packed::unpack).toList();
         long through = page.through();
         if (progress == Progress.SEALED) {
@@ -217,5 +219,10 @@ final class LogReads {
             through = Math.min(through, Math.max(Math.max(last, origin.sealedAt), page.evictedThrough()));
         }
         return new Found(progress, messages, through, loss, page.evictedThrough(), 0);
+    }
+
+    /** The clock of this node may have been behind at the start of a subscription, so that all of a log seems newer. */
+    private boolean precedesStart(Read read, long number) {
+        return read.isFromStart() && clock.sinceNs(number) > clock.sinceNs(read.after()) + NotePeers.PATIENCE_NS;
     }
 }
