@@ -414,4 +414,15 @@ class AdoptionTest extends DispatchFixture {
 
         assertThat(store.spilled()).isEqualTo(2);
     }
+
+    @Test
+    void shouldRememberAnIncompleteTakeoverUntilItsOwnerReturns() {
+        adoption.onCopy(peer, Copy.newBuilder().setSerial(1).setFirst(true).build(), List.of(job), bytes(4), PLENTY);
+        adoption.onDown(peer, RemovalReason.DEAD);
+        assertThat(adoption.hasAdoptedInPart(peer)).isTrue();
+
+        adoption.onUp(peer);
+
+        assertThat(adoption.hasAdoptedInPart(peer)).isFalse();
+    }
 }
