@@ -1,19 +1,25 @@
 package io.nexusd.frontend.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
+import io.nexusd.bus.Routing;
 import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.MemorySink;
+import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.durable.HeldSubscription;
 import io.nexusd.core.session.storage.Journal;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
@@ -22,6 +28,7 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +113,57 @@ class HeldSubscriptionTest {
         }));
 
         assertThat(waiting).isEqualTo(2);
+    }
+
+    @Test
+    void shouldMergeABroughtMessageWithItsLogThoughALaterOneWasPassed() throws Exception {
+        MemorySink witness = new MemorySink();
+        Caller caller = Caller.anonymous("", true);
+        SubscribeOptions options = new SubscribeOptions(
+                "device",
+                List.of("t"),
+                "",
+                0,
+                false,
+                true,
+                Optional.of(new AcknowledgementRules(10, 0, 0, "")),
+                Optional.empty(),
+                0);
+        HeldSubscription first = MemoryRun.await(frontend.call(sessions ->
+                sessions.hold(caller, options, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
+        await().until(() -> MemoryRun.await(frontend.call(sessions -> first.hasBegun())));
+        HeldSubscription.Remainder before = MemoryRun.await(frontend.call(sessions -> first.leave()));
+        MemoryRun.await(frontend.call(sessions -> {
+            sessions.subscribe(caller, new SubscribeOptions("", List.of("t"), "", 0, false, false), witness);
+            return witness;
+        }));
+        await().until(() -> routedFilters().contains("t"));
+        MemoryRun.await(bus.request(Routing.PUBLISH, new Routing.Publish(List.of(own("first"), own("second")))));
+        await().until(() -> MemoryRun.await(frontend.call(sessions -> witness.messages.size())) == 2);
+        QueuedMessage ahead = witness.messages.get(1);
+        Envelope passed =
+                Envelopes.message("passed", "t").numbered(ahead.envelope().number() + 1, "t");
+        Optional<Position> position = before.position().map(at -> at.after(Map.of(passed.source(), passed.number())));
+        MemorySink moved = new MemorySink();
+
+        MemoryRun.await(frontend.call(sessions -> {
+            HeldSubscription stored = sessions.hold(
+                    caller, options, moved, new HeldSubscription.Remainder(List.of(), position), Journal.NONE);
+            stored.keepIn(
+                    Journal.NONE,
+                    moved,
+                    List.of(new QueuedMessage(passed, 0, QueuedMessage.Kind.LIVE, true, 0), ahead));
+            return stored;
+        }));
+
+        await().until(() -> MemoryRun.await(frontend.call(sessions -> moved.messages.size())) >= 3);
+        assertThat(moved.messages)
+                .map(message -> message.envelope().messageId())
+                .containsExactly("passed", "first", "second");
+    }
+
+    private static Envelope own(String id) {
+        return new Envelope(id, "t", Bytes.utf8(id), "", 0, "self", false, "", 0, Map.of(), Envelope.NEVER);
     }
 
     private Set<String> routedFilters() throws Exception {

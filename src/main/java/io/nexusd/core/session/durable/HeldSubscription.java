@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * A subscription whose sink outlasts the connections of its application, as its frontend controls it. Lives on the event loop of the
@@ -106,7 +107,7 @@ public final class HeldSubscription {
             QueuedMessage own = new QueuedMessage(envelope, 0, QueuedMessage.Kind.LIVE, true, nowNs);
             // Even a message behind the position may come again: the log of an origin that returns is read from its
             // absence on.
-            mailbox.addMerged(journal.isOn() ? journal.share(own) : own);
+            mailbox.addMerged(journal.share(own));
         }
         SubscriberSink sink = session.sink();
         mailbox.sortPassed(Comparator.comparingLong(
@@ -284,13 +285,14 @@ public final class HeldSubscription {
         }
         // The queue may be smaller than that which held them.
         int excess = mailbox.excess(unsent.stream().filter(this::isAhead).toList());
-        long lastPassed = unsent.stream()
-                .filter(message -> !isAhead(message) && message.kind() != QueuedMessage.Kind.RETAINED)
-                .mapToLong(message -> message.envelope().number())
+        // One that followed all passed messages at the last holder may follow unread ones of its log too.
+        int lastPassed = IntStream.range(0, unsent.size())
+                .filter(i -> !isAhead(unsent.get(i)) && unsent.get(i).kind() != QueuedMessage.Kind.RETAINED)
                 .max()
                 .orElse(0);
-        for (QueuedMessage message : unsent) {
-            if (isAhead(message) && (excess-- > 0 || message.envelope().number() < lastPassed)) {
+        for (int i = 0; i < unsent.size(); i++) {
+            QueuedMessage message = unsent.get(i);
+            if (isAhead(message) && (excess-- > 0 || i < lastPassed)) {
                 mailbox.addEarly(journal.share(message));
             } else if (isAhead(message)) {
                 mailbox.addAhead(journal.share(message), nowNs);

@@ -227,7 +227,7 @@ public final class Journal {
 
     /** The same message in the form that other stored sessions have, so that it takes memory once. */
     public QueuedMessage share(QueuedMessage message) {
-        Stored known = messages.find(message.envelope());
+        Stored known = isOn ? messages.find(message.envelope()) : null;
         return known == null ? message : known.as(message.kind(), message.sequence(), message.queuedNs());
     }
 
