@@ -37,6 +37,17 @@ import org.junit.jupiter.api.Test;
 
 /** What reaches a subscription late: filters after the end of its routing, and the messages of its other copies. */
 class HeldSubscriptionTest {
+    private static final SubscribeOptions DEVICE = new SubscribeOptions(
+            "device",
+            List.of("t"),
+            "",
+            0,
+            false,
+            true,
+            Optional.of(new AcknowledgementRules(10, 0, 0, "")),
+            Optional.empty(),
+            0);
+
     private final Vertx vertx = Vertx.vertx();
     private final Bus bus = new Bus(vertx);
     private final Meters meters = new Meters(new SimpleMeterRegistry());
@@ -93,18 +104,8 @@ class HeldSubscriptionTest {
 
     @Test
     void shouldDeliverOnceWhatTwoOtherCopiesHave() throws Exception {
-        SubscribeOptions options = new SubscribeOptions(
-                "device",
-                List.of("t"),
-                "",
-                0,
-                false,
-                true,
-                Optional.of(new AcknowledgementRules(10, 0, 0, "")),
-                Optional.empty(),
-                0);
         HeldSubscription stored = MemoryRun.await(frontend.call(sessions -> sessions.hold(
-                Caller.anonymous("", true), options, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
+                Caller.anonymous("", true), DEVICE, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
 
         int waiting = MemoryRun.await(frontend.call(sessions -> {
             stored.merge(List.of(Envelopes.of("first", "t")), message -> true);
@@ -119,18 +120,8 @@ class HeldSubscriptionTest {
     void shouldMergeABroughtMessageWithItsLogThoughALaterOneWasPassed() throws Exception {
         MemorySink witness = new MemorySink();
         Caller caller = Caller.anonymous("", true);
-        SubscribeOptions options = new SubscribeOptions(
-                "device",
-                List.of("t"),
-                "",
-                0,
-                false,
-                true,
-                Optional.of(new AcknowledgementRules(10, 0, 0, "")),
-                Optional.empty(),
-                0);
         HeldSubscription first = MemoryRun.await(frontend.call(sessions ->
-                sessions.hold(caller, options, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
+                sessions.hold(caller, DEVICE, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
         await().until(() -> MemoryRun.await(frontend.call(sessions -> first.hasBegun())));
         HeldSubscription.Remainder before = MemoryRun.await(frontend.call(sessions -> first.leave()));
         MemoryRun.await(frontend.call(sessions -> {
@@ -148,7 +139,7 @@ class HeldSubscriptionTest {
 
         MemoryRun.await(frontend.call(sessions -> {
             HeldSubscription stored = sessions.hold(
-                    caller, options, moved, new HeldSubscription.Remainder(List.of(), position), Journal.NONE);
+                    caller, DEVICE, moved, new HeldSubscription.Remainder(List.of(), position), Journal.NONE);
             stored.keepIn(
                     Journal.NONE,
                     moved,

@@ -86,13 +86,13 @@ public final class ClaimWaits {
         }
         isOver |= untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0);
         if (isOver) {
-            claimed.removeIf(job -> !untilNsByGroup.containsKey(job.group()));
+            claimed.removeIf(job -> !awaits(job.group()));
         }
         return isOver;
     }
 
     void onRejection(Job job) {
-        if (job.state() == Job.State.UNCERTAIN && untilNsByGroup.containsKey(job.id.group())) {
+        if (job.state() == Job.State.UNCERTAIN && awaits(job.id.group())) {
             claimed.add(job.id);
         }
     }
