@@ -44,9 +44,10 @@ final class JobCauses {
         boolean hasOnlyPassed =
                 ended.stream().noneMatch(daemon -> daemon.held.messages().contains(job));
         return ended.stream()
-                .filter(last ->
-                        (last.heldAlone.messages().contains(job) || hasOnlyPassed || hasCompetedWithADrain(last))
-                                && !reach.hasLeftItsDisk(last))
+                .filter(last -> (last.heldAlone.messages().contains(job)
+                                || hasOnlyPassed
+                                || (last.held.messages().contains(job) && hasCompetedWithADrain(last)))
+                        && !reach.hasLeftItsDisk(last))
                 .anyMatch(last -> last.wasKilled()
                         ? excuses.apply(
                                         "lost job: its holders ended before another copy was possible",
