@@ -43,8 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongRun
 class QuotasIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP = http1();
     private static final String RULES = """
             rules:
               - {who: ["*"], allow: [publish, subscribe], topics: ["#"]}
@@ -88,12 +87,22 @@ class QuotasIT {
                         publish(third, "connector"),
                         "connections",
                         "'connector' has reached its limit of 2 connections");
-                assertThat(post("connector").statusCode()).isEqualTo(429);
+                assertClosedWith(postNothing(http1(), "connector"), 429);
                 assertThat(publish(first, "connector").getCode()).isEqualTo(Code.OK);
                 assertThat(post("free").statusCode()).isEqualTo(200);
             }
             await().atMost(LIMIT).until(() -> publish(third, "connector").isOk());
         }
+    }
+
+    @Test
+    void shouldSayThatAConnectionClosesAfterTooManyInvalidTokens() {
+        HttpClient own = http1();
+        for (int i = 1; i < 100; i++) {
+            assertThat(postNothing(own, "unknown").headers().map()).doesNotContainKey("connection");
+        }
+        assertClosedWith(postNothing(own, "unknown"), 401);
+        assertThat(postNothing(own, "unknown").statusCode()).isEqualTo(401);
     }
 
     @Test
@@ -103,7 +112,7 @@ class QuotasIT {
         ForeignSubscription paused = client.subscribe("b");
         assertThat(client.pause(paused.id()).getSuccess()).isTrue();
         assertLimited(refusedSubscription(client), "subscriptions", "limit of 2 subscriptions");
-        assertThat(send(request("/v1/subscribe?filter=a"), "subscriber").statusCode())
+        assertThat(send(HTTP, request("/v1/subscribe?filter=a"), "subscriber").statusCode())
                 .isEqualTo(429);
         as("free").subscribe("a").close();
 
@@ -200,6 +209,12 @@ class QuotasIT {
         }
     }
 
+    /** A client that is not told of the close would lose its next request. */
+    private static void assertClosedWith(HttpResponse<String> response, int status) {
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.headers().firstValue("connection")).hasValue("close");
+    }
+
     private static void assertLimited(Status status, String limit, String text) {
         assertThat(status.getCode()).isEqualTo(Code.RESOURCE_EXHAUSTED);
         assertThat(status.getDescription()).contains(text, "(" + limit + ")");
@@ -243,15 +258,24 @@ class QuotasIT {
     }
 
     private static HttpResponse<String> post(String principal) {
-        return send(request("/v1/publish/x").POST(HttpRequest.BodyPublishers.ofString("x")), principal);
+        return send(HTTP, request("/v1/publish/x").POST(HttpRequest.BodyPublishers.ofString("x")), principal);
+    }
+
+    /** A body that comes after the answer would be another reason to close the connection. */
+    private static HttpResponse<String> postNothing(HttpClient client, String principal) {
+        return send(client, request("/v1/publish/x").POST(HttpRequest.BodyPublishers.noBody()), principal);
+    }
+
+    private static HttpClient http1() {
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     }
 
     private static HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + daemon.appPort() + path));
     }
 
-    private static HttpResponse<String> send(HttpRequest.Builder request, String principal) {
-        return HTTP.sendAsync(
+    private static HttpResponse<String> send(HttpClient client, HttpRequest.Builder request, String principal) {
+        return client.sendAsync(
                         request.header("authorization", "Bearer nxd_" + principal)
                                 .timeout(LIMIT)
                                 .build(),

@@ -38,8 +38,6 @@ final class HttpExchange implements Admission.Refuser {
     private final Context loop = Vertx.currentContext();
     private Caller caller;
     private boolean isAnswered;
-    /** Whether the connection is closed after the response. */
-    private boolean closes;
 
     HttpExchange(HttpServerRequest request) {
         this.request = request;
@@ -108,8 +106,7 @@ final class HttpExchange implements Admission.Refuser {
     /** Closes an HTTP/1 connection after the response. Requests that follow on it are not served. */
     HttpExchange closing() {
         if (request.version() != HttpVersion.HTTP_2) {
-            closes = true;
-            put(HttpHeaders.CONNECTION, "close");
+            GuardedConnections.closeAfterAnswer(request);
         }
         return this;
     }
@@ -200,16 +197,13 @@ final class HttpExchange implements Admission.Refuser {
 
     /**
      * Sends the response. A client that still sends its request is not waited for, because the next request on the connection could come any time
-     * later. The response says that the connection is closed: a client that used it again would lose its next request.
+     * later.
      */
     private void sendHttp1(Buffer body) {
         if (isUnfinished()) {
             closing();
         }
         RequestHead.respond(request, body);
-        if (closes) {
-            GuardedConnections.closeAfterAnswer(request.connection());
-        }
     }
 
     /** Whether a part of the body of an HTTP/1 request has not arrived. */

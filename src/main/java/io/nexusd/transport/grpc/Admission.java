@@ -9,13 +9,13 @@ import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
 import io.nexusd.transport.NettyChannels;
+import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.listen.Callers;
 import io.nexusd.transport.listen.ConnectionQuota;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -66,7 +66,7 @@ public final class Admission {
         }
         audit.refused(caller, refusal.get());
         if (refusal.get().kind() != Refusal.Kind.DENIED && refusal.get().kind() != Refusal.Kind.UNAVAILABLE) {
-            Callers.countFailure(request.connection());
+            Callers.countFailure(request);
         }
         refuser.refuse(refusal.get());
         return null;
@@ -79,10 +79,10 @@ public final class Admission {
                 channel == null ? Optional.empty() : ConnectionQuota.admit(channel, caller, now, audit.usage(), 0);
         if (refusal.isPresent()) {
             audit.refused(caller, refusal.get());
-            refuser.refuse(refusal.get());
             if (!ConnectionQuota.isCounted(channel)) {
-                request.connection().shutdown(1, TimeUnit.SECONDS);
+                GuardedConnections.closeAfterAnswer(request);
             }
+            refuser.refuse(refusal.get());
         }
         return refusal.isEmpty();
     }

@@ -19,12 +19,11 @@ public final class InvalidRequests {
     /** Refuses a request that could not be decoded. */
     public static void refuse(HttpServerRequest request) {
         Problem problem = problem(request.decoderResult().cause());
+        GuardedConnections.closeAfterAnswer(request);
         request.response()
                 .setStatusCode(problem.status())
                 .putHeader(HttpHeaders.CONTENT_TYPE, Problem.MEDIA_TYPE)
-                .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE)
-                .end(problem.toJson().toBuffer())
-                .onComplete(written -> GuardedConnections.closeAfterAnswer(request.connection()));
+                .end(problem.toJson().toBuffer());
     }
 
     private static Problem problem(Throwable cause) {

@@ -4,9 +4,11 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.nexusd.transport.NettyChannels;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** What the servers of this program ask the {@link ConnectionGuard} of a connection. To be called on the event loop of the connection. */
 public final class GuardedConnections {
@@ -14,6 +16,8 @@ public final class GuardedConnections {
 
     /** The error code of HTTP/2 that gRPC clients report as UNAVAILABLE, after which they resume. */
     private static final long REFUSED_STREAM = 7;
+
+    private static final long CALLS_END_WITHIN_MS = 1_000;
 
     private GuardedConnections() {}
 
@@ -34,11 +38,19 @@ public final class GuardedConnections {
     }
 
     /**
-     * Closes an HTTP/1 connection after a complete response, although its client has not sent the whole request. Waits a while for the client to
-     * read the response, and discards what it still sends.
+     * Closes the connection of a request after its response. With HTTP/1 the response must not have begun, and says so: a client that used the
+     * connection again would lose its next request. The client gets a while to read the response, and what it still sends is discarded.
      */
-    public static void closeAfterAnswer(HttpConnection connection) {
-        guard(connection).ifPresentOrElse(ConnectionGuard::closeAfterAnswer, connection::close);
+    public static void closeAfterAnswer(HttpServerRequest request) {
+        HttpConnection connection = request.connection();
+        if (request.version() == HttpVersion.HTTP_2) {
+            connection.shutdown(CALLS_END_WITHIN_MS, TimeUnit.MILLISECONDS);
+        } else {
+            request.response()
+                    .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE)
+                    .bodyEndHandler(v ->
+                            guard(connection).ifPresentOrElse(ConnectionGuard::closeAfterAnswer, connection::close));
+        }
     }
 
     /** Breaks a response off and frees what waits for it: its stream alone if the connection can still carry a reset. */

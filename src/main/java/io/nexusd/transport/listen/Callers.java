@@ -11,9 +11,9 @@ import io.nexusd.security.Caller;
 import io.nexusd.security.CertificateNames;
 import io.nexusd.security.Refusal;
 import io.nexusd.transport.NettyChannels;
+import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.http2.UnauthenticatedLimits;
 import io.nexusd.transport.tls.PeerCertificates;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
@@ -22,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
 
@@ -75,7 +74,7 @@ public final class Callers {
         if (result.caller().isEmpty()) {
             audit.unauthenticated(connection, result.refusal(), kind(connection, authorization));
             if (result.refusal().kind() != Refusal.Kind.UNAVAILABLE) {
-                countFailure(request.connection());
+                countFailure(request);
             }
             return new Result(connection, result.refusal());
         }
@@ -131,8 +130,8 @@ public final class Callers {
     }
 
     /** Counts a call without a valid credential, and closes a connection with too many of them after the answer to the last one. */
-    public static void countFailure(HttpConnection connection) {
-        Channel channel = NettyChannels.of(connection);
+    public static void countFailure(HttpServerRequest request) {
+        Channel channel = NettyChannels.of(request.connection());
         if (channel == null) {
             return;
         }
@@ -140,7 +139,7 @@ public final class Callers {
         int failures = before == null ? 1 : before + 1;
         channel.attr(FAILURES).set(failures);
         if (failures == MAX_FAILURES) {
-            connection.shutdown(1, TimeUnit.SECONDS);
+            GuardedConnections.closeAfterAnswer(request);
         }
     }
 
