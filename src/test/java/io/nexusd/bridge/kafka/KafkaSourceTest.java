@@ -3,6 +3,9 @@ package io.nexusd.bridge.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.nexusd.bridge.engine.EngineException;
 import io.nexusd.bridge.engine.InboundRecord;
 import io.nexusd.bridge.model.BridgeSettings.Direction;
@@ -22,16 +25,34 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetCommitCallback;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class KafkaSourceTest {
     private static final TopicPartition FIRST = new TopicPartition("a.x", 0);
     private static final TopicPartition SECOND = new TopicPartition("a.x", 1);
 
-    private final MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest");
+    /** Thrown by each commit; null for none. */
+    private KafkaException commitFailure;
+
+    private final MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("earliest") {
+        @Override
+        public synchronized void commitAsync(
+                Map<TopicPartition, OffsetAndMetadata> offsets, OffsetCommitCallback callback) {
+            if (commitFailure == null) {
+                super.commitAsync(offsets, callback);
+            } else if (callback == null) {
+                throw commitFailure;
+            } else {
+                callback.onComplete(offsets, commitFailure);
+            }
+        }
+    };
 
     private static RouteSettings route(Start start, String deadLetter, String... patterns) {
         return new RouteSettings(
@@ -160,6 +181,53 @@ class KafkaSourceTest {
                 source.confirm(inFlight.remove());
             }
         }
+    }
+
+    @Test
+    void shouldReadNoFurtherThanAWindowWhileCommitsFail() throws EngineException {
+        KafkaSource source = withConfirmedWindow();
+        commitFailure = new RebalanceInProgressException();
+        assertThat(source.poll(10, Duration.ZERO)).isEmpty();
+
+        commitFailure = null;
+        assertThat(source.poll(10, Duration.ZERO)).hasSize(10);
+        assertThat(committed().get(FIRST).offset()).isEqualTo(10);
+    }
+
+    @Test
+    void shouldReportACommitThatCanNeverSucceed() throws EngineException {
+        KafkaSource source = withConfirmedWindow();
+        commitFailure = new KafkaException("not allowed");
+        assertThatThrownBy(() -> source.poll(10, Duration.ZERO))
+                .isInstanceOf(EngineException.class)
+                .hasMessage("not allowed");
+    }
+
+    @Test
+    void shouldLogALastCommitThatFails() throws EngineException {
+        KafkaSource source = withConfirmedWindow();
+        commitFailure = new KafkaException("too slow");
+        Logger logger = (Logger) LoggerFactory.getLogger(KafkaSource.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            source.close();
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsExactly("last commit failed, so records may be read again route=in problem=\"too slow\"");
+    }
+
+    /** Returns a source that has confirmed a whole window of 10 records, and has more to read. */
+    private KafkaSource withConfirmedWindow() throws EngineException {
+        KafkaSource source = subscribed(Start.EARLIEST);
+        consumer.rebalance(List.of(FIRST));
+        add(FIRST, 30);
+        source.poll(10, Duration.ZERO).forEach(source::confirm);
+        return source;
     }
 
     @Test

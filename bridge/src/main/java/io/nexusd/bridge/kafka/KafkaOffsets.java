@@ -4,6 +4,7 @@ import io.nexusd.bridge.mapping.ContiguousOffsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -62,17 +63,19 @@ final class KafkaOffsets {
         }
     }
 
-    /** Commits what has changed, and waits for it. If that fails, the records since the last commit are read again. */
-    void commitNow() {
+    /** Commits what has changed, and waits for it. Returns the failure, after which a successor would read the records again. */
+    Optional<KafkaException> commitNow() {
         Map<TopicPartition, OffsetAndMetadata> positions = changed();
         if (positions.isEmpty()) {
-            return;
+            return Optional.empty();
         }
         try {
             consumer.commitSync(positions, KafkaClients.ANSWER_WITHIN);
             committed.putAll(positions);
+            return Optional.empty();
         } catch (KafkaException e) {
             committed.keySet().removeAll(positions.keySet());
+            return Optional.of(e);
         }
     }
 

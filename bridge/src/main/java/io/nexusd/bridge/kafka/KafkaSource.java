@@ -37,10 +37,15 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the partitions that the group of a route gives to this consumer. */
 final class KafkaSource implements Source {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaSource.class);
+
     private static final long COMMIT_NS = TimeUnit.SECONDS.toNanos(1);
     /** Without records for this time, the source asks whether the brokers and topics are still there. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(5);
@@ -115,7 +120,7 @@ final class KafkaSource implements Source {
 
             @Override
             public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-                offsets.commitNow();
+                commitLast();
                 onPartitionsLost(partitions);
             }
 
@@ -182,12 +187,11 @@ final class KafkaSource implements Source {
     @Override
     public List<InboundRecord> poll(int limit, Duration wait) throws EngineException {
         if (limit > 0 && uncommitted > limit / 2) {
-            offsets.commitNow();
-            uncommitted = 0;
+            makeRoom();
         }
         int room = Math.max(0, limit - uncommitted);
         try {
-            read(room, wait);
+            read(room, limit == 0 || (room > 0 && !waiting.isEmpty()) ? Duration.ZERO : wait);
         } catch (KafkaException e) {
             throw unavailable.apply(e);
         }
@@ -199,6 +203,18 @@ final class KafkaSource implements Source {
         return records;
     }
 
+    /** Commits to free the window. It stays as full as it is while the brokers are slow or the group changes. */
+    private void makeRoom() throws EngineException {
+        KafkaException failure = offsets.commitNow().orElse(null);
+        if (failure == null) {
+            uncommitted = 0;
+        } else if (!(failure instanceof RetriableException
+                || failure instanceof RebalanceInProgressException
+                || failure instanceof CommitFailedException)) {
+            throw unavailable.apply(failure);
+        }
+    }
+
     private void read(int limit, Duration wait) throws EngineException {
         long now = System.nanoTime();
         if (now - committedNs > COMMIT_NS) {
@@ -206,15 +222,14 @@ final class KafkaSource implements Source {
             offsets.commit();
         }
         // The consumer stays in its group only if it is polled, also while no records are wanted.
-        boolean hasEnough = waiting.size() >= limit;
-        if (hasEnough) {
+        if (waiting.size() >= limit) {
             consumer.pause(consumer.assignment());
         } else {
             consumer.resume(consumer.paused());
         }
         ConsumerRecords<byte[], byte[]> records;
         try {
-            records = consumer.poll(hasEnough || !waiting.isEmpty() ? Duration.ZERO : wait);
+            records = consumer.poll(wait);
         } catch (OffsetOutOfRangeException e) {
             verifyTopics();
             recover(e);
@@ -318,10 +333,19 @@ final class KafkaSource implements Source {
         offsets.processed(new TopicPartition(record.name(), Integer.parseInt(record.partition())), record.offset());
     }
 
+    /** Commits before partitions go to a successor, so that no later commit can make up for a failure. */
+    private void commitLast() {
+        offsets.commitNow()
+                .ifPresent(failure -> LOG.warn(
+                        "last commit failed, so records may be read again route={} problem=\"{}\"",
+                        route.name(),
+                        failure.getMessage()));
+    }
+
     @Override
     public void close() {
         try {
-            offsets.commitNow();
+            commitLast();
         } finally {
             catalog.close();
             consumer.close(CloseOptions.timeout(KafkaClients.ANSWER_WITHIN));

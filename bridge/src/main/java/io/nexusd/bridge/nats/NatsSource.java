@@ -21,14 +21,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the records of a JetStream consumer. Each record is acknowledged on its own. */
 final class NatsSource implements Source {
+    private static final Logger LOG = LoggerFactory.getLogger(NatsSource.class);
+
     private static final Duration SHORTEST_WAIT = Duration.ofMillis(1);
+
     private static final Duration CLOSE_WITHIN = Duration.ofSeconds(1);
     /** Well before the server delivers a record again. */
     private static final long TOUCH_NS = NatsConsumers.ACK_WAIT.toNanos() / 3;
 
+    private final String route;
     private final Connection connection;
     private final StreamPosition position;
     private final NatsPulls pulls;
@@ -42,6 +48,7 @@ final class NatsSource implements Source {
 
     NatsSource(Connection connection, StreamPosition position, RouteSettings route)
             throws IOException, JetStreamApiException, EngineException {
+        this.route = route.name();
         this.connection = connection;
         this.position = position;
         hazard = NatsConsumers.unreadRule(
@@ -155,8 +162,7 @@ final class NatsSource implements Source {
             position.close(connection.jetStreamManagement(
                     JetStreamOptions.builder().requestTimeout(CLOSE_WITHIN).build()));
         } catch (TimeoutException | IOException | JetStreamApiException | IllegalStateException e) {
-            // What was not acknowledged comes again.
-            return;
+            LOG.warn("last commit failed, so records may be read again route={} problem=\"{}\"", route, e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
