@@ -97,6 +97,29 @@ class FullMeshTest {
         assertThat(done).isEqualTo(jobs);
     }
 
+    /** The draining node is the standby of neither victim. Its own standby has room for its jobs, in the place of their replicas. */
+    @ParameterizedTest(name = "node {0} is killed")
+    @ValueSource(ints = {1, 2})
+    void shouldEvictNoReplicasForJobsThatAStandbyHas(int victim) {
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        mesh.roomBytes = mesh.rules.backlogBytes * 2;
+        List.of("a", "b", "c", "d").forEach(name -> mesh.server(name).jobBytes = JOB_BYTES);
+        List<List<String>> jobs =
+                mesh.nodes.stream().map(node -> node.publish(BACKLOG_JOBS - 2)).toList();
+        MeshNode killed = mesh.nodes.get(victim);
+
+        MeshNode draining = mesh.nodes.get(0);
+        mesh.beginDrain(draining);
+        mesh.pass(SECOND);
+        assertThat(draining.node.open()).isZero();
+        mesh.kill(draining, killed);
+
+        assertThat(mesh.nodes.stream()
+                        .flatMap(node -> node.node.store().all().stream())
+                        .map(job -> job.message().messageId()))
+                .containsAll(jobs.get(victim));
+    }
+
     @Test
     void shouldOfferNoSurplusToASidecar() {
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;

@@ -472,7 +472,7 @@ public final class Adoption {
                 || (parcel.getSurplus() && !room.takesSurplus(jobs) && !areKnown)
                 || (parcel.getToDisk()
                         && (!disk.isOn() || (needsRoomOnDisk && !hasRoomOnDisk(jobs)) || answers.areSaferAt(owner)))
-                || !(spills || makeRoom(bytes, roomBytes, mayYield))) {
+                || !(spills || makeRoom(bytes, roomBytes, mayYield.and(other -> !parcel.getReplicated())))) {
             answer(owner, parcel.getSerial(), false, 0);
             return;
         }

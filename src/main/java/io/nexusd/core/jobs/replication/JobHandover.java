@@ -459,7 +459,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         List<Note> notes = parcel.holder().isPresent()
                 ? Stream.concat(Stream.of(noteForHolder(parcel, id, encoded, mayRun)), urging(receiver))
                         .toList()
-                : notesForHeir(receiver, id, encoded, mayRun);
+                : notesForHeir(receiver, id, encoded, mayRun, sparesReplicas(jobs));
         return List.of(new Transfer.Piece(notes, bytes)).iterator();
     }
 
@@ -488,7 +488,15 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         return peers.isRetiring() || (peers.isRanked() && peers.rank(heir) == Rank.SERVER_WITH_DISK);
     }
 
-    private List<Note> notesForHeir(NodeId heir, long id, Wire.Jobs jobs, boolean mayRun) {
+    /** The standby takes jobs in the place of their replicas, so no other owner has to lose its own for them. */
+    private boolean sparesReplicas(List<Job> jobs) {
+        return peers.isDraining(peers.self())
+                && !isUrgent()
+                && replication.covers(jobs)
+                && replication.node().filter(full::contains).isEmpty();
+    }
+
+    private List<Note> notesForHeir(NodeId heir, long id, Wire.Jobs jobs, boolean mayRun, boolean isReplicated) {
         if (mayRun) {
             heirsOfLeases.add(heir);
         }
@@ -500,6 +508,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                     .setMayRun(mayRun)
                     .setToDisk(needsDisk(heir))
                     .setUrgent(isUrgent())
+                    .setReplicated(isReplicated)
                     .setDraining(peers.isDraining(peers.self()))
                     .setSurplus(isSpreading && !peers.isDraining(peers.self()));
             return List.of(note.build());

@@ -295,6 +295,14 @@ public final class Replication implements Replicator, Standby.Source {
         return job.serial <= sentSerial;
     }
 
+    /** Whether a standby that stays has jobs, so that it takes them over if this node leaves with them. */
+    boolean covers(List<Job> jobs) {
+        return standby.hasAcknowledged(0)
+                && keepsOptions()
+                && node().filter(peers::canStandBy).isPresent()
+                && jobs.stream().allMatch(this::hasSent);
+    }
+
     /** Whether the next process of a member will find its data directory. */
     boolean returnsWithDisk(NodeId member) {
         return isEnabled && volumes.get().keepsVolume(member);
