@@ -65,6 +65,20 @@ class KeyMeshTest {
         assertThat(mesh.nodes).noneMatch(each -> each.waits);
     }
 
+    /** A member has named the holder, and a slow link delays their meeting. */
+    @Test
+    void shouldNotClaimThemBeforeMeetingANamedNode() {
+        mesh.nodes.clear();
+        MeshNode late = mesh.withDisk("c");
+        late.peers.joining().onNamed(holder.id);
+        var answer = late.submit("j/1", DEDUP_ID, "1");
+        mesh.pass(4 * SECOND);
+        mesh.nodes.addAll(List.of(holder, standby));
+        mesh.connect(late);
+
+        assertThat(late.await(answer).messageId()).isEqualTo(withId);
+    }
+
     @Test
     void shouldKeepThemThroughAKill() {
         mesh.kill(holder);

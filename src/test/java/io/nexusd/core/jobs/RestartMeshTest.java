@@ -50,6 +50,30 @@ class RestartMeshTest {
         assertThat(mesh.open()).isZero();
     }
 
+    /** A member has named the other server, and a slow link delays their meeting. */
+    @Test
+    void shouldRunNoStoredJobBeforeMeetingANamedNode() {
+        MeshNode first = mesh.withDisk("a");
+        MeshNode taker = mesh.withDisk("b");
+        first.publish(5);
+        mesh.kill(first);
+        mesh.pass(5 * SECOND);
+        assertThat(taker.work()).hasSize(5);
+
+        mesh.nodes.remove(taker);
+        MeshNode returned = mesh.restart(first);
+        returned.worker(GROUP, 5);
+        mesh.pass(4 * SECOND);
+        returned.peers.joining().onNamed(taker.id);
+        mesh.pass(4 * SECOND);
+        mesh.nodes.add(taker);
+        mesh.connect(returned);
+        mesh.pass(2 * SECOND);
+
+        assertThat(returned.running()).isEmpty();
+        assertThat(mesh.open()).isZero();
+    }
+
     @ParameterizedTest(name = "the publisher is on the new node: {0}")
     @ValueSource(booleans = {false, true})
     void shouldAwaitTheStandbyOfAHolderWhoseDiskWasReplaced(boolean isOnReplacement) {

@@ -314,6 +314,8 @@ public final class KeyHolders {
                 && claim.poll == 0
                 && claim.nextInquiryNs - peers.clock().nowNs() <= 0
                 && (peers.joining().isSettled(true) || peers.joining().isLeftAlone())
+                // A node that only the members know may be the holder.
+                && !(claim.node == null && peers.joining().expectsNamed())
                 && !keys.expectsDirectory()) {
             inquire(claim);
         }

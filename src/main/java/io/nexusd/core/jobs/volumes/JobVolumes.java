@@ -272,8 +272,7 @@ public final class JobVolumes implements Replication.Volumes {
     public boolean expectsServers() {
         return volumes.awaitsSeveral()
                 || volumes.awaitsAdoption()
-                || volumes.missing()
-                        .anyMatch(volume -> peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS);
+                || volumes.missing().anyMatch(volumes::mayAppear);
     }
 
     /** Whether this node has just started, and a server with keys of its own may be about to do so. */

@@ -231,7 +231,7 @@ final class VolumeTable {
                 noteEnd(volume);
             } else if (!volume.isPresent()
                     && !volume.isCleared
-                    && awayNs >= NotePeers.PATIENCE_NS
+                    && !mayAppear(volume)
                     && peers.joining().isSettled(true)) {
                 volume.isCleared = awayNs >= waitNs
                         || (volume.row.getReplaced()
@@ -259,6 +259,12 @@ final class VolumeTable {
     /** Those of them that may still appear. */
     Stream<Volume> missing() {
         return unheard().filter(volume -> !volume.row.getReplaced());
+    }
+
+    /** Whether it is too early to go on without a volume. A slow link can delay the meeting with a node that members already reach. */
+    boolean mayAppear(Volume volume) {
+        return peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS
+                || peers.joining().expectsNamed();
     }
 
     /** Whether a volume may be starting together with this one. Even one that had ended before may have run alone since. */

@@ -44,6 +44,16 @@ class VolumeTableTest extends JobFixture {
         assertThat(restart().wasRunning).isFalse();
     }
 
+    /** It takes longer than that to meet a node over a slow link. */
+    @Test
+    void shouldWaitForANodeThatAMemberReaches() {
+        restart();
+        assertThat(isCleared()).isFalse();
+        pass(4 * SECOND);
+        peers.joining().onNamed(new NodeId("distant"));
+        assertAfter(5 * SECOND, this::isCleared);
+    }
+
     @Test
     void shouldWaitWhileSeveralAreMissingAndWarnOnce() {
         table.onMet(server("b"), "w");
