@@ -320,8 +320,12 @@ public final class JobNode {
             }
             case TAKEOVERS -> {
                 adoption.onTakeovers(note.getTakeovers());
-                volumes.onTakeover(from);
-                restoration.onMet();
+                if (note.getTakeovers().getHandedCount() > 0) {
+                    volumes.onHanded(note.getTakeovers());
+                } else {
+                    volumes.onTakeover(from);
+                    restoration.onMet();
+                }
             }
             case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
             case CENSUS -> census.onCensus(from, note);

@@ -50,6 +50,37 @@ class RestartMeshTest {
         assertThat(mesh.open()).isZero();
     }
 
+    /** After an outage, the owner is killed during the snapshot for a new standby. The old one has all jobs on its disk, and adopts them later. */
+    @Test
+    void shouldNotBringBackWhatWasDeletedAfterAnIncompleteTakeover() {
+        mesh.rules.backlogBytes = 10_000_000;
+        MeshNode a = mesh.withDisk("a");
+        MeshNode c = mesh.withDisk("c");
+        a.jobBytes = 100_000;
+        List<String> jobs = a.publish(10);
+        MeshNode b = mesh.withDisk("b");
+        mesh.kill(a, b, c);
+        MeshNode taker = mesh.restart(b);
+        MeshNode former = mesh.restart(c);
+        mesh.afterInput = node -> taker.isFrozen |= taker.node.copyBytes() > 0;
+        MeshNode owner = mesh.restart(a);
+        mesh.pass(SECOND);
+        mesh.afterInput = node -> {};
+        mesh.kill(owner);
+        taker.thaw();
+        mesh.pass(10 * SECOND);
+
+        JobProgress deleted = taker.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.DELETE)
+                .addGroups(GROUP)
+                .addIds(jobs.get(0)));
+        assertThat(deleted.getChanged()).isEqualTo(1);
+        assertThat(mesh.open()).isLessThan(jobs.size() - 1);
+        mesh.pass(70 * SECOND);
+
+        assertThat(former.work()).containsExactlyInAnyOrderElementsOf(jobs.subList(1, jobs.size()));
+    }
+
     /** A member has named the other server, and a slow link delays their meeting. */
     @Test
     void shouldRunNoStoredJobBeforeMeetingANamedNode() {

@@ -116,13 +116,22 @@ public final class Adoption {
 
         rows = new ReplicaRows(parts);
         reports = new TakeoverReports(parts, takeovers);
-        store.onInheritedEnded(copies::onEnded);
+        store.onInheritedEnded(this::onEnded);
 
         twins = new Twins(parts, copies, handover);
         handed = new HandedJobs(parts, copies);
         loads = new LoadNotices(parts, copies);
         answers = new ParcelAnswers(parts, replication, copies, handed);
         vacancies = new Vacancies(parts, copies, replication.standby());
+    }
+
+    /** If a takeover has covered no rows of the owner, a former standby may have all its jobs on disk, and adopts them later. */
+    private void onEnded(Job inherited) {
+        copies.onEnded(inherited.id);
+        inherited
+                .takenFrom()
+                .filter(owner -> disk.isOn() && !hasAdopted(owner))
+                .ifPresent(owner -> handed.onKept(owner, List.of(inherited.id)));
     }
 
     /** Applies changes of copies, which may take {@code roomBytes} more. */

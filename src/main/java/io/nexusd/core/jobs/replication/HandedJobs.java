@@ -61,7 +61,7 @@ final class HandedJobs {
                 || store.get(job) != null;
     }
 
-    /** Disk and standby of this node have these jobs of a draining one, which never takes them back. */
+    /** These jobs of a node never return to it: it drains and they are on disk and standby here, or they have ended. */
     void onKept(NodeId sender, List<JobId> jobs) {
         Deque<JobId> latest = bySender.computeIfAbsent(sender, first -> new ArrayDeque<>());
         latest.addAll(jobs);

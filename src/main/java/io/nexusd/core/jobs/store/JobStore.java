@@ -57,7 +57,7 @@ public final class JobStore {
 
     private Consumer<Job> onFound = job -> {};
     private Consumer<Job> onInherited = job -> {};
-    private Consumer<JobId> onInheritedEnded = job -> {};
+    private Consumer<Job> onInheritedEnded = job -> {};
     private long leftRows;
     private long chargedBytes;
     private long stowingBytes;
@@ -204,7 +204,7 @@ public final class JobStore {
     }
 
     /** Sets what gets each inherited job that is done here, or that an operator deletes or replaces. */
-    public void onInheritedEnded(Consumer<JobId> action) {
+    public void onInheritedEnded(Consumer<Job> action) {
         onInheritedEnded = action;
     }
 
@@ -214,7 +214,7 @@ public final class JobStore {
 
     private void noteEnd(Job job) {
         if (job.isInherited) {
-            onInheritedEnded.accept(job.id);
+            onInheritedEnded.accept(job);
             spill.onEnded(job);
         }
     }

@@ -149,15 +149,24 @@ final class FoundReplicas {
 
     /** Notes what a later process of an owner tells its standby. */
     void onCopy(Wire.Copy note) {
-        if (!byKey.isEmpty()
-                && byKey.values().stream().anyMatch(head -> head.getVolume().equals(note.getVolume()))) {
+        if (has(note.getVolume())) {
             Stream<JobId> done = JobCodec.decodeOutcomes(note.getOutcomesList(), 0).stream()
                     .filter(outcome -> outcome.result() == JobOutcome.Result.DONE)
                     .map(JobOutcome::job);
-            Stream.concat(done, JobCodec.decodeIds(note.getReplacedList()).stream())
-                    .filter(job -> job.number() < startedAt)
-                    .forEach(job -> removed.add(new Removed(note.getVolume(), job)));
+            onGone(note.getVolume(), Stream.concat(done, JobCodec.decodeIds(note.getReplacedList()).stream()));
         }
+    }
+
+    /** Notes jobs of a volume that have ended or have another owner. */
+    void onGone(String volume, Stream<JobId> jobs) {
+        if (has(volume)) {
+            jobs.filter(job -> job.number() < startedAt).forEach(job -> removed.add(new Removed(volume, job)));
+        }
+    }
+
+    private boolean has(String volume) {
+        return !byKey.isEmpty()
+                && byKey.values().stream().anyMatch(head -> head.getVolume().equals(volume));
     }
 
     void onReturned(NodeId from, Wire.Note question) {

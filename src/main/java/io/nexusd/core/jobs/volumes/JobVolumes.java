@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.volumes;
 
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.replication.Adoption;
@@ -528,6 +529,15 @@ public final class JobVolumes implements Replication.Volumes {
     public void onTakeover(NodeId from) {
         volumes.of(from)
                 .ifPresent(volume -> volume.adoptsUntilNs = peers.clock().nowNs());
+    }
+
+    /** A member has named jobs that a process no longer owns. One that is in reach may have got them again since. */
+    public void onHanded(Wire.Takeovers note) {
+        if (!peers.isReachable(new NodeId(note.getDrained()))) {
+            volumes.all().stream()
+                    .filter(volume -> volume.processes().anyMatch(note.getDrained()::equals))
+                    .forEach(volume -> found.onGone(volume.id, JobCodec.decodeIds(note.getHandedList()).stream()));
+        }
     }
 
     /** A member asks what was taken from its earlier processes. */
