@@ -14,7 +14,8 @@ import java.util.function.Predicate;
 
 /** Takes the sessions that other nodes send, and declines the stored ones for which there is no room. Does no I/O. Not thread-safe. */
 final class Reception {
-    private static final long GREETING_NS = 1_000_000_000L;
+    /** The longest wait for a greeting, and for the parcel of a draining node. */
+    private static final long WAIT_NS = 1_000_000_000L;
 
     private record Received(NodeId from, long serial, Parcel parcel, long atNs) {}
 
@@ -46,7 +47,7 @@ final class Reception {
                 && !frontend.hasRoom(piece.getStoredBytes(), holdings.get(epoch.getKey()) != null)
                 && !isSought.test(epoch.getKey())) {
             parcels.discard(from);
-            peers.send(from, Note.newBuilder().setSessionDeclined(piece.getSerial()));
+            decline(from, piece.getSerial());
             return;
         }
         parcels.onPiece(from, piece)
@@ -84,7 +85,7 @@ final class Reception {
     private boolean precedesGreeting(Received received) {
         return holdings.get(received.parcel().epoch().getKey()) != null
                 && !peers.isReachable(received.from())
-                && peers.clock().nowNs() - received.atNs() < GREETING_NS;
+                && peers.clock().nowNs() - received.atNs() < WAIT_NS;
     }
 
     private void confirm(NodeId sender, long serial) {
@@ -102,6 +103,19 @@ final class Reception {
             unconfirmed.clear();
         }
         unconfirmed.removeIf(one -> peers.clock().nowNs() - one.sinceNs() > NotePeers.PATIENCE_NS);
-        waiting.removeIf(received -> peers.isDraining(peers.self()) || adopt(received));
+        waiting.removeIf(received -> peers.isDraining(peers.self()) || adopt(received) || declineIfOverdue(received));
+    }
+
+    /** The other copy may be on its way to a silent node, and a drain needs its time for another heir. */
+    private boolean declineIfOverdue(Received received) {
+        boolean isOverdue = peers.isDraining(received.from()) && peers.clock().nowNs() - received.atNs() >= WAIT_NS;
+        if (isOverdue) {
+            decline(received.from(), received.serial());
+        }
+        return isOverdue;
+    }
+
+    private void decline(NodeId sender, long serial) {
+        peers.send(sender, Note.newBuilder().setSessionDeclined(serial));
     }
 }

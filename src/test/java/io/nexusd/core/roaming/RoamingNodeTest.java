@@ -16,6 +16,7 @@ import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Piece;
+import io.nexusd.proto.notes.Wire.Seek;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Testaments;
 import io.nexusd.proto.notes.Wire.Title;
@@ -39,7 +40,7 @@ class RoamingNodeTest {
     private record Sent(NodeId to, Note note) {}
 
     /** Keeps what arrives; nothing else is expected of it. */
-    private static final class Frontend implements RoamingNode.Frontend {
+    private static class Frontend implements RoamingNode.Frontend {
         final List<Parcel> arrived = new ArrayList<>();
 
         @Override
@@ -161,6 +162,40 @@ class RoamingNodeTest {
         nowNs += isReached ? 0 : 1_000_000_000L;
         node.advance();
         assertThat(frontend.arrived).hasSize(1);
+    }
+
+    @ParameterizedTest(name = "its sender drains: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldNotKeepADrainWaitingWhileAnotherCopyCannotLeave(boolean isDraining) {
+        NodeId silent = TestPeers.add(peers, "silent", NodeIdentity.CAPABILITIES);
+        NodeId from = TestPeers.add(peers, "from", NodeIdentity.CAPABILITIES);
+        RoamingNode heir = new RoamingNode(peers, new Frontend() {
+            @Override
+            public void release(Roaming.Release release) {}
+        });
+        heir.onRestored(CLIENT);
+        heir.onNote(
+                silent,
+                Note.newBuilder()
+                        .setSeek(Seek.newBuilder().setTitle(CLIENT.toBuilder().setStamp(9)))
+                        .build());
+        heir.advance();
+        if (isDraining) {
+            peers.onDraining(from);
+        }
+        Parcel copy = new Parcel(CLIENT, Bytes.utf8("state"), List.of(), Bytes.utf8("runs"), true);
+
+        heir.onNote(from, Parcels.cut(copy, 7, peers.clock()).next().notes().get(0));
+        heir.advance();
+        assertThat(sentTo(from, Long.class)).isEmpty();
+        nowNs += 1_000_000_000L;
+        heir.advance();
+
+        assertThat(sent.stream()
+                        .map(Sent::note)
+                        .filter(Note::hasSessionDeclined)
+                        .map(Note::getSessionDeclined))
+                .isEqualTo(isDraining ? List.of(7L) : List.of());
     }
 
     @Test
