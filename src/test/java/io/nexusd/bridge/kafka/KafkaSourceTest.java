@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -30,7 +31,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
 class KafkaSourceTest {
@@ -183,10 +188,19 @@ class KafkaSourceTest {
         }
     }
 
-    @Test
-    void shouldReadNoFurtherThanAWindowWhileCommitsFail() throws EngineException {
+    static Stream<KafkaException> passingFailures() {
+        return Stream.of(
+                new RebalanceInProgressException(),
+                new CommitFailedException(),
+                new UnknownMemberIdException(),
+                new TimeoutException());
+    }
+
+    @ParameterizedTest
+    @MethodSource("passingFailures")
+    void shouldReadNoFurtherThanAWindowWhileCommitsFail(KafkaException failure) throws EngineException {
         KafkaSource source = withConfirmedWindow();
-        commitFailure = new RebalanceInProgressException();
+        commitFailure = failure;
         assertThat(source.poll(10, Duration.ZERO)).isEmpty();
 
         commitFailure = null;

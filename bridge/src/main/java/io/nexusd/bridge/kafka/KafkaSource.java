@@ -162,9 +162,19 @@ final class KafkaSource implements Source {
             consumer.commitSync(
                     starts.beginAt(consumer.endOffsets(fresh, KafkaClients.ANSWER_WITHIN), ids),
                     KafkaClients.ANSWER_WITHIN);
-        } catch (CommitFailedException | RebalanceInProgressException | UnknownMemberIdException e) {
-            // The group has members, and accepts the positions with the assignment.
+        } catch (KafkaException e) {
+            // A group that has members accepts the positions with the assignment.
+            if (!lacksMembership(e)) {
+                throw e;
+            }
         }
+    }
+
+    /** Returns whether a commit has failed because this consumer is not a member of the group as it is now. */
+    private static boolean lacksMembership(KafkaException failure) {
+        return failure instanceof CommitFailedException
+                || failure instanceof RebalanceInProgressException
+                || failure instanceof UnknownMemberIdException;
     }
 
     private void begin(Collection<TopicPartition> assigned) {
@@ -208,9 +218,7 @@ final class KafkaSource implements Source {
         KafkaException failure = offsets.commitNow().orElse(null);
         if (failure == null) {
             uncommitted = 0;
-        } else if (!(failure instanceof RetriableException
-                || failure instanceof RebalanceInProgressException
-                || failure instanceof CommitFailedException)) {
+        } else if (!(failure instanceof RetriableException || lacksMembership(failure))) {
             throw unavailable.apply(failure);
         }
     }
