@@ -2,6 +2,7 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Progress;
+import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Envelope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,8 +27,18 @@ public final class Lanes {
         BEHIND,
         /** Its later messages arrive live. */
         CAUGHT_UP,
+        /** Its log is out of reach, and stored messages follow what it may have. Newer messages of all origins wait for a while. */
+        AWAITED,
         /** Its log is out of reach. Other origins continue. */
-        AWAY
+        AWAY;
+
+        boolean holdsOthers() {
+            return this == BEHIND || this == AWAITED;
+        }
+
+        boolean isOutOfReach() {
+            return this == AWAITED || this == AWAY;
+        }
     }
 
     private static final class Lane {
@@ -74,6 +85,9 @@ public final class Lanes {
     }
 
     private final Map<String, Lane> lanes = new LinkedHashMap<>();
+    /** By origin, the highest number of the stored messages with which the subscription began. */
+    private Map<String, Long> storedThrough = Map.of();
+
     private final Reader reader;
     private final Observer observer;
 
@@ -91,6 +105,17 @@ public final class Lanes {
             lane.state = State.BEHIND;
             lane.isOutdated = true;
         }
+    }
+
+    /** Notes a stored message that follows the position. It is delivered even if its log never returns. */
+    public void onStored(Envelope message) {
+        storedThrough = storedThrough.isEmpty() ? new HashMap<>() : storedThrough;
+        storedThrough.merge(message.source(), message.number(), Math::max);
+    }
+
+    /** Whether a message is no newer than the stored ones of its origin. */
+    public boolean isAmongStored(Envelope message) {
+        return message.number() <= storedThrough.getOrDefault(message.source(), 0L);
     }
 
     public void markStranger(String origin) {
@@ -154,7 +179,7 @@ public final class Lanes {
     /** Whether the log of a message is being read, and has not been read up to it. */
     public boolean isBehind(Envelope message) {
         Lane lane = lanes.get(message.source());
-        return lane != null && lane.state == State.BEHIND && lane.through < message.number();
+        return lane != null && lane.state.holdsOthers() && lane.through < message.number();
     }
 
     /** Whether a live message would overtake earlier ones of its origin. The lane reads it later, even below its start if that {@code isByAge}. */
@@ -177,7 +202,7 @@ public final class Lanes {
     /** Requests the pages that are due. */
     public void request(long nowNs) {
         for (Lane lane : lanes.values()) {
-            boolean isAway = lane.state == State.AWAY;
+            boolean isAway = lane.state.isOutOfReach();
             if (!lane.isReading
                     && lane.page.isEmpty()
                     && (isAway ? nowNs - lane.askedNs >= RETRY_NS : lane.state == State.BEHIND)) {
@@ -199,7 +224,7 @@ public final class Lanes {
         boolean isFinal = !lane.isOutdated;
         if (found.progress() != Progress.AWAY && found.progress() != Progress.LOST) {
             isNewLoss &= found.evictedThrough() > lane.evictedThrough;
-            isFinal &= lane.state != State.AWAY && found.progress() != Progress.MORE;
+            isFinal &= !lane.state.isOutOfReach() && found.progress() != Progress.MORE;
             lane.evictedThrough = found.evictedThrough();
             lane.skips |= isNewLoss || found.progress() == Progress.SEALED;
             lane.page.addAll(found.messages());
@@ -217,14 +242,19 @@ public final class Lanes {
             lane.prematureBytes = 0;
         }
         lane.isReading = false;
-        lane.state = !isFinal ? State.BEHIND : found.progress() == Progress.AWAY ? State.AWAY : State.CAUGHT_UP;
+        lane.state = !isFinal ? State.BEHIND : found.progress() == Progress.AWAY ? withoutLog(lane) : State.CAUGHT_UP;
         observer.onFound(lane.origin, after, found, isNewLoss);
+    }
+
+    private State withoutLog(Lane lane) {
+        boolean precedesStored = lane.through < storedThrough.getOrDefault(lane.origin, 0L);
+        return precedesStored && lane.askedNs - lane.awaySinceNs < NotePeers.PATIENCE_NS ? State.AWAITED : State.AWAY;
     }
 
     /** The number up to which no lane lacks a message; the largest one when all have caught up. */
     public long frontier() {
         return lanes.values().stream()
-                .filter(lane -> lane.state == State.BEHIND)
+                .filter(lane -> lane.state.holdsOthers())
                 .mapToLong(lane -> lane.through)
                 .min()
                 .orElse(Long.MAX_VALUE);

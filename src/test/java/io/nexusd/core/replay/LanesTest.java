@@ -10,6 +10,7 @@ import io.nexusd.model.Loss;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,5 +60,43 @@ class LanesTest {
 
         assertThat(lanes.release(lanes.frontier())).isEmpty();
         assertThat(lanes.bytes()).isZero();
+    }
+
+    /** Opens the lane again from its start, for a session that has stored the last of the messages. */
+    private void resumeWithStored() {
+        lanes.restart();
+        lanes.onStored(live.get(2));
+        answer(Found.nothing(Progress.AWAY, 0));
+    }
+
+    @Test
+    void shouldHoldStoredMessagesUntilALogThatWasBrieflyAwayIsRead() {
+        resumeWithStored();
+        assertThat(lanes.isActive()).isTrue();
+        assertThat(lanes.frontier()).isZero();
+
+        answer(new Found(Progress.LIVE, live, 3, Optional.empty(), 0, 0));
+        assertThat(lanes.release(lanes.frontier())).isEqualTo(live);
+    }
+
+    @Test
+    void shouldLetStoredMessagesPassALogThatStaysAway() {
+        resumeWithStored();
+        for (int second = 1; second < 5; second++) {
+            answer(Found.nothing(Progress.AWAY, 0));
+        }
+        assertThat(lanes.isActive()).isTrue();
+
+        answer(Found.nothing(Progress.AWAY, 0));
+        assertThat(lanes.isActive()).isFalse();
+    }
+
+    @Test
+    void shouldNotWaitForAnOriginWithoutStoredMessages() {
+        lanes.onStored(live.get(2));
+        lanes.clear();
+        lanes.open("other", 0);
+        answer(Found.nothing(Progress.AWAY, 0));
+        assertThat(lanes.isActive()).isFalse();
     }
 }

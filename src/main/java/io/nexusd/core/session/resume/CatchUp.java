@@ -99,8 +99,6 @@ public final class CatchUp {
     private Map<String, String> anticipated;
     /** The ids of the stored messages that are about to be written ahead of a log that is out of reach. Null for none. */
     private Set<String> early;
-    /** The highest number of the stored messages with which the queue began. */
-    private long storedThrough;
 
     /** Null for a member of a group, and until the router has added the subscription. */
     private Cursor cursor;
@@ -508,7 +506,7 @@ public final class CatchUp {
 
     /** A message that was stored before the subscription began here is added to its queue. */
     public void onStored(Envelope message) {
-        storedThrough = Math.max(storedThrough, message.number());
+        lanes.onStored(message);
     }
 
     /** Whether a message that is queued now gets its place among those that a log is about to yield. */
@@ -533,7 +531,7 @@ public final class CatchUp {
         if (lanes.isEmpty() || !lanes.isPremature(message, this::isFromStart)) {
             return false;
         }
-        if (message.number() > storedThrough || anticipates(message)) {
+        if (!lanes.isAmongStored(message) || anticipates(message)) {
             return true;
         }
         early = early == null ? new HashSet<>() : early;
