@@ -106,8 +106,9 @@ final class Checker {
                                 subscriber.hasStartedOver(message.sentNs, arrival.atNs()))
                         && !excuses.apply(
                                 "disorder: copies of an MQTT session were merged",
-                                subscriber instanceof MqttSubscriber
-                                        && causes.explainMerge(subscriber, message, arrival.atNs()))
+                                subscriber instanceof MqttSubscriber device
+                                        && (device.hasContinuedAnOutdatedCopy(message.sentNs, arrival.atNs())
+                                                || causes.explainMerge(device, message, arrival.atNs())))
                         && !excuses.apply(
                                 "disorder: the publisher left a delayed path",
                                 causes.explainOvertaking(subscriber, message, arrival.atNs(), last))) {

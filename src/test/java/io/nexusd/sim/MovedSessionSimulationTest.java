@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
@@ -24,5 +25,34 @@ class MovedSessionSimulationTest {
         sim.run(ofMillis(100));
 
         assertThat(device.received).hasSize(3);
+    }
+
+    @Test
+    void shouldMergeWhatOnlyAnAbsentDiskHadIntoAnOutdatedSession() {
+        Simulation sim = new Simulation(1, 2)
+                .set("data.dir", "data")
+                .set("mqtt.port", 1883)
+                .up();
+        MqttSubscriber device = new MqttSubscriber(sim, "m", sim.nodes());
+        sim.await("its session", device::isSubscribed);
+        sim.run(ofSeconds(1));
+        sim.node(0).kill();
+        sim.await(
+                "a session on the other node",
+                () -> device.machines.contains(sim.node(1).ip()) && device.isSubscribed());
+        sim.run(ofSeconds(1));
+        device.leave(ofSeconds(5));
+        Publisher publisher = sim.publisher(1, 0).publish("m", 3).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        sim.node(1).kill();
+
+        sim.node(0).start();
+        sim.await("its outdated session", device::isSubscribed);
+        publisher.publish("m", 1).awaitConfirmed();
+        sim.await("the newest message", () -> device.received.size() == 1);
+        sim.node(1).start();
+
+        sim.checkNothingLost();
+        assertThat(device.received).hasSize(4);
     }
 }

@@ -53,6 +53,9 @@ final class MqttSubscriber extends Receiver {
     /** When a CONNACK has told it of a new session. */
     private final List<Long> startsNs = new ArrayList<>();
 
+    /** When a CONNACK has told it that its session is present. */
+    private final List<Long> continuationsNs = new ArrayList<>();
+
     private final List<SimNode> nodes;
     private final Set<Publication> onThisConnection = new HashSet<>();
     private Channel channel;
@@ -84,6 +87,13 @@ final class MqttSubscriber extends Receiver {
     @Override
     boolean hasStartedOver(long fromNs, long toNs) {
         return startsNs.stream().skip(1).anyMatch(startNs -> fromNs <= startNs && startNs <= toNs);
+    }
+
+    /** Whether it went on with an outdated copy of its session, while the current one was on a disk that returned between these times. */
+    boolean hasContinuedAnOutdatedCopy(long fromNs, long toNs) {
+        return outages().stream()
+                .filter(outage -> fromNs <= outage.fromNs() && outage.toNs() <= toNs)
+                .anyMatch(outage -> continuationsNs.stream().anyMatch(outage::contains));
     }
 
     /** Closes the connection without a DISCONNECT, and goes to the next node. */
@@ -170,9 +180,7 @@ final class MqttSubscriber extends Receiver {
 
     private void onAccepted(Daemon daemon, boolean isPresent) {
         sim.world.journal().add(name(), (isPresent ? "continues its session at " : "has a new session at ") + daemon);
-        if (!isPresent) {
-            startsNs.add(heardNs);
-        }
+        (isPresent ? continuationsNs : startsNs).add(heardNs);
         if (!isPresent && holder != null) {
             findHolders();
             holders.remove(daemon);
