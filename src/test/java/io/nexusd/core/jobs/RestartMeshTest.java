@@ -479,4 +479,37 @@ class RestartMeshTest {
 
         assertThat(back.work()).isEqualTo(open);
     }
+
+    /** Both took over in a partition. One restarts and leaves the jobs to the other, which ends before they have a replica again. */
+    @Test
+    void shouldNotReportATakeoverWhoseJobsWereLeftToTheirOwner() {
+        mesh.rules.backlogBytes = 10_000_000;
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode first = mesh.withDisk("b");
+        first.jobBytes = 100_000;
+        List<String> jobs = first.publish(5);
+        mesh.kill(first);
+        mesh.pass(5 * SECOND);
+        MeshNode second = mesh.restart(first);
+        mesh.pass(5 * SECOND);
+        mesh.isolate(owner);
+        mesh.pass(5 * SECOND);
+        mesh.nodes.remove(owner);
+        mesh.kill(second);
+        MeshNode third = mesh.restart(second);
+        mesh.pass(10 * SECOND);
+        assertThat(third.node.open()).isEqualTo(5);
+
+        mesh.nodes.add(owner);
+        mesh.roomBytes = 0;
+        mesh.connect(owner);
+        mesh.pass(SECOND);
+        assertThat(third.node.open()).isZero();
+        mesh.kill(owner);
+        mesh.roomBytes = Long.MAX_VALUE;
+        MeshNode returned = mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+
+        assertThat(returned.work()).containsExactlyInAnyOrderElementsOf(jobs);
+    }
 }

@@ -131,6 +131,12 @@ public final class Restoration {
     }
 
     public void onSucceeded(NodeId from, Succeeded answer) {
+        if (answer.getInheritedCount() > 0) {
+            // A partition may have made this directory its taker too. The named jobs are dropped here, so its rows must
+            // stay.
+            takeovers.remove(from);
+            takeovers.remove(Takeovers.ownRowsOf(from));
+        }
         polls.onAnswer(from, answer.getId(), answer);
     }
 
