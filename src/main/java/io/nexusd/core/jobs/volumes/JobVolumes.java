@@ -289,10 +289,7 @@ public final class JobVolumes implements Replication.Volumes {
         }
         for (Volume volume : volumes.all()) {
             if (volume.row.getHasReplicas()
-                    && !(volume.isMerged()
-                            && (volume.wasSeen
-                                    || volume.isCleared
-                                    || peers.clock().nowNs() - volume.awaySinceNs >= NotePeers.PATIENCE_NS))) {
+                    && !(volume.isMerged() && (volume.wasSeen || volume.isCleared || !volumes.mayAppear(volume)))) {
                 return false;
             }
         }

@@ -12,6 +12,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Sighting;
 import io.nexusd.proto.jobs.StoredVolume;
+import io.nexusd.proto.notes.Wire.Capability;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 final class VolumeTable {
     /** Nodes that end or start within this time do so together. */
     private static final long TOGETHER_NS = 2_000_000_000L;
+
+    /** A member greets over its own link, which it may have to dial several times. */
+    private static final long GREETING_NS = 6 * NotePeers.PATIENCE_NS;
 
     private static final int MAX_EARLIER = 8;
 
@@ -261,10 +265,20 @@ final class VolumeTable {
         return unheard().filter(volume -> !volume.row.getReplaced());
     }
 
-    /** Whether it is too early to go on without a volume. A slow link can delay the meeting with a node that members already reach. */
+    /** Whether it is too early to go on without a volume. A slow link can delay the meeting with its node, and then the greeting. */
     boolean mayAppear(Volume volume) {
-        return peers.clock().nowNs() - volume.awaySinceNs < NotePeers.PATIENCE_NS
-                || peers.joining().expectsNamed();
+        long awayNs = peers.clock().nowNs() - volume.awaySinceNs;
+        return awayNs < NotePeers.PATIENCE_NS
+                || peers.joining().expectsNamed()
+                || (awayNs < GREETING_NS && awaitsGreeting(volume));
+    }
+
+    /** Whether a member has the name and a disk, and has not said which volume that is. */
+    private boolean awaitsGreeting(Volume volume) {
+        return peers.members(Capability.VOLUMES).stream()
+                .anyMatch(member -> peers.name(member).equals(volume.row.getName())
+                        && peers.placement().hasDisk(member)
+                        && of(member).isEmpty());
     }
 
     /** Whether a volume may be starting together with this one. Even one that had ended before may have run alone since. */

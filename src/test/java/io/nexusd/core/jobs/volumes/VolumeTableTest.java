@@ -6,6 +6,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.Rank;
 import io.nexusd.proto.jobs.Sighting;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +53,18 @@ class VolumeTableTest extends JobFixture {
         pass(4 * SECOND);
         peers.joining().onNamed(new NodeId("distant"));
         assertAfter(5 * SECOND, this::isCleared);
+    }
+
+    /** Its link to this node may be up long after that from this node. */
+    @Test
+    void shouldWaitForTheGreetingOfAMemberWithTheNameOfTheVolume() {
+        table.onMet(TestPeers.add(peers, "b", Rank.SERVER_WITH_DISK), "w");
+        restart();
+        table.onMet(peer, "v");
+        assertAfter(30 * SECOND, () -> {
+            isCleared();
+            return table.get("w").isCleared;
+        });
     }
 
     @Test
