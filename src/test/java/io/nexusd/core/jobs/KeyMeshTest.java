@@ -8,6 +8,7 @@ import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.store.JobStore;
@@ -267,5 +268,25 @@ class KeyMeshTest {
                         .orElseThrow()
                         .reason())
                 .contains("deduplication ids");
+    }
+
+    /** The holder has gone on without a standby that was silent for a moment. */
+    @Test
+    void shouldAwaitTheDiskOfAHolderThatHadGivenUpItsStandby() {
+        standby.isFrozen = true;
+        TestPeers.setLinked(holder.peers, standby.id, false);
+        holder.wake();
+        String unreplicated = holder.publish(1, ORDER_KEY, "k").get(0);
+        standby.thaw();
+        mesh.kill(holder);
+        mesh.pass(10 * SECOND);
+        assertThat(standby.work()).isEmpty();
+
+        mesh.restart(holder);
+        mesh.pass(10 * SECOND);
+        assertThat(standby.work())
+                .hasSize(ordered.size() + 1)
+                .containsSequence(ordered)
+                .endsWith(unreplicated);
     }
 }

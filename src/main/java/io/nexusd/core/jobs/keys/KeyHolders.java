@@ -484,8 +484,9 @@ public final class KeyHolders {
     /** If no running node has seen the holder end, or its standby has ended too or had only some, the keys are on their disks. */
     private boolean awaitsDirectories(KeyClaim claim, KeyState others) {
         Set<String> directories = claim.holder.getDirectoriesMap().keySet();
-        boolean lacksBoth = directories.size() > 1
-                && !hasKeys(claim)
+        // A holder that no longer names its standby has gone on without it.
+        boolean hasOutdated = disk.isOn() && !directories.isEmpty() && keys.wereAdopted(claim.node);
+        boolean lacksBoth = (hasOutdated || (directories.size() > 1 && !hasKeys(claim)))
                 && !others.getHasKeys()
                 && directories.stream().noneMatch(process -> isRunning(process) || hasDirectoryOf(others, process));
         boolean lacksSome = claim.node != null && keys.areIncomplete(claim.node) && !others.getHasKeys();
