@@ -4,6 +4,7 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
@@ -361,5 +362,26 @@ class FullMeshTest {
         mesh.pass(10 * SECOND);
 
         assertThat(holder.work()).containsExactlyInAnyOrderElementsOf(jobs);
+    }
+
+    /** A receiver may make room with the replicas of the lost standby, until it has noticed that loss too. */
+    @Test
+    void shouldOfferASurplusOnlyAWhileAfterItsStandbyHasFallenSilent() {
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        List.of("a", "b").forEach(name -> mesh.server(name).jobBytes = JOB_BYTES);
+        mesh.nodes.forEach(node -> node.publish(BACKLOG_JOBS - 4));
+        mesh.kill(mesh.nodes.get(0));
+        MeshNode taker = mesh.nodes.get(0);
+        MeshNode silent = mesh.server("c");
+        mesh.pass(5 * SECOND);
+        mesh.roomBytes = mesh.rules.backlogBytes;
+        silent.isFrozen = true;
+        TestPeers.setLinked(taker.peers, silent.id, false);
+        MeshNode receiver = mesh.server("d");
+
+        mesh.pass(SECOND);
+        assertThat(receiver.node.open()).isZero();
+        mesh.pass(3 * SECOND);
+        assertThat(receiver.node.open()).isPositive();
     }
 }
