@@ -109,7 +109,7 @@ final class KeptSessions {
             release(holder);
         } else if (!note.getFirst() && !following.contains(holder)) {
             answer(holder, 0, true);
-        } else if (stage(holder, note)) {
+        } else if (!isTooLate(holder, note) && stage(holder, note)) {
             if (note.getLast()) {
                 apply(holder, open.remove(holder));
             }
@@ -121,6 +121,11 @@ final class KeptSessions {
             answer(holder, 0, false);
         }
         charge();
+    }
+
+    /** A draining node continues the sessions of a holder that it cannot reach. That one still runs, and has not counted on the snapshot. */
+    private boolean isTooLate(NodeId holder, SessionChanges note) {
+        return note.getFirst() && peers.isDraining(peers.self()) && !peers.isReachable(holder);
     }
 
     private boolean stage(NodeId holder, SessionChanges note) {
