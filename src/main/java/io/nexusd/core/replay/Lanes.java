@@ -21,6 +21,8 @@ import java.util.function.Consumer;
  */
 public final class Lanes {
     private static final long RETRY_NS = 250_000_000L;
+    /** An entry of a map, with an id and a number. */
+    private static final int ORIGIN_BYTES = 144;
 
     private enum State {
         /** Newer messages of all origins wait for this lane. */
@@ -152,9 +154,14 @@ public final class Lanes {
         return lanes.size();
     }
 
-    /** The memory of the messages that are not released yet. */
+    /** The memory that remains when no lane is open. */
+    public long idleBytes() {
+        return (long) ORIGIN_BYTES * storedThrough.size();
+    }
+
+    /** That, and the memory of the messages that are not released yet. */
     public long bytes() {
-        long bytes = 0;
+        long bytes = idleBytes();
         for (Lane lane : lanes.values()) {
             bytes += lane.pageBytes + lane.prematureBytes;
         }

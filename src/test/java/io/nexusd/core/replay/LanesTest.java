@@ -92,6 +92,15 @@ class LanesTest {
     }
 
     @Test
+    void shouldCountTheMemoryOfEachOriginOfStoredMessages() {
+        lanes.clear();
+        lanes.onStored(live.get(1));
+        long bytes = lanes.bytes();
+        lanes.onStored(live.get(2));
+        assertThat(lanes.bytes()).isEqualTo(bytes).isPositive();
+    }
+
+    @Test
     void shouldNotWaitForAnOriginWithoutStoredMessages() {
         lanes.onStored(live.get(2));
         lanes.clear();

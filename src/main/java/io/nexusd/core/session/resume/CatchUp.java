@@ -694,7 +694,7 @@ public final class CatchUp {
     /** The memory of the messages that wait here. */
     public long bytes() {
         return state == State.LIVE && readyMessages == 0 && lanes.isEmpty()
-                ? 0
+                ? lanes.idleBytes()
                 : QueueMemory.weight(readyBytes, readyMessages) + lanes.bytes() + (replay == null ? 0 : replay.bytes());
     }
 
