@@ -481,16 +481,22 @@ public final class KeyHolders {
         }
     }
 
-    /** If no running node has seen the holder end, or its standby has ended too or had only some, the keys are on their disks. */
+    /** Whether the current keys are only on disks, because the replicas that running nodes have are missing, outdated or incomplete. */
+    private boolean areOnlyOnDisks(KeyClaim claim, KeyState others) {
+        Set<String> directories = claim.holder.getDirectoriesMap().keySet();
+        boolean areAway =
+                directories.stream().noneMatch(process -> isRunning(process) || hasDirectoryOf(others, process));
+        boolean areMissing = directories.size() > 1 && !hasKeys(claim);
+        // A holder that no longer names its standby has gone on without it.
+        boolean areOutdated = disk.isOn() && !directories.isEmpty() && keys.wereAdopted(claim.node);
+        boolean areIncomplete = claim.node != null && keys.areIncomplete(claim.node);
+        return !others.getHasKeys() && (areIncomplete || (areAway && (areMissing || areOutdated)));
+    }
+
+    /** The keys are also on disks if no running node has seen the holder end. */
     private boolean awaitsDirectories(KeyClaim claim, KeyState others) {
         Set<String> directories = claim.holder.getDirectoriesMap().keySet();
-        // A holder that no longer names its standby has gone on without it.
-        boolean hasOutdated = disk.isOn() && !directories.isEmpty() && keys.wereAdopted(claim.node);
-        boolean lacksBoth = (hasOutdated || (directories.size() > 1 && !hasKeys(claim)))
-                && !others.getHasKeys()
-                && directories.stream().noneMatch(process -> isRunning(process) || hasDirectoryOf(others, process));
-        boolean lacksSome = claim.node != null && keys.areIncomplete(claim.node) && !others.getHasKeys();
-        boolean waits = (lacksBoth || lacksSome || !others.getKnewHolder())
+        boolean waits = (areOnlyOnDisks(claim, others) || !others.getKnewHolder())
                 && peers.clock().nowNs() - claim.seenNs < rules.get().keys().holderWaitNs();
         // Among several used directories, names may have been swapped.
         boolean replacesNamesake = disk.isOn() && (processes.isEmpty() || directories.size() == 1);
