@@ -436,7 +436,7 @@ public final class Adoption {
         if (reports.answer(from, question, owners)) {
             owners.forEach(presumedDead::remove);
             owners.stream()
-                    .flatMap(owner -> Stream.of(owner, Takeovers.ownRowsOf(owner)))
+                    .flatMap(Takeovers::entriesOf)
                     .flatMap(owner -> takeovers.takerOf(owner).stream())
                     .filter(taker -> !taker.equals(from))
                     // If such a node is alive, it may have given these jobs back, so they are merged with its own.

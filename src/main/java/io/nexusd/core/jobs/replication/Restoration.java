@@ -132,10 +132,8 @@ public final class Restoration {
 
     public void onSucceeded(NodeId from, Succeeded answer) {
         if (answer.getInheritedCount() > 0) {
-            // A partition may have made this directory its taker too. The named jobs are dropped here, so its rows must
-            // stay.
-            takeovers.remove(from);
-            takeovers.remove(Takeovers.ownRowsOf(from));
+            // After a partition each may have taken over the other. The named jobs end here, so its rows must stay.
+            Takeovers.entriesOf(from).forEach(takeovers::remove);
         }
         polls.onAnswer(from, answer.getId(), answer);
     }

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The dead owners whose jobs were taken over, each with the last row of its data directory that is covered. The next process of such a
@@ -103,8 +104,13 @@ public final class Takeovers {
         return throughByOwner.containsKey(ownRowsOf(process));
     }
 
+    /** The names of the entries that a process can have. */
+    static Stream<NodeId> entriesOf(NodeId process) {
+        return Stream.of(process, ownRowsOf(process));
+    }
+
     static boolean concerns(String entry, NodeId process) {
-        return entry.equals(process.value()) || entry.equals(ownRowsOf(process).value());
+        return entriesOf(process).map(NodeId::value).anyMatch(entry::equals);
     }
 
     /** All that was taken from these processes of one directory. */
