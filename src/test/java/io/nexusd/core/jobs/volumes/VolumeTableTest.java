@@ -34,8 +34,12 @@ class VolumeTableTest extends JobFixture {
     }
 
     private boolean isCleared() {
+        return isCleared("v");
+    }
+
+    private boolean isCleared(String volume) {
         table.review(ns(10 * MINUTE));
-        return table.get("v").isCleared;
+        return table.get(volume).isCleared;
     }
 
     @Test
@@ -61,10 +65,7 @@ class VolumeTableTest extends JobFixture {
         table.onMet(TestPeers.add(peers, "b", Rank.SERVER_WITH_DISK), "w");
         restart();
         table.onMet(peer, "v");
-        assertAfter(30 * SECOND, () -> {
-            isCleared();
-            return table.get("w").isCleared;
-        });
+        assertAfter(30 * SECOND, () -> isCleared("w"));
     }
 
     @Test
