@@ -17,6 +17,7 @@ import io.nexusd.sim.load.Simulated;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,28 @@ class SidecarStateSimulationTest {
 
         assertThat(sim.world.journal().lines()).noneMatch(line -> line.text().contains("no member has taken over"));
         assertAllOnce(visits.come(3).leave(), 15);
+    }
+
+    @ParameterizedTest(name = "their next node is killed: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheRowsOfSessionsThatMoveWhileTheirServerIsDown(boolean isKilled) {
+        Simulation sim = mesh().up(0, 2, 3);
+        Visits visits = halfDone(sim);
+        sim.node(0).kill();
+        visits.come(3).leave();
+        if (isKilled) {
+            sim.node(3).kill();
+        }
+        sim.up(0).run(ofSeconds(30));
+
+        visits.come(2).leave();
+        sim.nodes().stream().filter(node -> node.isSidecar() && node.isUp()).forEach(SimNode::stop);
+        sim.untilAsserted(() -> assertThat(replicaRows(sim)).isZero());
+        // The acknowledgements end with the node that had them.
+        List<String> expected = Stream.concat(numbers(0, 10).stream(), numbers(isKilled ? 5 : 10, 10).stream())
+                .toList();
+        assertThat(visits.ofName).as("the name").isEqualTo(expected);
+        assertThat(visits.ofDevice).as("the MQTT session").isEqualTo(expected);
     }
 
     @ParameterizedTest(name = "killed {0}")

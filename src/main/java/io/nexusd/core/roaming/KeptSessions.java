@@ -19,6 +19,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.SessionChanges;
+import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.proto.notes.Wire.Verdict;
 import io.nexusd.telemetry.SafeText;
@@ -52,6 +53,9 @@ final class KeptSessions {
         private final Set<String> continued = new HashSet<>();
         /** Whether it was read from the disk, so that no standby has the wills. */
         private boolean isLoaded;
+        /** Whether its sessions have left a holder that still runs. */
+        private boolean isLeftBehind;
+
         /** Whether all its sessions are continued here, and wait for their commit. */
         private boolean isOrphaned;
     }
@@ -172,6 +176,7 @@ final class KeptSessions {
 
     private void apply(NodeId holder, Transaction transaction) {
         if (transaction.isSnapshot) {
+            keepLeftBehind(holder, transaction.puts);
             release(holder);
         }
         Replica replica = replicas.computeIfAbsent(holder, first -> new Replica());
@@ -187,6 +192,28 @@ final class KeptSessions {
                 row.number(),
                 row.state(),
                 row.message().orElse(null)));
+    }
+
+    /**
+     * The sessions that a snapshot lacks may have moved while no server could store them, to a node that has ended since. They are continued like
+     * those of an ended holder, and merged with any later copy.
+     */
+    private void keepLeftBehind(NodeId holder, List<Row> snapshot) {
+        Replica old = replicas.get(holder);
+        if (old == null || !disk.isOn()) {
+            return;
+        }
+        Set<String> covered = new HashSet<>(old.continued);
+        snapshot.stream().filter(row -> row.number() == SessionRowCodec.HEAD).forEach(row -> covered.add(row.key()));
+        List<Row> rows = old.image.rowsOf(key -> !covered.contains(key));
+        if (!rows.isEmpty()) {
+            NodeId orphan = new NodeId("left-" + peers.clock().next());
+            Transaction copy = new Transaction();
+            copy.puts.addAll(rows);
+            apply(orphan, copy);
+            replicas.get(orphan).isLoaded = old.isLoaded;
+            replicas.get(orphan).isLeftBehind = true;
+        }
     }
 
     private void release(NodeId holder) {
@@ -303,7 +330,9 @@ final class KeptSessions {
         try {
             RecoveredSession session = replica.image.recover(
                     key, replica.isLoaded ? OptionalLong.of(disk.awayMs()) : OptionalLong.empty());
-            node.onRecovered(holder, session.parcel(), session.will(), replica.isLoaded);
+            // A holder that runs has dealt with the will.
+            Optional<Testament> will = session.will().filter(any -> !replica.isLeftBehind);
+            node.onRecovered(holder, session.parcel(), will, replica.isLoaded || replica.isLeftBehind);
         } catch (IllegalArgumentException e) {
             LOG.warn(
                     "the replica of a session is invalid, and is dropped from={} error={}",

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The rows of all sessions of one node, in memory. Does no I/O. Not thread-safe. */
 public final class SessionImage {
@@ -69,6 +71,19 @@ public final class SessionImage {
 
     public List<Row> rows() {
         return byKey.values().stream().flatMap(rows -> rows.values().stream()).toList();
+    }
+
+    /** The rows of some sessions, with all messages if there is such a session. */
+    public List<Row> rowsOf(Predicate<String> isWanted) {
+        List<String> keys = byKey.keySet().stream()
+                .filter(this::hasSession)
+                .filter(isWanted)
+                .toList();
+        return keys.isEmpty()
+                ? List.of()
+                : Stream.concat(keys.stream(), Stream.of(StoredMessages.KEY))
+                        .flatMap(key -> of(key).values().stream())
+                        .toList();
     }
 
     /** The keys of all rows. */
