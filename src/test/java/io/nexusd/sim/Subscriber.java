@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.sim.world.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,8 @@ public final class Subscriber extends Receiver {
     private boolean hasMetSilence() {
         Reach reach = new Reach(sim);
         return sim.daemons.values().stream()
-                .filter(daemon -> host.hasDialed(daemon.ip, interruptedNs))
+                // The client begins to dial just before it reports the interruption.
+                .filter(daemon -> host.hasDialed(daemon.ip, interruptedNs - World.MS))
                 .anyMatch(daemon -> (daemon.end == Timeline.Kind.VANISH && reach.restartNs(daemon) > interruptedNs)
                         || sim.timeline.any(
                                 span -> span.kind == Timeline.Kind.PAUSE && span.touches(daemon.ip),
