@@ -115,6 +115,10 @@ public final class Lanes {
         storedThrough.merge(message.source(), message.number(), Math::max);
     }
 
+    public boolean hasStored() {
+        return !storedThrough.isEmpty();
+    }
+
     /** Whether a message is no newer than the stored ones of its origin. */
     public boolean isAmongStored(Envelope message) {
         return message.number() <= storedThrough.getOrDefault(message.source(), 0L);

@@ -34,6 +34,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What reaches a subscription late: filters after the end of its routing, and the messages of its other copies. */
 class HeldSubscriptionTest {
@@ -116,8 +118,9 @@ class HeldSubscriptionTest {
         assertThat(waiting).isEqualTo(2);
     }
 
-    @Test
-    void shouldMergeABroughtMessageWithItsLogThoughALaterOneWasPassed() throws Exception {
+    @ParameterizedTest(name = "stored here: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldMergeABroughtMessageWithItsLogThoughALaterOneWasPassed(boolean isStored) throws Exception {
         MemorySink witness = new MemorySink();
         Caller caller = Caller.anonymous("", true);
         HeldSubscription first = MemoryRun.await(frontend.call(sessions ->
@@ -137,14 +140,18 @@ class HeldSubscriptionTest {
         Optional<Position> position = before.position().map(at -> at.after(Map.of(passed.source(), passed.number())));
         MemorySink moved = new MemorySink();
 
+        List<QueuedMessage> brought = List.of(new QueuedMessage(passed, 0, QueuedMessage.Kind.LIVE, true, 0), ahead);
         MemoryRun.await(frontend.call(sessions -> {
-            HeldSubscription stored = sessions.hold(
-                    caller, DEVICE, moved, new HeldSubscription.Remainder(List.of(), position), Journal.NONE);
-            stored.keepIn(
-                    Journal.NONE,
+            HeldSubscription next = sessions.hold(
+                    caller,
+                    DEVICE,
                     moved,
-                    List.of(new QueuedMessage(passed, 0, QueuedMessage.Kind.LIVE, true, 0), ahead));
-            return stored;
+                    new HeldSubscription.Remainder(isStored ? List.of() : brought, position),
+                    Journal.NONE);
+            if (isStored) {
+                next.keepIn(Journal.NONE, moved, brought);
+            }
+            return next;
         }));
 
         await().until(() -> MemoryRun.await(frontend.call(sessions -> moved.messages.size())) >= 3);

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -272,13 +273,33 @@ public final class HeldSubscription {
         journal.follow(
                 message -> !sink.mayDiscard(message),
                 () -> position().map(now -> new SessionRowCodec.Progress(now, isResuming() || mailbox.isBehind())));
+        begin(sink, brought, message -> {
+            if (isAhead(message)) {
+                mailbox.addEarly(journal.share(message));
+            } else {
+                mailbox.addPassed(journal.share(message));
+            }
+        });
+    }
+
+    /** Begins with these messages, for a subscription that is not stored. One that was stored may bring some that follow its position. */
+    public void keepInMemory(SubscriberSink sink, List<QueuedMessage> brought) {
+        begin(sink, brought, message -> {
+            if (isAhead(message)) {
+                session.mailbox().anticipate(message.envelope());
+            }
+            session.mailbox().addToBacklog(message.envelope(), message.kind(), message.sequence());
+        });
+    }
+
+    /** Queues the brought messages that can be merged with the logs, and passes those that must come before them to {@code first}. */
+    private void begin(SubscriberSink sink, List<QueuedMessage> brought, Consumer<QueuedMessage> first) {
+        Mailbox mailbox = session.mailbox();
         long nowNs = System.nanoTime();
         List<QueuedMessage> unsent = new ArrayList<>();
         for (QueuedMessage message : brought) {
-            if (sink.mustRepeat(message) && isAhead(message)) {
-                mailbox.addEarly(journal.share(message));
-            } else if (sink.mustRepeat(message)) {
-                mailbox.addPassed(journal.share(message));
+            if (sink.mustRepeat(message)) {
+                first.accept(message);
             } else {
                 unsent.add(message);
             }
@@ -292,23 +313,11 @@ public final class HeldSubscription {
                 .orElse(0);
         for (int i = 0; i < unsent.size(); i++) {
             QueuedMessage message = unsent.get(i);
-            if (isAhead(message) && (excess-- > 0 || i < lastPassed)) {
-                mailbox.addEarly(journal.share(message));
-            } else if (isAhead(message)) {
-                mailbox.addAhead(journal.share(message), nowNs);
+            if (isAhead(message) && excess-- <= 0 && i >= lastPassed) {
+                mailbox.addAhead(mailbox.journal().share(message), nowNs);
             } else {
-                mailbox.addPassed(journal.share(message));
+                first.accept(message);
             }
-        }
-    }
-
-    /** Begins with these messages, for a subscription that is not stored. One that was stored may bring some that follow its position. */
-    public void keepInMemory(List<QueuedMessage> brought) {
-        for (QueuedMessage message : brought) {
-            if (isAhead(message)) {
-                session.mailbox().anticipate(message.envelope());
-            }
-            session.mailbox().addToBacklog(message.envelope(), message.kind(), message.sequence());
         }
     }
 

@@ -514,7 +514,7 @@ public final class Mailbox {
         if (withLive && !catchUp.holdsLive()) {
             queue.discardTo(0);
             queue.pollTo(messages, Integer.MAX_VALUE, nowNs);
-        } else if (journal.isOn()) {
+        } else if (journal.isOn() || catchUp.hasBroughtStored()) {
             // Their logs may have ended with a restart.
             messages.addAll(catchUp.waiting());
             countedAtClose = catchUp.size();

@@ -509,6 +509,10 @@ public final class CatchUp {
         lanes.onStored(message);
     }
 
+    public boolean hasBroughtStored() {
+        return lanes.hasStored();
+    }
+
     /** Whether a message that is queued now gets its place among those that a log is about to yield. */
     public boolean willMerge(Envelope message) {
         return cursor != null

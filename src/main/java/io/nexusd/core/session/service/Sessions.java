@@ -193,7 +193,7 @@ public final class Sessions {
             held.keepIn(journal, sink, moved.messages());
         } else {
             session.mailbox().notePassedIn(journal);
-            held.keepInMemory(moved.messages());
+            held.keepInMemory(sink, moved.messages());
         }
         if (moved.position().isEmpty()) {
             lifecycle.open(session, sink);
