@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
+import io.nexusd.testkit.Program;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,11 +23,8 @@ class BridgeDemoIT {
     /** The temporary files of the demo are in the directory of the test. */
     private TestDaemon.Builder demo() {
         return TestDaemon.builder("bridge-demo")
-                .command(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                .command(Program.java(
                         "-Xmx128m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=" + directory,
                         "-jar",
                         TestBridge.jar().toString(),

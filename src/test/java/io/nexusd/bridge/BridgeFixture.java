@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
+import io.nexusd.testkit.QuickJvm;
 import io.nexusd.testkit.TestBridge;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class BridgeFixture implements AutoCloseable {
     BridgeFixture(Path directory, String engines) {
         this.engines = engines + "\nbridge.drain-timeout-ms: 1000\n";
         bridge = new TestBridge(directory, "one", daemon, "default")
-                .javaOptions("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+                .javaOptions(QuickJvm.options("-Xmx256m").toArray(String[]::new));
         process = bridge.configure(this.engines).start().awaitReady();
     }
 

@@ -161,12 +161,9 @@ public final class KafkaBroker implements AutoCloseable {
 
     private Process run(String main, String... arguments) {
         try {
-            List<String> command = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            List<String> command = new ArrayList<>(Program.java(
                     "-Xmx256m",
                     "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:" + directory + "/keys.json",
-                    "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
                     "-cp",
                     Files.readString(Path.of("target", "kafka.classpath")),
                     main));

@@ -41,9 +41,8 @@ public final class Program implements AutoCloseable {
     /** Returns the command for a JVM that starts quickly. */
     public static List<String> java(String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        return Stream.concat(
-                        Stream.of(java, "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
-                        Stream.of(arguments))
+        return Stream.of(List.of(java), QuickJvm.options("-Xmx512m"), List.of(arguments))
+                .flatMap(List::stream)
                 .toList();
     }
 

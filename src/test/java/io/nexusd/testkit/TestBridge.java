@@ -14,7 +14,7 @@ public final class TestBridge {
     private final int adminPort = FreePort.tcp();
     private final String head;
     private Path jar = jar();
-    private List<String> javaOptions = List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private List<String> javaOptions = QuickJvm.options("-Xmx128m");
 
     /**
      * Creates the configuration.

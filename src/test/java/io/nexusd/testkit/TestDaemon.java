@@ -332,8 +332,7 @@ public final class TestDaemon implements AutoCloseable {
 
         /** Options for a fast start, with the class archive of the build as in {@code bin/nexusd}. */
         private static List<String> quickStart(String... more) {
-            List<String> options = new ArrayList<>(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-            options.addAll(List.of(more));
+            List<String> options = new ArrayList<>(QuickJvm.options(more));
             Path archive = jar().resolveSibling("nexusd.jsa");
             if (Files.isRegularFile(archive)) {
                 options.addAll(List.of(
