@@ -78,9 +78,9 @@ class ClientArtifactIT {
     }
 
     @Test
-    void shouldKeepTheApiOfTheLastRelease() {
-        Baseline.assertApiIsKept("nexusd.jar", artifacts.file("client", ".jar"), "io.nexusd.client");
-        Baseline.assertApiIsKept("nexusd-testkit.jar", artifacts.file("testkit", ".jar"), "io.nexusd.junit");
+    void shouldKeepTheApiOfTheLastRelease(@TempDir Path scratch) throws IOException {
+        Baseline.assertApiIsKept("nexusd.jar", artifacts.file("client", ".jar"), "io.nexusd.client", scratch);
+        Baseline.assertApiIsKept("nexusd-testkit.jar", artifacts.file("testkit", ".jar"), "io.nexusd.junit", scratch);
     }
 
     static List<Path> plainProjects() {

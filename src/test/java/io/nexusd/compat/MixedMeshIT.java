@@ -14,12 +14,15 @@ import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -175,7 +178,7 @@ class MixedMeshIT {
     }
 
     @Test
-    void shouldKeepTheApiOfTheClientInTheJarOfTheDaemon() {
-        Baseline.assertApiIsKept("nexusd.jar", TestDaemon.jar(), "io.nexusd.client");
+    void shouldKeepTheApiOfTheClientInTheJarOfTheDaemon(@TempDir Path scratch) throws IOException {
+        Baseline.assertApiIsKept("nexusd.jar", TestDaemon.jar(), "io.nexusd.client", scratch);
     }
 }
