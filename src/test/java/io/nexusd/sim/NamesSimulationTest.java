@@ -260,6 +260,33 @@ class NamesSimulationTest {
         assertGets(sim, first, numbers(0, 3));
     }
 
+    @Test
+    void shouldReportWhatOnlyTheEarlierCopyOfANameHasAfterAPartition() {
+        Simulation sim = new Simulation(6, 2).up();
+        Fault cut = sim.isolate(1);
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(60));
+        GrpcClient away = client(sim, 1);
+        away.subscribe(plain());
+        away.kill();
+        GrpcClient first = client(sim, 0);
+        first.subscribe(plain());
+        sim.run(ofSeconds(1));
+        client(sim, 1).publishNumbers("t", 0, 1);
+        sim.run(Duration.ofMinutes(2));
+        first.publishNumbers("t", 1, 2);
+        sim.run(Duration.ofMinutes(1));
+        GrpcSubscription later = client(sim, 0).subscribe(acknowledged());
+        sim.run(ofSeconds(1));
+        assertThat(later.hasGap()).isFalse();
+
+        cut.end();
+        sim.awaitMesh().run(ofSeconds(5));
+
+        assertThat(later.payloads()).isEmpty();
+        assertThat(later.hasGap()).isTrue();
+    }
+
     private static double inherited(Simulation sim) {
         return sim.node(0).metric("nexusd_active_subscriptions") + sim.node(2).metric("nexusd_active_subscriptions");
     }
