@@ -302,7 +302,8 @@ final class Reach {
                     && (next.startNs <= sinceNs
                             ? next.endNs > sinceNs && next.stopNs > sinceNs
                             : informed.stream()
-                                    .anyMatch(earlier -> earlier.endNs > next.openNs || (earlier.ip.equals(next.ip) && earlier.diskLostNs > next.startNs)))) {
+                                    .anyMatch(earlier -> earlier.endNs > next.openNs
+                                            || (earlier.ip.equals(next.ip) && earlier.diskLostNs > next.startNs)))) {
                 informed.add(next);
             }
         }
