@@ -45,9 +45,16 @@ public final class Recovery {
      * @param isComplete false if the mesh has forgotten one of them
      * @param followsRestart whether the mesh has never met the node of the position, so that its clocks may have differed
      * @param isOwnLogNewer whether the whole log of this node follows the position, whatever its numbers
+     * @param unheard the origins with matching topics that a part of the mesh has met late
      */
-    public record Surveyed(List<String> origins, boolean isComplete, boolean followsRestart, boolean isOwnLogNewer) {
+    public record Surveyed(
+            List<String> origins,
+            boolean isComplete,
+            boolean followsRestart,
+            boolean isOwnLogNewer,
+            List<Unheard> unheard) {
         public Surveyed {
+            unheard = List.copyOf(unheard);
             origins = List.copyOf(origins);
         }
     }
@@ -111,6 +118,14 @@ public final class Recovery {
         }
     }
 
+    /** A time in which an origin has published, while a part of the mesh raised its floors without knowing it. */
+    public record Unheard(String origin, long since, long until) {
+        /** Whether a floor may have passed messages of this time that were never offered. */
+        public boolean covers(long floor) {
+            return since <= floor && floor < until;
+        }
+    }
+
     /**
      * An origin of which messages may be missing.
      *
@@ -120,6 +135,7 @@ public final class Recovery {
      * @param isNewTopic whether the origin has only begun to publish on these topics. It may not yet have known a subscription that has just
      *     resumed, whose survey passed over it
      * @param begunAfter the clock before which the subscriptions began that this does not concern, or 0
+     * @param unheard present if this node has just met an origin that was unknown to a part of the mesh for long
      */
     public record Interrupted(
             String origin,
@@ -127,9 +143,10 @@ public final class Recovery {
             long intactThrough,
             long absentSince,
             boolean isNewTopic,
-            long begunAfter) {
+            long begunAfter,
+            Optional<Unheard> unheard) {
         public Interrupted(String origin, List<String> topics, long intactThrough, long absentSince) {
-            this(origin, topics, intactThrough, absentSince, false, 0);
+            this(origin, topics, intactThrough, absentSince, false, 0, Optional.empty());
         }
 
         public Interrupted {
@@ -138,7 +155,7 @@ public final class Recovery {
 
         /** The origin may not know new subscriptions, so what it has forwarded for others says nothing about them. */
         public static Interrupted ofUnconfirmed(String origin, List<String> topics, long begunAfter) {
-            return new Interrupted(origin, topics, 0, begunAfter, false, begunAfter);
+            return new Interrupted(origin, topics, 0, begunAfter, false, begunAfter, Optional.empty());
         }
     }
 

@@ -6,6 +6,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
@@ -362,6 +363,52 @@ class GapSimulationTest {
 
         sim.checkNothingLost();
         assertThat(subscriber.messages()).hasSize(6);
+    }
+
+    /** The floor of the position has passed the message before any node on this side has heard of its origin. */
+    @ParameterizedTest
+    @ValueSource(strings = {"before the heal", "after the heal", "at a new node"})
+    void shouldReportWhatAStrangerPublishedBeforeTheFloorOfAResumedPosition(String resumption) {
+        Simulation sim = new Simulation(6, 3).up();
+        Subscriber subscriber = sim.subscriber("t", 0, 2);
+        Subscriber other = sim.subscriber("other", 0, 2);
+        Fault cut = sim.isolate(1);
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(90));
+        sim.publisher(1).publish("t", 1).awaitConfirmed();
+        sim.run(ofMinutes(2));
+        sim.publisher(2).publish("t", 1).awaitConfirmed();
+        sim.publisher(2).publish("other", 1).awaitConfirmed();
+        sim.run(ofMinutes(1));
+        assertThat(subscriber.gaps()).noneMatch(GapSimulationTest::isOfPosition);
+
+        if (resumption.equals("before the heal")) {
+            sim.node(0).stop();
+            sim.run(ofSeconds(5));
+            cut.end();
+        } else {
+            Fault away = subscriber.application().pause();
+            sim.node(0).kill();
+            cut.end();
+            sim.run(ofSeconds(10));
+            if (resumption.equals("at a new node")) {
+                sim.node(0).start();
+                sim.run(ofSeconds(3));
+                sim.node(2).stop();
+            }
+            away.end();
+        }
+        sim.run(ofMinutes(1));
+
+        assertThat(subscriber.messages()).hasSize(1);
+        assertThat(subscriber.gaps())
+                .filteredOn(GapSimulationTest::isOfPosition)
+                .hasSize(1);
+        assertThat(other.gaps()).noneMatch(GapSimulationTest::isOfPosition);
+    }
+
+    private static boolean isOfPosition(SubscriptionEvent event) {
+        return event instanceof SubscriptionEvent.Gap gap && gap.reason().contains("unknown_position");
     }
 
     @Test

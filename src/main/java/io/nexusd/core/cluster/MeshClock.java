@@ -80,6 +80,11 @@ public final class MeshClock {
 
     /** The time since a reading, without the jumps after it. */
     public long sinceNs(long reading) {
+        return Math.max(0, nowNs() + offsetNs - skippedSince(reading) - reading);
+    }
+
+    /** The sum of the jumps after a reading. */
+    public long skippedSince(long reading) {
         long offsetThenNs = offsetNs;
         for (Iterator<Jump> latestFirst = jumps.descendingIterator(); latestFirst.hasNext(); ) {
             Jump jump = latestFirst.next();
@@ -89,7 +94,7 @@ public final class MeshClock {
             }
             offsetThenNs -= jump.byNs();
         }
-        return Math.max(0, nowNs() + offsetThenNs - reading);
+        return offsetNs - offsetThenNs;
     }
 
     /** Whether this clock has jumped over a reading. */

@@ -29,7 +29,7 @@ final class LogReads {
     /** The unanswered fetches from one origin. They bound what its holder queues for this node. */
     private static final int WINDOW = 16;
 
-    private static final long JOINING_NS = 3 * NotePeers.PATIENCE_NS;
+    static final long JOINING_NS = 3 * NotePeers.PATIENCE_NS;
 
     private static final class Pending {
         private final Read read;

@@ -1,9 +1,11 @@
 package io.nexusd.core.replay;
 
+import io.nexusd.bus.Recovery.Unheard;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.TopicCover;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -30,6 +32,11 @@ final class Origin {
     long lostAt;
     /** See {@link io.nexusd.bus.Recovery.Interrupted#absentSince}. A node of which this one hears for the first time may have run for long. */
     long absentSince;
+    /** The time of its first message on the clock of the mesh, 0 for none. */
+    long firstAt;
+    /** The clock of the mesh when a part of it first heard of its messages after a long partition, otherwise 0. */
+    long unheardUntil;
+
     /** When its log was last out of reach. */
     long absentNs;
 
@@ -101,6 +108,10 @@ final class Origin {
     /** A number that its messages are taken not to exceed; the largest one while it runs. */
     long end() {
         return sealedAt > 0 ? sealedAt : isGivenUp ? lostAt : Long.MAX_VALUE;
+    }
+
+    Optional<Unheard> unheard() {
+        return unheardUntil == 0 ? Optional.empty() : Optional.of(new Unheard(id, firstAt, unheardUntil));
     }
 
     boolean hasUnknownTopics() {

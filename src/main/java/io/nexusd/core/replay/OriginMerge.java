@@ -9,9 +9,11 @@ import io.nexusd.proto.notes.Wire.Fact.Whereabouts;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Status;
 import io.nexusd.proto.notes.Wire.Status.Occasion;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Takes what members say about origins into the directory, and passes on what is new. Does no I/O. Not thread-safe. */
@@ -23,6 +25,9 @@ final class OriginMerge {
     private final MeshClock clock;
     private final Origins origins;
     private final OriginNews news;
+    /** The origins in the present status that this node is the first to find unheard. */
+    private final List<Origin> overdue = new ArrayList<>();
+
     private final Consumer<Interrupted> interruptions;
 
     OriginMerge(NotePeers peers, Origins origins, Consumer<Interrupted> interruptions) {
@@ -43,9 +48,15 @@ final class OriginMerge {
         for (Fact fact : status.getFactsList()) {
             if (origins.isFull() && origins.get(fact.getOrigin()) == null) {
                 origins.onForgotten(clock.next());
-            } else if (!fact.getOrigin().equals(origins.own().id) && !origins.hasDrainedLongAgo(fact.getOrigin())) {
+            } else if (fact.getOrigin().equals(origins.own().id)) {
+                origins.own().unheardUntil = Math.max(origins.own().unheardUntil, fact.getUnheardUntil());
+            } else if (!origins.hasDrainedLongAgo(fact.getOrigin())) {
                 merge(from, fact, note);
             }
+        }
+        if (!overdue.isEmpty()) {
+            news.announce(overdue);
+            overdue.clear();
         }
     }
 
@@ -69,6 +80,10 @@ final class OriginMerge {
                 .toList();
         isInterrupted |= !added.isEmpty() && origin.isGivenUp;
         boolean isNews = !added.isEmpty() || (isNew && fact.getLostAt() > 0);
+        if (mergeUnheard(origin, fact)) {
+            isNews = true;
+            isInterrupted |= origin.absentSince == 0;
+        }
         long endedNs = clock.nowNs() - fact.getEndedAgoMs() * 1_000_000;
         if (fact.getWhereabouts() == Whereabouts.HELD) {
             isInterrupted |= origins.hold(origin, from);
@@ -147,8 +162,21 @@ final class OriginMerge {
         } else if (!newTopics.isEmpty() && (origin.isRemoved || origin.outdatedUntilNs - clock.nowNs() > 0)) {
             interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince));
         } else if (!newTopics.isEmpty() && origins.isPassedOver(origin)) {
-            interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true, 0));
+            interruptions.accept(new Interrupted(
+                    origin.id, newTopics, origin.received, origin.absentSince, true, 0, Optional.empty()));
         }
+    }
+
+    /** Notes until when a part of the mesh has not known that an origin publishes. Returns whether that is news. */
+    private boolean mergeUnheard(Origin origin, Fact fact) {
+        long known = origin.unheardUntil;
+        origin.unheardUntil = Math.max(known, fact.getUnheardUntil());
+        if (origin.firstAt == 0 && fact.getFirstAt() > 0 && origins.isOverdue(fact.getFirstAt())) {
+            origin.unheardUntil = clock.next();
+            overdue.add(origin);
+        }
+        origin.firstAt = Math.max(origin.firstAt, fact.getFirstAt());
+        return origin.unheardUntil > known;
     }
 
     private static boolean mayBeCutOff(Fact fact) {

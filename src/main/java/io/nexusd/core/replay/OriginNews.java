@@ -144,6 +144,13 @@ final class OriginNews {
                         .toList());
     }
 
+    /** The clock of this node may have jumped since its first message. */
+    private long firstAt(Origin origin) {
+        return origin == origins.own() && origin.firstAt > 0
+                ? origin.firstAt + clock.skippedSince(origin.firstAt)
+                : origin.firstAt;
+    }
+
     private Fact fact(Origin origin) {
         return fact(origin, origin.topics.filters());
     }
@@ -170,6 +177,8 @@ final class OriginNews {
                 .setRefused(origin.isRefused)
                 .addAllHeirs(NodeId.values(origin.heirs))
                 .setLate(origin.isLate)
+                .setFirstAt(firstAt(origin))
+                .setUnheardUntil(origin.unheardUntil)
                 .build();
     }
 }

@@ -2,6 +2,7 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Surveyed;
+import io.nexusd.bus.Recovery.Unheard;
 import io.nexusd.core.cluster.ClockReadings;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.MeshClock;
@@ -48,10 +49,12 @@ final class Origins {
 
     private final OriginNews news;
     private final Origin own;
+    private final long startedNs;
     private final Freezes freezes;
     private boolean hasMetServer;
     private long forgottenThrough;
     private long tickedNs;
+    private long floorLagNs = Long.MAX_VALUE;
 
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
     private long settledNs = Long.MAX_VALUE;
@@ -60,7 +63,8 @@ final class Origins {
         this.peers = peers;
         this.clock = peers.clock();
         this.interruptions = interruptions;
-        tickedNs = clock.nowNs();
+        startedNs = clock.nowNs();
+        tickedNs = startedNs;
         freezes = new Freezes(clock);
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
@@ -123,11 +127,20 @@ final class Origins {
     }
 
     /** Announces a topic of this node, unless the members know it. After a kill, they can then tell who may have lost something. */
-    void onOwnTopic(String topic) {
+    void onOwnTopic(String topic, long number) {
+        own.firstAt = own.firstAt == 0 ? number : own.firstAt;
         String added = own.topics.add(topic, 1);
         if (added != null) {
             news.announceTopic(added);
         }
+    }
+
+    /** Whether this node should long have heard of a message from that time: a floor has passed it, and the mesh was known before. */
+    boolean isOverdue(long number) {
+        long joinedAt = peers.joining().joinedAt();
+        return clock.next() - number > floorLagNs
+                && (clock.nowNs() - startedNs > floorLagNs
+                        || (peers.joining().hasJoined() && clock.sinceNs(joinedAt) > LogReads.JOINING_NS));
     }
 
     /** Announces the end of the log of this node. */
@@ -187,7 +200,14 @@ final class Origins {
             return;
         }
         List<String> topics = origin.isGivenUp && origin.hasUnknownTopics() ? List.of("#") : origin.topics.filters();
-        interruptions.accept(new Interrupted(origin.id, topics, origin.received, origin.absentSince));
+        interruptions.accept(new Interrupted(
+                origin.id,
+                topics,
+                origin.received,
+                origin.absentSince,
+                false,
+                0,
+                origin.unheard().filter(any -> origin.absentSince == 0)));
     }
 
     /** Gives a gap to the subscriptions that want what a running origin cannot send. */
@@ -343,6 +363,7 @@ final class Origins {
         freezes.onActive();
         news.briefings.trim();
         settledNs = limits.memoryNs() / 2;
+        floorLagNs = limits.floorLagNs();
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
@@ -436,7 +457,13 @@ final class Origins {
         boolean followsRestart = !origins.containsKey(position.home());
         // This node has begun with a clock that was behind.
         boolean isOwnLogNewer = !position.home().equals(own.id) && clock.hasSkipped(position.floor());
-        return new Surveyed(List.copyOf(ids), forgottenThrough <= position.floor(), followsRestart, isOwnLogNewer);
+        List<Unheard> unheard = origins.values().stream()
+                .filter(origin ->
+                        !origin.id.equals(position.home()) && origin.unheardUntil > 0 && origin.mayMatch(filters))
+                .flatMap(origin -> origin.unheard().stream())
+                .toList();
+        return new Surveyed(
+                List.copyOf(ids), forgottenThrough <= position.floor(), followsRestart, isOwnLogNewer, unheard);
     }
 
     /** A subscriber from the other side of a partition shows that an origin was still running after this node had lost it. */

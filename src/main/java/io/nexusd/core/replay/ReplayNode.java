@@ -139,7 +139,7 @@ public final class ReplayNode {
         Envelope numbered = message.numbered(lastNumber, logs.own().intern(message.topic()));
         if (logs.own().append(numbered, limits.logBytes())) {
             firstNumber = Math.min(firstNumber, lastNumber);
-            origins.onOwnTopic(message.topic());
+            origins.onOwnTopic(message.topic(), lastNumber);
         }
         if (lastNumbers != null) {
             lastNumbers.add(message.topic(), lastNumber);

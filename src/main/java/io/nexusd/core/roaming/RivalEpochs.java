@@ -139,7 +139,7 @@ final class RivalEpochs {
             } else if (hasDisk && other.equals(own)) {
                 // A kill has interrupted its move. The copies are merged when the client connects.
                 doubted.put(own.getKey(), own);
-            } else if (own != null && movesTo(own, other)) {
+            } else if (own != null && hasDisk && own.getOwner().equals(other.getOwner())) {
                 offer(own, other, from);
             } else if (own != null) {
                 yieldTo(other);
@@ -154,15 +154,7 @@ final class RivalEpochs {
         unannounced.addAll(later);
     }
 
-    /** Whether an earlier session goes to the later one. That merges it if it is stored, and for a name it can otherwise report a gap. */
-    private boolean movesTo(Title own, Title other) {
-        return own.getOwner().equals(other.getOwner())
-                && (hasDisk
-                        || (SessionEpochs.isName(own)
-                                && own.getStamp() < other.getStamp() - RoamingNode.STANDBY_STEPS));
-    }
-
-    /** Sends a session to the node that has stated a later one. If that is not possible now, a new announcement leads here again. */
+    /** Sends a stored session to the node that has stated a later one. If that is not possible now, a new announcement leads here again. */
     private void offer(Title own, Title later, NodeId to) {
         // A node of release 0.3 takes only what a standby has collected for a name.
         if (isOlder(to) && !(SessionEpochs.isName(own) && own.getStamp() == later.getStamp() - 1)) {
@@ -178,7 +170,7 @@ final class RivalEpochs {
 
     private void yieldTo(Title other) {
         Title own = holdings.get(other.getKey());
-        if (movesTo(own, other)) {
+        if (hasDisk && own.getOwner().equals(other.getOwner())) {
             // The answer shows where the later one is.
             onUnasked(own);
         } else if (!holdings.excludes(own, other) && own.getStamp() < other.getStamp()) {

@@ -60,9 +60,6 @@ public final class HeldSessions<S> {
          */
         void absorb(S session, Parcel earlier);
 
-        /** An earlier copy of a name cannot be absorbed, because neither has noted what it has delivered. */
-        default void onUnmerged(S session, Parcel earlier) {}
-
         Title epoch(S session);
 
         /** The clock of the mesh before which a filter of a session takes no message, or 0. The wall clock may be behind it. */
@@ -145,10 +142,8 @@ public final class HeldSessions<S> {
                     Roaming.RELEASED, new Roaming.Released(earlier.epoch(), Optional.of(earlier), Optional.empty()));
         } else if (later == null
                 || !kind.epoch(later).getOwner().equals(earlier.epoch().getOwner())
-                || !(earlier.isStored() || SessionEpochs.isName(earlier.epoch()))) {
+                || !(earlier.isStored() || (store.isOn() && SessionEpochs.isName(earlier.epoch())))) {
             countLost(earlier, "its node was out of reach when the client connected");
-        } else if (!earlier.isStored() && !store.isOn()) {
-            kind.onUnmerged(later, earlier);
         } else {
             try {
                 kind.absorb(later, earlier);

@@ -157,17 +157,6 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
                 .toList();
     }
 
-    /** Reports a gap if an earlier copy has a message of an origin that this one had not met, from before the position at which it reads that log. */
-    void reportUnread(Parcel earlier) {
-        Optional<Position> start = subscription.brought();
-        if (start.isPresent()
-                && earlier.messages().stream()
-                        .anyMatch(message -> !start.get().precedes(message)
-                                && !start.get().numbers().containsKey(message.source()))) {
-            sink.notice(new Notice.Gap(Loss.UNKNOWN_POSITION, "", 0, 0));
-        }
-    }
-
     /** Adds what an earlier copy of the name has and this one lacks. */
     void absorb(Parcel parcel) {
         Stored.Name earlier = NameStates.parse(parcel.state());

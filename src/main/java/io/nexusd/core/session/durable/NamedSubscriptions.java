@@ -192,11 +192,6 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
     }
 
     @Override
-    public void onUnmerged(NamedSubscription named, Parcel earlier) {
-        named.reportUnread(earlier);
-    }
-
-    @Override
     public Optional<Parcel> vacate(NamedSubscription named) {
         named.dismiss(EndReason.TAKEN_OVER);
         return Optional.of(named.leave());
@@ -224,8 +219,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         } else if (release.cause() == Roaming.Cause.OUTDATED && services.store().isOn()) {
             lose(named, EndReason.TAKEN_OVER, "a node of an older release has a later copy, and cannot merge them");
         } else {
-            // This is the copy of a standby, or the later one is on a node of an older release. That reads the same
-            // logs.
+            // The later one has read the same messages from the logs, or has reported a gap.
             onReplaced(named);
         }
     }

@@ -99,7 +99,7 @@ public class SessionOutlet {
     /** Requests the origins that may have messages after a position. */
     public void survey(Recovery.Survey survey, Consumer<Recovery.Surveyed> reply) {
         bus.request(Recovery.SURVEY, survey)
-                .otherwise(new Recovery.Surveyed(List.of(), false, false, false))
+                .otherwise(new Recovery.Surveyed(List.of(), false, false, false, List.of()))
                 .onSuccess(reply::accept);
     }
 

@@ -5,6 +5,7 @@ import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Progress;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.bus.Recovery.Survey;
+import io.nexusd.bus.Recovery.Unheard;
 import io.nexusd.core.replay.Cursor;
 import io.nexusd.core.replay.Lanes;
 import io.nexusd.core.session.Notice;
@@ -125,6 +126,9 @@ public final class CatchUp {
     private long expired;
     private int readyMessages;
     private long readyBytes;
+    /** The beginning of the gap that was reported for the time before the resumed position. */
+    private long doubtedSince = Long.MAX_VALUE;
+
     private boolean isStopped;
     private boolean hasNewPosition;
 
@@ -158,6 +162,7 @@ public final class CatchUp {
     /** Continues at a position. With {@code isSurveyed}, the next replay reads all logs from there, and not only the interrupted ones. */
     public void moveTo(Position position, boolean isSurveyed) {
         cursor = new Cursor(position);
+        doubtedSince = Long.MAX_VALUE;
         journal.onContinued(position);
         state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
@@ -186,6 +191,7 @@ public final class CatchUp {
                     if (surveyed.followsRestart()) {
                         surveyed.origins().forEach(lanes::markStranger);
                     }
+                    surveyed.unheard().forEach(this::onUnheard);
                     if (!surveyed.isComplete()) {
                         addGap(Loss.UNKNOWN_POSITION);
                     }
@@ -214,10 +220,26 @@ public final class CatchUp {
         if (event.isNewTopic()
                 ? mayBePassedOver && TopicCover.overlaps(event.topics(), options.filters())
                 : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
+            if (TopicCover.overlaps(event.topics(), options.filters())) {
+                event.unheard().ifPresent(this::onUnheard);
+            }
             lanes.open(event.origin(), cursor.from(event));
             if (event.absentSince() == 0 && !state.lacksSurvey()) {
                 lanes.markStranger(event.origin());
             }
+        }
+    }
+
+    /** A resumed position does not tell whether its floor has passed the older messages of an origin before or without them. */
+    private void onUnheard(Unheard unheard) {
+        long start = cursor.start();
+        if (start != begunAt
+                && unheard.covers(start)
+                && cursor.isStart(unheard.origin(), start)
+                && unheard.since() < doubtedSince) {
+            doubtedSince = unheard.since();
+            floorAtGap = floor();
+            unreported.add(Loss.UNKNOWN_POSITION, "", unheard.since(), start);
         }
     }
 
