@@ -313,7 +313,9 @@ public final class HeldSubscription {
                 .orElse(0);
         for (int i = 0; i < unsent.size(); i++) {
             QueuedMessage message = unsent.get(i);
-            if (isAhead(message) && excess-- <= 0 && i >= lastPassed) {
+            boolean isAhead = isAhead(message);
+            excess -= isAhead ? 1 : 0;
+            if (isAhead && excess < 0 && i >= lastPassed) {
                 mailbox.addAhead(mailbox.journal().share(message), nowNs);
             } else {
                 first.accept(message);
