@@ -141,9 +141,9 @@ class SidecarStateSimulationTest {
         assertAllOnce(visits.come(3).leave(), 15);
     }
 
-    @ParameterizedTest(name = "their next node is killed: {0}")
-    @ValueSource(booleans = {false, true})
-    void shouldKeepTheRowsOfSessionsThatMoveWhileTheirServerIsDown(boolean isKilled) {
+    @ParameterizedTest(name = "their next node is killed: {0}, server {1} starts first")
+    @CsvSource({"false, 0", "true, 0", "false, 1", "true, 1"})
+    void shouldKeepTheRowsOfSessionsThatMoveWhileTheirServerIsDown(boolean isKilled, int first) {
         Simulation sim = mesh().up(0, 2, 3);
         Visits visits = halfDone(sim);
         sim.node(0).kill();
@@ -151,7 +151,10 @@ class SidecarStateSimulationTest {
         if (isKilled) {
             sim.node(3).kill();
         }
-        sim.up(0).run(ofSeconds(30));
+        sim.up(first).run(ofSeconds(30));
+        if (first != 0) {
+            sim.up(0).run(ofSeconds(30));
+        }
 
         visits.come(2).leave();
         sim.nodes().stream().filter(node -> node.isSidecar() && node.isUp()).forEach(SimNode::stop);

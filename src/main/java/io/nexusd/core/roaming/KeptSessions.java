@@ -64,6 +64,7 @@ final class KeptSessions {
     private static final class Transaction {
         private final List<Range> deletes = new ArrayList<>();
         private final List<Row> puts = new ArrayList<>();
+        final Set<Integer> departed = new HashSet<>();
         private boolean isSnapshot;
         private long bytes;
     }
@@ -110,6 +111,7 @@ final class KeptSessions {
         }
         if (note.getSerial() == 0) {
             open.remove(holder);
+            keepDeparted(holder, Set.copyOf(note.getDepartedList()));
             release(holder);
         } else if (!note.getFirst() && !following.contains(holder)) {
             answer(holder, 0, true);
@@ -129,7 +131,11 @@ final class KeptSessions {
 
     /** A draining node continues the sessions of a holder that it cannot reach. That one still runs, and has not counted on the snapshot. */
     private boolean isTooLate(NodeId holder, SessionChanges note) {
-        return note.getFirst() && peers.isDraining(peers.self()) && !peers.isReachable(holder);
+        return note.getFirst() && isGivenUpByDrain(holder);
+    }
+
+    private boolean isGivenUpByDrain(NodeId holder) {
+        return peers.isDraining(peers.self()) && !peers.isReachable(holder);
     }
 
     private boolean stage(NodeId holder, SessionChanges note) {
@@ -139,6 +145,7 @@ final class KeptSessions {
         }
         Transaction transaction = open.computeIfAbsent(holder, first -> new Transaction());
         transaction.isSnapshot |= note.getFirst();
+        transaction.departed.addAll(note.getDepartedList());
         for (SessionChanges.Range range : note.getDeletesList()) {
             transaction.deletes.add(new Range(Table.SESSIONS, range.getKey(), range.getFrom(), range.getTo()));
             transaction.bytes += RANGE_BYTES + range.getKey().length();
@@ -176,7 +183,8 @@ final class KeptSessions {
 
     private void apply(NodeId holder, Transaction transaction) {
         if (transaction.isSnapshot) {
-            keepLeftBehind(holder, transaction.puts);
+
+            keepDeparted(holder, transaction.departed);
             release(holder);
         }
         Replica replica = replicas.computeIfAbsent(holder, first -> new Replica());
@@ -195,17 +203,15 @@ final class KeptSessions {
     }
 
     /**
-     * The sessions that a snapshot lacks may have moved while no server could store them, to a node that has ended since. They are continued like
+     * The sessions that left a holder while no server could store them may have moved to a node that has ended since. They are continued like
      * those of an ended holder, and merged with any later copy.
      */
-    private void keepLeftBehind(NodeId holder, List<Row> snapshot) {
+    private void keepDeparted(NodeId holder, Set<Integer> departed) {
         Replica old = replicas.get(holder);
         if (old == null || !disk.isOn()) {
             return;
         }
-        Set<String> covered = new HashSet<>(old.continued);
-        snapshot.stream().filter(row -> row.number() == SessionRowCodec.HEAD).forEach(row -> covered.add(row.key()));
-        List<Row> rows = old.image.rowsOf(key -> !covered.contains(key));
+        List<Row> rows = old.image.rowsOf(key -> departed.contains(key.hashCode()) && !old.continued.contains(key));
         if (!rows.isEmpty()) {
             NodeId orphan = new NodeId("left-" + peers.clock().next());
             Transaction copy = new Transaction();
@@ -290,13 +296,11 @@ final class KeptSessions {
     }
 
     private boolean hasEnded(NodeId holder, Replica replica) {
-        if (peers.isReachable(holder)) {
-            return false;
-        }
-        return peers.isDraining(peers.self())
-                || (peers.isMember(holder)
-                        ? peers.isRefused(holder)
-                        : !replica.isLoaded || peers.joining().isLeftAlone());
+        return isGivenUpByDrain(holder)
+                || (!peers.isReachable(holder)
+                        && (peers.isMember(holder)
+                                ? peers.isRefused(holder)
+                                : !replica.isLoaded || peers.joining().isLeftAlone()));
     }
 
     private void takeOverAll(NodeId holder, Replica replica) {

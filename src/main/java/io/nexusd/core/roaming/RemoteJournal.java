@@ -5,10 +5,12 @@ import io.nexusd.bus.Storage.Range;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.PackedCodec;
+import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.session.storage.SessionImage;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
@@ -17,6 +19,8 @@ import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Commits the rows of this node's sessions at a keeper, in place of a local disk. Without a keeper, commits complete in memory so that
@@ -24,10 +28,13 @@ import java.util.List;
  */
 final class RemoteJournal implements Standby.Source {
     private static final int RANGE_BYTES = 64;
+    private static final int MAX_DEPARTED = 16_384;
+    private static final int DEPARTED_BYTES = 64;
 
     private record Part(List<Range> deletes, List<Row> puts, long version, boolean isLast) {}
 
-    private record Commit(long version, Runnable onDone) {}
+    /** A transaction, with the hash codes of the keys of the sessions that it ends. */
+    private record Commit(long version, List<Integer> ended, Runnable onDone) {}
 
     private final NotePeers peers;
 
@@ -37,6 +44,9 @@ final class RemoteJournal implements Standby.Source {
     private final Deque<Part> unsent = new ArrayDeque<>();
 
     private final Deque<Commit> commits = new ArrayDeque<>();
+    /** The sessions that have left while no keeper knew. Their next node may have had none either, so the last keeper may have the only copy. */
+    private final Set<Integer> departed = BoundedMap.newSet(MAX_DEPARTED);
+
     private long version;
     private long completedVersion;
     private long storedVersion;
@@ -54,7 +64,15 @@ final class RemoteJournal implements Standby.Source {
 
     void commit(Storage.Changes changes, Runnable onDone) {
         image.apply(changes);
-        commits.add(new Commit(++version, onDone));
+        List<Integer> ended = changes.deletes().stream()
+                .filter(range -> range.from() == SessionRowCodec.HEAD && !image.hasSession(range.key()))
+                .map(range -> range.key().hashCode())
+                .toList();
+        commits.add(new Commit(++version, ended, onDone));
+        if (wasStored() && !standby.exists()) {
+            departed.addAll(ended);
+        }
+
         queue(changes.deletes(), changes.puts());
     }
 
@@ -141,7 +159,7 @@ final class RemoteJournal implements Standby.Source {
     }
 
     long heldBytes() {
-        return image.bytesWithoutMessages();
+        return image.bytesWithoutMessages() + (long) DEPARTED_BYTES * departed.size();
     }
 
     @Override
@@ -156,6 +174,10 @@ final class RemoteJournal implements Standby.Source {
 
     @Override
     public void restart() {
+        if (wasStored()) {
+            commits.forEach(commit -> departed.addAll(commit.ended()));
+        }
+        departed.removeAll(image.keys().stream().map(String::hashCode).collect(Collectors.toSet()));
         unsent.clear();
         queue(List.of(), image.rows());
     }
@@ -170,6 +192,9 @@ final class RemoteJournal implements Standby.Source {
         Part part = unsent.remove();
         SessionChanges.Builder note =
                 SessionChanges.newBuilder().setSerial(serial).setFirst(isFirst).setLast(part.isLast());
+        if (isFirst) {
+            note.addAllDeparted(departed);
+        }
         part.deletes()
                 .forEach(range -> note.addDeletesBuilder()
                         .setKey(range.key())
@@ -191,7 +216,7 @@ final class RemoteJournal implements Standby.Source {
     @Override
     public Note releaseNote() {
         return Note.newBuilder()
-                .setSessionChanges(SessionChanges.getDefaultInstance())
+                .setSessionChanges(SessionChanges.newBuilder().addAllDeparted(departed))
                 .build();
     }
 }

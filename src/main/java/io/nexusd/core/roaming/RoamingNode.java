@@ -279,18 +279,18 @@ public final class RoamingNode {
         return holdings.isLeaving(key);
     }
 
-    /** Continues a session from the replica of its rows. Unless that was loaded from the disk, it is up to date and a standby has its will. */
-    void onRecovered(NodeId holder, Parcel session, Optional<Testament> will, boolean isLoaded) {
+    /** Continues a session from the replica of its rows. Unless that may be outdated, a standby has its will. */
+    void onRecovered(NodeId holder, Parcel session, Optional<Testament> will, boolean mayBeOutdated) {
         peers.clock().observe(session.epoch().getStamp());
-        will.filter(any -> isLoaded).ifPresent(loaded -> wills.onLoaded(holder, loaded));
+        will.filter(any -> mayBeOutdated).ifPresent(loaded -> wills.onLoaded(holder, loaded));
         Title held = holdings.get(session.epoch().getKey());
         // Without a journal, a merge would repeat the messages that both copies have.
         if (former != null
                 || isRemote
                 || held == null
                 || held.getStamp() < session.epoch().getStamp()) {
-            holdings.adopt(session, !isLoaded);
-            if (isLoaded && held == null) {
+            holdings.adopt(session, !mayBeOutdated);
+            if (mayBeOutdated && held == null) {
                 holdings.markRestored(session.epoch().getKey());
             }
         }
