@@ -225,11 +225,12 @@ final class Checker {
                 && line.thrown() == null
                 && line.atNs() >= daemon.stopNs
                 && jobCauses.explainLeftovers(daemon);
+        // A daemon that was frozen during a commit learns of the failure when it thaws.
         boolean reportsItsDisk = daemon != null
                 && line.text().contains("data.dir")
                 && sim.timeline.any(
                         span -> span.kind == Timeline.Kind.DISK && span.touches(daemon.ip),
-                        line.atNs() - SETTLE.toNanos(),
+                        new Reach(sim).lastRanNs(daemon, line.atNs() - World.MS) - SETTLE.toNanos(),
                         line.atNs());
         return !excuses.apply("logged error: its disk was broken", reportsItsDisk)
                 && !excuses.apply("logged error: a drain had no heir with room", reportsLeftovers);

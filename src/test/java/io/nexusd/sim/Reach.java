@@ -79,13 +79,18 @@ final class Reach {
 
     /** The end of a daemon, or the start of the freeze in which it ended. */
     long lastRanNs(Daemon ended) {
+        return lastRanNs(ended, ended.endNs);
+    }
+
+    /** A moment, or the start of the freeze in which a daemon was then. */
+    long lastRanNs(Daemon daemon, long atNs) {
         return timeline.spans().stream()
                 .filter(span -> span.kind == Kind.PAUSE
-                        && span.touches(ended.ip)
-                        && span.fromNs >= ended.startNs
-                        && span.toNs >= ended.endNs)
+                        && span.touches(daemon.ip)
+                        && span.fromNs >= daemon.startNs
+                        && span.toNs >= atNs)
                 .mapToLong(span -> span.fromNs)
-                .reduce(ended.endNs, Math::min);
+                .reduce(atNs, Math::min);
     }
 
     /** Whether a daemon has ended with its state on a disk that worked and still exists. */
