@@ -407,6 +407,30 @@ class GapSimulationTest {
         assertThat(other.gaps()).noneMatch(GapSimulationTest::isOfPosition);
     }
 
+    @Test
+    void shouldReportWhatAStrangerHasDatedBeforeThePositionOfAnAbsentSubscriber() {
+        Simulation sim = new Simulation(1, 3).up();
+        sim.node(1).stepWallClock(ofSeconds(-30));
+        Fault cut = sim.isolate(1);
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(6));
+        Subscriber subscriber = sim.subscriber("t", 0, 2);
+        sim.run(ofSeconds(1));
+        sim.publisher(1).publish("t", 1).awaitConfirmed();
+        Fault away = subscriber.application().pause();
+        sim.node(0).kill();
+        cut.end();
+        sim.run(ofSeconds(15));
+
+        away.end();
+        sim.run(ofSeconds(20));
+
+        assertThat(subscriber.messages()).isEmpty();
+        assertThat(subscriber.gaps())
+                .filteredOn(GapSimulationTest::isOfPosition)
+                .hasSize(1);
+    }
+
     private static boolean isOfPosition(SubscriptionEvent event) {
         return event instanceof SubscriptionEvent.Gap gap && gap.reason().contains("unknown_position");
     }

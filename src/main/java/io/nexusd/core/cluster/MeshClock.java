@@ -11,6 +11,9 @@ import java.util.function.LongSupplier;
  * later reading of another node. So the nodes of a mesh agree within the delay of a note, whatever their wall clocks do. Not thread-safe.
  */
 public final class MeshClock {
+    /** More than the clocks of nodes that have met differ by. */
+    public static final long SKEW_NS = 1_000_000_000L;
+
     private static final long LARGE_JUMP_NS = 100_000_000L;
     private static final int MAX_JUMPS = 64;
     /** The year 2200. Later readings are ignored, so that no peer can make the numbers overflow. */

@@ -133,6 +133,10 @@ public final class Lanes {
         lanes.get(origin).skips = true;
     }
 
+    public boolean isSkipping(String origin) {
+        return has(origin) && lanes.get(origin).skips;
+    }
+
     public boolean isStranger(String origin) {
         return lanes.get(origin).isOfStranger;
     }

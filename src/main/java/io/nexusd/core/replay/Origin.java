@@ -34,7 +34,9 @@ final class Origin {
     long absentSince;
     /** The time of its first message on the clock of the mesh, 0 for none. */
     long firstAt;
-    /** The clock of the mesh when a part of it first heard of its messages after a long partition, otherwise 0. */
+    /** How far its clock has jumped since then. */
+    long skippedNs;
+    /** The clock of the mesh when its first messages became known after a long partition, or when its clock jumped; otherwise 0. */
     long unheardUntil;
 
     /** When its log was last out of reach. */
@@ -110,8 +112,11 @@ final class Origin {
         return sealedAt > 0 ? sealedAt : isGivenUp ? lostAt : Long.MAX_VALUE;
     }
 
-    Optional<Unheard> unheard() {
-        return unheardUntil == 0 ? Optional.empty() : Optional.of(new Unheard(id, firstAt, unheardUntil));
+    /** The time in which floors may have passed its messages. A log that is read {@code byAge} has those that are dated too early. */
+    Optional<Unheard> unheard(boolean byAge) {
+        return unheardUntil == 0
+                ? Optional.empty()
+                : Optional.of(new Unheard(id, byAge ? firstAt : firstAt - skippedNs, unheardUntil));
     }
 
     boolean hasUnknownTopics() {

@@ -80,7 +80,7 @@ final class OriginMerge {
                 .toList();
         isInterrupted |= !added.isEmpty() && origin.isGivenUp;
         boolean isNews = !added.isEmpty() || (isNew && fact.getLostAt() > 0);
-        if (mergeUnheard(origin, fact)) {
+        if (mergeUnheard(origin, fact, status.getClock())) {
             isNews = true;
             isInterrupted |= origin.absentSince == 0;
         }
@@ -168,14 +168,15 @@ final class OriginMerge {
     }
 
     /** Notes until when a part of the mesh has not known that an origin publishes. Returns whether that is news. */
-    private boolean mergeUnheard(Origin origin, Fact fact) {
+    private boolean mergeUnheard(Origin origin, Fact fact, long statedAt) {
         long known = origin.unheardUntil;
         origin.unheardUntil = Math.max(known, fact.getUnheardUntil());
-        if (origin.firstAt == 0 && fact.getFirstAt() > 0 && origins.isOverdue(fact.getFirstAt())) {
+        if (origin.firstAt == 0 && fact.getFirstAt() > 0 && origins.isOverdue(statedAt - fact.getFirstAt())) {
             origin.unheardUntil = clock.next();
             overdue.add(origin);
         }
         origin.firstAt = Math.max(origin.firstAt, fact.getFirstAt());
+        origin.skippedNs = Math.max(origin.skippedNs, fact.getSkippedNs());
         return origin.unheardUntil > known;
     }
 

@@ -144,13 +144,6 @@ final class OriginNews {
                         .toList());
     }
 
-    /** The clock of this node may have jumped since its first message. */
-    private long firstAt(Origin origin) {
-        return origin == origins.own() && origin.firstAt > 0
-                ? origin.firstAt + clock.skippedSince(origin.firstAt)
-                : origin.firstAt;
-    }
-
     private Fact fact(Origin origin) {
         return fact(origin, origin.topics.filters());
     }
@@ -177,7 +170,8 @@ final class OriginNews {
                 .setRefused(origin.isRefused)
                 .addAllHeirs(NodeId.values(origin.heirs))
                 .setLate(origin.isLate)
-                .setFirstAt(firstAt(origin))
+                .setFirstAt(origin.firstAt)
+                .setSkippedNs(origin.skippedNs)
                 .setUnheardUntil(origin.unheardUntil)
                 .build();
     }

@@ -54,6 +54,7 @@ final class Origins {
     private boolean hasMetServer;
     private long forgottenThrough;
     private long tickedNs;
+    private long checkedOffsetNs;
     private long floorLagNs = Long.MAX_VALUE;
 
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
@@ -135,12 +136,28 @@ final class Origins {
         }
     }
 
-    /** Whether this node should long have heard of a message from that time: a floor has passed it, and the mesh was known before. */
-    boolean isOverdue(long number) {
-        long joinedAt = peers.joining().joinedAt();
-        return clock.next() - number > floorLagNs
-                && (clock.nowNs() - startedNs > floorLagNs
-                        || (peers.joining().hasJoined() && clock.sinceNs(joinedAt) > LogReads.JOINING_NS));
+    /** Announces if this node has numbered messages with a clock that was behind that of the mesh which it is joining. */
+    void announceEarlyNumbers() {
+        if (own.firstAt == 0 || clock.offsetNs() == checkedOffsetNs) {
+            return;
+        }
+        checkedOffsetNs = clock.offsetNs();
+        long moreNs = clock.skippedSince(own.firstAt - own.skippedNs) - own.skippedNs;
+        if (moreNs > MeshClock.SKEW_NS && !hasJoinedLongAgo()) {
+            own.firstAt += moreNs;
+            own.skippedNs += moreNs;
+            own.unheardUntil = clock.next();
+            news.announce(List.of(own));
+        }
+    }
+
+    /** Whether floors have passed a message of this age, of which this node should have heard before. */
+    boolean isOverdue(long ageNs) {
+        return ageNs > floorLagNs && (clock.nowNs() - startedNs > floorLagNs || hasJoinedLongAgo());
+    }
+
+    private boolean hasJoinedLongAgo() {
+        return peers.joining().hasJoined() && clock.sinceNs(peers.joining().joinedAt()) > LogReads.JOINING_NS;
     }
 
     /** Announces the end of the log of this node. */
@@ -207,7 +224,7 @@ final class Origins {
                 origin.absentSince,
                 false,
                 0,
-                origin.unheard().filter(any -> origin.absentSince == 0)));
+                origin.unheard(true).filter(any -> origin.absentSince == 0)));
     }
 
     /** Gives a gap to the subscriptions that want what a running origin cannot send. */
@@ -460,7 +477,7 @@ final class Origins {
         List<Unheard> unheard = origins.values().stream()
                 .filter(origin ->
                         !origin.id.equals(position.home()) && origin.unheardUntil > 0 && origin.mayMatch(filters))
-                .flatMap(origin -> origin.unheard().stream())
+                .flatMap(origin -> origin.unheard(false).stream())
                 .toList();
         return new Surveyed(
                 List.copyOf(ids), forgottenThrough <= position.floor(), followsRestart, isOwnLogNewer, unheard);

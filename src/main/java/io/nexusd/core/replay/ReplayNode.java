@@ -452,6 +452,7 @@ public final class ReplayNode {
         if (isSealOutdated()) {
             origins.seal();
         }
+        origins.announceEarlyNumbers();
         news.relay();
         if (readings.isUrgent()) {
             announceClock();

@@ -6,6 +6,7 @@ import io.nexusd.bus.Recovery.Progress;
 import io.nexusd.bus.Recovery.Read;
 import io.nexusd.bus.Recovery.Survey;
 import io.nexusd.bus.Recovery.Unheard;
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.replay.Cursor;
 import io.nexusd.core.replay.Lanes;
 import io.nexusd.core.session.Notice;
@@ -44,9 +45,6 @@ public final class CatchUp {
 
     /** The longest time in which this node writes to a stream that its subscriber has abandoned. */
     private static final long ABANDONED_NS = 40_000_000_000L;
-
-    /** More than the clocks of nodes that have met differ by. */
-    private static final long SKEW_NS = 1_000_000_000L;
 
     private static final int ID_BYTES = 128;
 
@@ -126,8 +124,6 @@ public final class CatchUp {
     private long expired;
     private int readyMessages;
     private long readyBytes;
-    /** The beginning of the gap that was reported for the time before the resumed position. */
-    private long doubtedSince = Long.MAX_VALUE;
 
     private boolean isStopped;
     private boolean hasNewPosition;
@@ -162,7 +158,7 @@ public final class CatchUp {
     /** Continues at a position. With {@code isSurveyed}, the next replay reads all logs from there, and not only the interrupted ones. */
     public void moveTo(Position position, boolean isSurveyed) {
         cursor = new Cursor(position);
-        doubtedSince = Long.MAX_VALUE;
+
         journal.onContinued(position);
         state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
@@ -232,14 +228,14 @@ public final class CatchUp {
 
     /** A resumed position does not tell whether its floor has passed the older messages of an origin before or without them. */
     private void onUnheard(Unheard unheard) {
+        String origin = unheard.origin();
         long start = cursor.start();
-        if (start != begunAt
-                && unheard.covers(start)
-                && cursor.isStart(unheard.origin(), start)
-                && unheard.since() < doubtedSince) {
-            doubtedSince = unheard.since();
+        if (start != begunAt && unheard.covers(start) && cursor.isStart(origin, start) && !lanes.isSkipping(origin)) {
+            unreported.add(Loss.UNKNOWN_POSITION, origin, unheard.since(), start);
             floorAtGap = floor();
-            unreported.add(Loss.UNKNOWN_POSITION, "", unheard.since(), start);
+            // The position then names the origin, so the gap is not repeated.
+            lanes.open(origin, start);
+            lanes.markSkipping(origin);
         }
     }
 
@@ -279,7 +275,7 @@ public final class CatchUp {
                     // Unless it repeats the question, such an answer ends at the clock of the origin.
                     boolean hasClock = found.progress() == Progress.LIVE && found.through() != after;
                     if (hasClock
-                            && found.through() < Math.max(after, cursor.latest()) - SKEW_NS
+                            && found.through() < Math.max(after, cursor.latest()) - MeshClock.SKEW_NS
                             && !cursor.names(origin)) {
                         // The mesh has restarted with an earlier clock, so the whole log is newer than the position.
                         cursor.rewind(origin, 0);
@@ -518,7 +514,7 @@ public final class CatchUp {
     /** Whether a message has waited on its origin, for example for a restart of this node, since before a new subscription. */
     private boolean precedesStart(QueuedMessage message) {
         long number = message.envelope().number();
-        return number < begunAt - SKEW_NS
+        return number < begunAt - MeshClock.SKEW_NS
                 && number != 0
                 && message.kind() == Kind.LIVE
                 && cursor != null
