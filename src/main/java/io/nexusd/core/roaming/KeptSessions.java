@@ -46,6 +46,8 @@ final class KeptSessions {
     private static final int MEMORY_DIVISOR = 3;
 
     private static final int RANGE_BYTES = 96;
+    /** Begins the id under which the sessions are stored that have left a running holder. */
+    private static final String DEPARTED = "left-";
 
     private static final class Replica {
         private final SessionImage image = new SessionImage();
@@ -53,8 +55,6 @@ final class KeptSessions {
         private final Set<String> continued = new HashSet<>();
         /** Whether it was read from the disk, so that no standby has the wills. */
         private boolean isLoaded;
-        /** Whether its sessions have left a holder that still runs. */
-        private boolean isLeftBehind;
 
         /** Whether all its sessions are continued here, and wait for their commit. */
         private boolean isOrphaned;
@@ -213,12 +213,11 @@ final class KeptSessions {
         }
         List<Row> rows = old.image.rowsOf(key -> departed.contains(key.hashCode()) && !old.continued.contains(key));
         if (!rows.isEmpty()) {
-            NodeId orphan = new NodeId("left-" + peers.clock().next());
+            NodeId orphan = new NodeId(DEPARTED + peers.clock().next());
             Transaction copy = new Transaction();
             copy.puts.addAll(rows);
             apply(orphan, copy);
             replicas.get(orphan).isLoaded = old.isLoaded;
-            replicas.get(orphan).isLeftBehind = true;
         }
     }
 
@@ -334,9 +333,10 @@ final class KeptSessions {
         try {
             RecoveredSession session = replica.image.recover(
                     key, replica.isLoaded ? OptionalLong.of(disk.awayMs()) : OptionalLong.empty());
+            boolean hasDeparted = holder.value().startsWith(DEPARTED);
             // A holder that runs has dealt with the will.
-            Optional<Testament> will = session.will().filter(any -> !replica.isLeftBehind);
-            node.onRecovered(holder, session.parcel(), will, replica.isLoaded || replica.isLeftBehind);
+            Optional<Testament> will = session.will().filter(any -> !hasDeparted);
+            node.onRecovered(holder, session.parcel(), will, replica.isLoaded || hasDeparted);
         } catch (IllegalArgumentException e) {
             LOG.warn(
                     "the replica of a session is invalid, and is dropped from={} error={}",
