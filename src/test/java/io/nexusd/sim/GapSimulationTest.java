@@ -431,6 +431,63 @@ class GapSimulationTest {
                 .hasSize(1);
     }
 
+    @Test
+    void shouldReportTheOldMessagesOfAStrangerThatWereWrittenToAnAbandonedStream() {
+        Simulation sim = new Simulation(1, 2).up();
+        Fault cut = sim.isolate(1);
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(60));
+        GrpcClient client = sim.node(0).client();
+        GrpcSubscription abandoned = client.subscribe(awaiting("t").setAcceptPositions(true));
+        sim.run(ofSeconds(1));
+        sim.node(1).client().publish("t", "old");
+        sim.run(ofMinutes(2));
+        sim.node(0).client().publish("t", "received");
+        sim.run(ofSeconds(45));
+        ResumeSubscribeRequest.Builder request = resumptionOf(abandoned);
+        cut.end();
+        sim.await("the old message", () -> abandoned.payloads().contains("old"));
+
+        GrpcSubscription resumed = client.resume(request);
+        sim.run(ofSeconds(1));
+
+        assertThat(resumed.hasGap()).isTrue();
+    }
+
+    /** No running node has been there without the stranger, so only that one can tell. */
+    @Test
+    void shouldReportWhatAStrangerPublishedBeforeTheFloorOfAMeshThatHasRestarted() {
+        Simulation sim = new Simulation(1, 2).up();
+        Fault cut = sim.isolate(1);
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(60));
+        GrpcSubscription before = sim.node(0).client().subscribe(awaiting("t").setAcceptPositions(true));
+        sim.run(ofSeconds(1));
+        sim.node(1).client().publish("t", "old");
+        sim.run(ofMinutes(2));
+        sim.node(0).client().publish("t", "received");
+        sim.run(ofSeconds(45));
+        ResumeSubscribeRequest.Builder request = resumptionOf(before);
+        sim.node(0).kill();
+        cut.end();
+        sim.up(0).awaitMesh();
+
+        GrpcSubscription resumed = sim.node(0).client().resume(request);
+        sim.run(ofSeconds(10));
+
+        assertThat(resumed.events().toString()).contains("unknown_position");
+    }
+
+    private static ResumeSubscribeRequest.Builder resumptionOf(GrpcSubscription subscription) {
+        ResumeSubscribeRequest.Builder request =
+                subscription.resumption().setOptions(awaiting("t").setAcceptPositions(true));
+        subscription.events().stream()
+                .map(event -> event.getHeartbeat().getPosition())
+                .filter(text -> !text.isEmpty())
+                .forEach(request::setPosition);
+        return request;
+    }
+
     private static boolean isOfPosition(SubscriptionEvent event) {
         return event instanceof SubscriptionEvent.Gap gap && gap.reason().contains("unknown_position");
     }

@@ -381,6 +381,10 @@ final class Origins {
         news.briefings.trim();
         settledNs = limits.memoryNs() / 2;
         floorLagNs = limits.floorLagNs();
+        if (own.firstAt > 0 && peers.joining().isMissingItsMesh() && isOverdue(clock.sinceNs(own.firstAt))) {
+            // The nodes that it finds may be too new to tell.
+            own.unheardUntil = clock.next();
+        }
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;

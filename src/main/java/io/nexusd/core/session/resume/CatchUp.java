@@ -230,7 +230,11 @@ public final class CatchUp {
     private void onUnheard(Unheard unheard) {
         String origin = unheard.origin();
         long start = cursor.start();
-        if (start != begunAt && unheard.covers(start) && cursor.isStart(origin, start) && !lanes.isSkipping(origin)) {
+        if (start != begunAt
+                && !origin.equals(formerHome)
+                && unheard.covers(start)
+                && cursor.isStart(origin, start)
+                && !lanes.isSkipping(origin)) {
             unreported.add(Loss.UNKNOWN_POSITION, origin, unheard.since(), start);
             floorAtGap = floor();
             // The position then names the origin, so the gap is not repeated.
@@ -302,6 +306,8 @@ public final class CatchUp {
         if (!found.messages().isEmpty() && found.messages().get(0).number() <= cursor.floor()) {
             // The floor would replace so low a number, and an origin whose clock was behind would then replay its log.
             lanes.markSkipping(origin);
+            // The history lacks these messages, although the floor has passed them.
+            mergedThrough = Math.max(mergedThrough, found.through());
         }
         if (journal.isOn() && found.progress() == Progress.SEALED) {
             completed = completed == null ? new HashSet<>() : completed;
