@@ -74,16 +74,15 @@ final class OriginMerge {
             origin.absentNs = clock.nowNs();
         }
         origin.isLate = isOfSender ? fact.getLate() : origin.isLate || fact.getLate();
+        boolean isUnheard = mergeUnheard(origin, fact, status.getClock());
+        isInterrupted |= isUnheard && origin.absentSince == 0;
         List<String> added = fact.getTopicsList().stream()
                 .map(topic -> origin.topics.add(topic, 1))
                 .filter(Objects::nonNull)
                 .toList();
         isInterrupted |= !added.isEmpty() && origin.isGivenUp;
-        boolean isNews = !added.isEmpty() || (isNew && fact.getLostAt() > 0);
-        if (mergeUnheard(origin, fact, status.getClock())) {
-            isNews = true;
-            isInterrupted |= origin.absentSince == 0;
-        }
+        boolean isNews = isUnheard || !added.isEmpty() || (isNew && fact.getLostAt() > 0);
+
         long endedNs = clock.nowNs() - fact.getEndedAgoMs() * 1_000_000;
         if (fact.getWhereabouts() == Whereabouts.HELD) {
             isInterrupted |= origins.hold(origin, from);
@@ -171,7 +170,11 @@ final class OriginMerge {
     private boolean mergeUnheard(Origin origin, Fact fact, long statedAt) {
         long known = origin.unheardUntil;
         origin.unheardUntil = Math.max(known, fact.getUnheardUntil());
-        if (origin.firstAt == 0 && fact.getFirstAt() > 0 && origins.isOverdue(statedAt - fact.getFirstAt())) {
+        boolean isFirst = origin.topics.isEmpty() && fact.getFirstAt() > 0 && fact.getEndedAgoMs() < MAX_RELAYED_AGE_MS;
+        // One announcement serves all members that meet it at about the same time.
+        if (isFirst
+                && origins.isOverdue(statedAt - fact.getFirstAt())
+                && clock.sinceNs(origin.unheardUntil) > LogReads.JOINING_NS) {
             origin.unheardUntil = clock.next();
             overdue.add(origin);
         }
