@@ -187,6 +187,32 @@ class OneOwnerMeshTest {
         assertThat(mesh.open()).isEqualTo(1);
     }
 
+    @ParameterizedTest(name = "with the verb {0}")
+    @EnumSource(names = {"MOVE", "RETRY"})
+    void shouldStoreNoSuccessorThatTheDiskOfTheStandbyLacks(JobCommand.Verb verb) {
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        owner.publish(1);
+        owner.work(GROUP, Result.FAILED);
+        owner.worker(JobFixture.OTHER, 0);
+        JobCommand.Builder command =
+                JobCommand.newBuilder().setVerb(verb).addGroups(GROUP).setState(JobState.STATE_FAILED);
+        standby.disk.hangs = true;
+
+        owner.begin(verb == JobCommand.Verb.MOVE ? command.addTargets(JobFixture.OTHER) : command);
+        mesh.pass(100);
+        mesh.kill(owner, standby);
+        standby.disk.hangs = false;
+        mesh.restart(standby);
+        mesh.withDisk("c");
+        mesh.pass(120 * SECOND);
+        assertThat(mesh.open()).isEqualTo(1);
+        mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(1);
+    }
+
     @Test
     void shouldKeepARowOfAJobThatMovesTwiceBeforeItsStandbyAnswers() {
         MeshNode owner = mesh.withDisk("a");

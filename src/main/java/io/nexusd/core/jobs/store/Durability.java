@@ -83,7 +83,7 @@ public final class Durability {
 
     /**
      * Writes rows when the standby has received their jobs, and waits for both commits. This is for a job that continues under another number if this node ends,
-     * because its sender submits it again or the standby has its predecessor: a row without a replica would return beside that one.
+     * because its sender submits it again: a row without a replica would return beside that one.
      */
     public void awaitReplicaFirst(Runnable write, Consumer<Outcome> proceed) {
         Wait wait = new Wait(proceed);
@@ -91,6 +91,14 @@ public final class Durability {
         replicator.whenReceived(() -> {
             write.run();
             disk.whenCommitted(wait::onCommitted);
+        });
+    }
+
+    /** Writes rows when the standby has committed their jobs. Otherwise it could return from a power loss with the predecessors of these. */
+    void awaitStoredReplicaFirst(Runnable write, Consumer<Outcome> proceed) {
+        replicator.whenCopied(kept -> {
+            write.run();
+            disk.whenCommitted(failure -> proceed.accept(new Outcome(kept, failure)));
         });
     }
 

@@ -479,7 +479,7 @@ public final class JobStore {
             replicator.onAdded(new Replica.Replaced(job.id));
         }
 
-        durability.awaitReplicaFirst(() -> successions.write(exchange), outcome -> {
+        durability.awaitStoredReplicaFirst(() -> successions.write(exchange), outcome -> {
             confirmAll(exchange.added);
             // Without a standby, the replica at a former one is the only second copy.
             if (!haveSuccessors || outcome.replica() != Replicator.Kept.NOWHERE) {

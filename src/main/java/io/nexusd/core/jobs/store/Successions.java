@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The rows of the jobs that operators retry or move. That of a successor takes the place of its predecessor's in one commit, once the standby
- * has the successor. Does no I/O. Not thread-safe.
+ * has committed the successor. Does no I/O. Not thread-safe.
  */
 final class Successions {
     /** The jobs of one step. */
