@@ -54,8 +54,8 @@ public final class Recovery {
             boolean isOwnLogNewer,
             List<Unheard> unheard) {
         public Surveyed {
-            unheard = List.copyOf(unheard);
             origins = List.copyOf(origins);
+            unheard = List.copyOf(unheard);
         }
     }
 

@@ -9,7 +9,6 @@ import io.nexusd.proto.notes.Wire.Fact.Whereabouts;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Status;
 import io.nexusd.proto.notes.Wire.Status.Occasion;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -19,22 +18,21 @@ import java.util.function.Consumer;
 /** Takes what members say about origins into the directory, and passes on what is new. Does no I/O. Not thread-safe. */
 final class OriginMerge {
     /** Well within the memory of origins, so that one which some nodes have forgotten does not circulate. */
-    private static final long MAX_RELAYED_AGE_MS = 300_000;
+    static final long MAX_RELAYED_AGE_MS = 300_000;
 
     private final NotePeers peers;
     private final MeshClock clock;
     private final Origins origins;
     private final OriginNews news;
-    /** The origins in the present status that this node is the first to find unheard. */
-    private final List<Origin> overdue = new ArrayList<>();
-
+    private final UnheardOrigins unheard;
     private final Consumer<Interrupted> interruptions;
 
-    OriginMerge(NotePeers peers, Origins origins, Consumer<Interrupted> interruptions) {
+    OriginMerge(NotePeers peers, Origins origins, UnheardOrigins unheard, Consumer<Interrupted> interruptions) {
         this.peers = peers;
         this.clock = peers.clock();
         this.origins = origins;
         this.news = origins.news();
+        this.unheard = unheard;
         this.interruptions = interruptions;
     }
 
@@ -49,14 +47,10 @@ final class OriginMerge {
             if (origins.isFull() && origins.get(fact.getOrigin()) == null) {
                 origins.onForgotten(clock.next());
             } else if (fact.getOrigin().equals(origins.own().id)) {
-                origins.own().unheardUntil = Math.max(origins.own().unheardUntil, fact.getUnheardUntil());
+                unheard.merge(origins.own(), fact, status.getClock());
             } else if (!origins.hasDrainedLongAgo(fact.getOrigin())) {
                 merge(from, fact, note);
             }
-        }
-        if (!overdue.isEmpty()) {
-            news.announce(overdue);
-            overdue.clear();
         }
     }
 
@@ -74,7 +68,7 @@ final class OriginMerge {
             origin.absentNs = clock.nowNs();
         }
         origin.isLate = isOfSender ? fact.getLate() : origin.isLate || fact.getLate();
-        boolean isUnheard = mergeUnheard(origin, fact, status.getClock());
+        boolean isUnheard = unheard.merge(origin, fact, status.getClock());
         isInterrupted |= isUnheard && origin.absentSince == 0;
         List<String> added = fact.getTopicsList().stream()
                 .map(topic -> origin.topics.add(topic, 1))
@@ -82,7 +76,6 @@ final class OriginMerge {
                 .toList();
         isInterrupted |= !added.isEmpty() && origin.isGivenUp;
         boolean isNews = isUnheard || !added.isEmpty() || (isNew && fact.getLostAt() > 0);
-
         long endedNs = clock.nowNs() - fact.getEndedAgoMs() * 1_000_000;
         if (fact.getWhereabouts() == Whereabouts.HELD) {
             isInterrupted |= origins.hold(origin, from);
@@ -164,23 +157,6 @@ final class OriginMerge {
             interruptions.accept(new Interrupted(
                     origin.id, newTopics, origin.received, origin.absentSince, true, 0, Optional.empty()));
         }
-    }
-
-    /** Notes until when a part of the mesh has not known that an origin publishes. Returns whether that is news. */
-    private boolean mergeUnheard(Origin origin, Fact fact, long statedAt) {
-        long known = origin.unheardUntil;
-        origin.unheardUntil = Math.max(known, fact.getUnheardUntil());
-        boolean isFirst = origin.topics.isEmpty() && fact.getFirstAt() > 0 && fact.getEndedAgoMs() < MAX_RELAYED_AGE_MS;
-        // One announcement serves all members that meet it at about the same time.
-        if (isFirst
-                && origins.isOverdue(statedAt - fact.getFirstAt())
-                && clock.sinceNs(origin.unheardUntil) > LogReads.JOINING_NS) {
-            origin.unheardUntil = clock.next();
-            overdue.add(origin);
-        }
-        origin.firstAt = Math.max(origin.firstAt, fact.getFirstAt());
-        origin.skippedNs = Math.max(origin.skippedNs, fact.getSkippedNs());
-        return origin.unheardUntil > known;
     }
 
     private static boolean mayBeCutOff(Fact fact) {

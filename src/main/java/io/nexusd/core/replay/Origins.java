@@ -49,13 +49,10 @@ final class Origins {
 
     private final OriginNews news;
     private final Origin own;
-    private final long startedNs;
     private final Freezes freezes;
     private boolean hasMetServer;
     private long forgottenThrough;
     private long tickedNs;
-    private long checkedOffsetNs;
-    private long floorLagNs = Long.MAX_VALUE;
 
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
     private long settledNs = Long.MAX_VALUE;
@@ -64,8 +61,7 @@ final class Origins {
         this.peers = peers;
         this.clock = peers.clock();
         this.interruptions = interruptions;
-        startedNs = clock.nowNs();
-        tickedNs = startedNs;
+        tickedNs = clock.nowNs();
         freezes = new Freezes(clock);
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
@@ -134,30 +130,6 @@ final class Origins {
         if (added != null) {
             news.announceTopic(added);
         }
-    }
-
-    /** Announces if this node has numbered messages with a clock that was behind that of the mesh which it is joining. */
-    void announceEarlyNumbers() {
-        if (own.firstAt == 0 || clock.offsetNs() == checkedOffsetNs) {
-            return;
-        }
-        checkedOffsetNs = clock.offsetNs();
-        long moreNs = clock.skippedSince(own.firstAt - own.skippedNs) - own.skippedNs;
-        if (moreNs > MeshClock.SKEW_NS && !hasJoinedLongAgo()) {
-            own.firstAt += moreNs;
-            own.skippedNs += moreNs;
-            own.unheardUntil = clock.next();
-            news.announce(List.of(own));
-        }
-    }
-
-    /** Whether floors have passed a message of this age, of which this node should have heard before. */
-    boolean isOverdue(long ageNs) {
-        return ageNs > floorLagNs && (clock.nowNs() - startedNs > floorLagNs || hasJoinedLongAgo());
-    }
-
-    private boolean hasJoinedLongAgo() {
-        return peers.joining().hasJoined() && clock.sinceNs(peers.joining().joinedAt()) > LogReads.JOINING_NS;
     }
 
     /** Announces the end of the log of this node. */
@@ -380,11 +352,6 @@ final class Origins {
         freezes.onActive();
         news.briefings.trim();
         settledNs = limits.memoryNs() / 2;
-        floorLagNs = limits.floorLagNs();
-        if (own.firstAt > 0 && peers.joining().isMissingItsMesh() && isOverdue(clock.sinceNs(own.firstAt))) {
-            // The nodes that it finds may be too new to tell.
-            own.unheardUntil = clock.next();
-        }
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
@@ -480,7 +447,7 @@ final class Origins {
         boolean isOwnLogNewer = !position.home().equals(own.id) && clock.hasSkipped(position.floor());
         List<Unheard> unheard = origins.values().stream()
                 .filter(origin ->
-                        !origin.id.equals(position.home()) && origin.unheardUntil > 0 && origin.mayMatch(filters))
+                        origin.unheardUntil > 0 && !origin.id.equals(position.home()) && origin.mayMatch(filters))
                 .flatMap(origin -> origin.unheard(false).stream())
                 .toList();
         return new Surveyed(

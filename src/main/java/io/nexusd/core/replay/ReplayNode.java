@@ -59,6 +59,7 @@ public final class ReplayNode {
     private final Origins origins;
     private final OriginNews news;
     private final OriginMerge merge;
+    private final UnheardOrigins unheard;
     private final LogStore logs;
     private final LogReads reads;
     private final Attachment attachment;
@@ -106,7 +107,8 @@ public final class ReplayNode {
         cluster = clusterId.hashCode();
         origins = new Origins(peers, interruptions);
         news = origins.news();
-        merge = new OriginMerge(peers, origins, interruptions);
+        unheard = new UnheardOrigins(peers, origins);
+        merge = new OriginMerge(peers, origins, unheard, interruptions);
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
         this.attachment = attachment;
@@ -452,7 +454,7 @@ public final class ReplayNode {
         if (isSealOutdated()) {
             origins.seal();
         }
-        origins.announceEarlyNumbers();
+        unheard.advance();
         news.relay();
         if (readings.isUrgent()) {
             announceClock();
@@ -470,6 +472,7 @@ public final class ReplayNode {
     /** To be called about once a second. */
     public void tick() {
         origins.tick(limits);
+        unheard.tick(limits);
         if (maySendLogsAhead()) {
             handover.sendLogs();
         }

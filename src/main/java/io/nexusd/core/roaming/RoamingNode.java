@@ -12,6 +12,7 @@ import io.nexusd.bus.Roaming.Protection;
 import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.cluster.Canvass;
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.roaming.InheritedNames.Spare;
 import io.nexusd.model.NodeId;
@@ -60,9 +61,6 @@ public final class RoamingNode {
 
     /** A member that has been out of reach for less may return with its sessions. Within the time limit of a search. */
     private static final long SILENCE_NS = 8_000_000_000L;
-
-    /** The clocks of two nodes may differ by this much. A claim that is less behind an epoch may be the later one, and starts again. */
-    private static final long SKEW_NS = 1_000_000_000L;
 
     /** The owner of the state of the sessions. Its methods must not call back into this class. */
     public interface Frontend {
@@ -460,12 +458,12 @@ public final class RoamingNode {
         searches.values().forEach(search -> search.note(byKey.get(search.epoch.getKey())));
     }
 
-    /** Gives a new stamp to the searches that seem just earlier than an epoch. */
+    /** Gives a new stamp to the searches that seem just earlier than an epoch. Clocks differ, so they may be the later ones. */
     private void restartOvertaken() {
         List<Search> overtaken = new ArrayList<>(0);
         for (Search search : searches.values()) {
             search.note(holdings.get(search.epoch.getKey()));
-            if (search.rival > search.epoch.getStamp() && search.rival - search.firstStamp <= SKEW_NS) {
+            if (search.rival > search.epoch.getStamp() && search.rival - search.firstStamp <= MeshClock.SKEW_NS) {
                 overtaken.add(search);
             }
         }

@@ -124,7 +124,6 @@ public final class CatchUp {
     private long expired;
     private int readyMessages;
     private long readyBytes;
-
     private boolean isStopped;
     private boolean hasNewPosition;
 
@@ -158,7 +157,6 @@ public final class CatchUp {
     /** Continues at a position. With {@code isSurveyed}, the next replay reads all logs from there, and not only the interrupted ones. */
     public void moveTo(Position position, boolean isSurveyed) {
         cursor = new Cursor(position);
-
         journal.onContinued(position);
         state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
