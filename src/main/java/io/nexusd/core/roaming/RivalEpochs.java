@@ -139,7 +139,7 @@ final class RivalEpochs {
             } else if (hasDisk && other.equals(own)) {
                 // A kill has interrupted its move. The copies are merged when the client connects.
                 doubted.put(own.getKey(), own);
-            } else if (own != null && hasDisk && own.getOwner().equals(other.getOwner())) {
+            } else if (own != null && movesTo(own, other)) {
                 offer(own, other, from);
             } else if (own != null) {
                 yieldTo(other);
@@ -154,7 +154,18 @@ final class RivalEpochs {
         unannounced.addAll(later);
     }
 
-    /** Sends a stored session to the node that has stated a later one. If that is not possible now, a new announcement leads here again. */
+    /**
+     * Whether an earlier session goes to the later one. That merges it if it is stored.
+     * A name continues there if the later epoch was granted to a process that had gone.
+     */
+    private boolean movesTo(Title own, Title other) {
+        return own.getOwner().equals(other.getOwner())
+                && (hasDisk
+                        || (SessionEpochs.isName(own)
+                                && own.getStamp() < other.getStamp() - RoamingNode.STANDBY_STEPS));
+    }
+
+    /** Sends a session to the node that has stated a later one. If that is not possible now, a new announcement leads here again. */
     private void offer(Title own, Title later, NodeId to) {
         // A node of release 0.3 takes only what a standby has collected for a name.
         if (isOlder(to) && !(SessionEpochs.isName(own) && own.getStamp() == later.getStamp() - 1)) {
@@ -170,7 +181,7 @@ final class RivalEpochs {
 
     private void yieldTo(Title other) {
         Title own = holdings.get(other.getKey());
-        if (hasDisk && own.getOwner().equals(other.getOwner())) {
+        if (movesTo(own, other)) {
             // The answer shows where the later one is.
             onUnasked(own);
         } else if (!holdings.excludes(own, other) && own.getStamp() < other.getStamp()) {

@@ -53,7 +53,7 @@ public final class RoamingNode {
     /** The part of the memory limit that endings may take. */
     private static final int ENDINGS_DIVISOR = 32;
     /** Each standby that continues a name lowers its stamp by one. An ending reaches this far beyond its epoch, to void the original too. */
-    private static final int STANDBY_STEPS = 8;
+    static final int STANDBY_STEPS = 8;
     /** A node of this age has met the members of its mesh, so one that appears later was cut off. */
     private static final long YOUNG_NS = 30_000_000_000L;
     /** The members that return from a partition within this time share one wave of epochs. */

@@ -102,6 +102,17 @@ class RivalEpochsTest extends JobFixture {
         assertThat(releases).containsExactly("end OUTDATED");
     }
 
+    /** The later epoch may have been granted to a process that had gone, so that no node has it. A standby's copy has nothing of its own. */
+    @ParameterizedTest
+    @CsvSource({"6, end", "100, move"})
+    void shouldLeaveTheEndOfANameWithoutADiskToTheHolderOfTheLaterOne(long stamp, String action) {
+        holdings.hold(SessionEpochs.of("name", "owner", 5));
+
+        hear(peer, SessionEpochs.of("name", "owner", stamp));
+
+        assertThat(releases).containsExactly(action + " OUTDATED");
+    }
+
     @Test
     void shouldOfferAStoredSessionAgainAfterTenSeconds() {
         load();

@@ -142,9 +142,10 @@ public final class HeldSessions<S> {
                     Roaming.RELEASED, new Roaming.Released(earlier.epoch(), Optional.of(earlier), Optional.empty()));
         } else if (later == null
                 || !kind.epoch(later).getOwner().equals(earlier.epoch().getOwner())
-                || !(earlier.isStored() || (store.isOn() && SessionEpochs.isName(earlier.epoch())))) {
+                || !(earlier.isStored() || SessionEpochs.isName(earlier.epoch()))) {
             countLost(earlier, "its node was out of reach when the client connected");
-        } else {
+        } else if (earlier.isStored() || store.isOn()) {
+            // Otherwise the later name has read the same messages from the logs, or has reported a gap.
             try {
                 kind.absorb(later, earlier);
                 unstored.getOrDefault(key, store.journal(key)).addPassed(earlier.passed());

@@ -219,7 +219,8 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         } else if (release.cause() == Roaming.Cause.OUTDATED && services.store().isOn()) {
             lose(named, EndReason.TAKEN_OVER, "a node of an older release has a later copy, and cannot merge them");
         } else {
-            // The later one has read the same messages from the logs, or has reported a gap.
+            // This is the copy of a standby, or the later one is on a node of an older release. That reads the same
+            // logs.
             onReplaced(named);
         }
     }
