@@ -214,10 +214,10 @@ public final class CatchUp {
         if (event.isNewTopic()
                 ? mayBePassedOver && TopicCover.overlaps(event.topics(), options.filters())
                 : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
+            lanes.open(event.origin(), cursor.from(event));
             if (TopicCover.overlaps(event.topics(), options.filters())) {
                 event.unheard().ifPresent(this::onUnheard);
             }
-            lanes.open(event.origin(), cursor.from(event));
             if (event.absentSince() == 0 && !state.lacksSurvey()) {
                 lanes.markStranger(event.origin());
             }
@@ -235,8 +235,10 @@ public final class CatchUp {
                 && !lanes.isSkipping(origin)) {
             unreported.add(Loss.UNKNOWN_POSITION, origin, unheard.since(), start);
             floorAtGap = floor();
-            // The position then names the origin, so the gap is not repeated.
             lanes.open(origin, start);
+        }
+        if (lanes.has(origin) && cursor.floor() < unheard.until()) {
+            // The position then names the origin until its floor has left that time, so the next resume has no doubt.
             lanes.markSkipping(origin);
         }
     }
