@@ -42,7 +42,7 @@ final class Causes {
 
     /** The log with the message was lost before the subscriber could read it, the subscriber was away too long, or the log was full. */
     boolean explainLoss(Receiver subscriber, Publication message) {
-        LongPredicate isHinderedUntil = isHindered(subscriber, message.origin, message.answeredNs);
+        LongPredicate isHinderedUntil = isHindered(subscriber, message);
         return excuses.apply(
                         "lost message: the last holder of its log ended",
                         lossesOfLog(message.origin).stream()
@@ -80,7 +80,7 @@ final class Causes {
     }
 
     /** Whether faults on its path have held a message up, from its transit until a given time. */
-    private LongPredicate isHindered(Receiver subscriber, Daemon origin, long dueNs) {
+    private LongPredicate isHindered(Receiver subscriber, Publication message) {
         List<Period> waits = new ArrayList<>(subscriber.outages());
         // Its publishers may have moved to this origin, so their order makes all messages wait for an heir of its log.
         daemons.stream()
@@ -88,9 +88,10 @@ final class Causes {
                 .filter(daemon ->
                         sim.ledger.sentTo(daemon).anyMatch(any -> Topic.matches(subscriber.filter, any.topic)))
                 .forEach(daemon -> waits.add(new Period(daemon.stopNs, daemon.endNs)));
-        List<Period> hindered = timeline.periods(onPath(subscriber, origin), waits, Checker.SETTLE.toNanos());
+        List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), waits, Checker.SETTLE.toNanos());
         return untilNs -> hindered.stream()
-                .anyMatch(period -> period.overlaps(dueNs, dueNs + IN_TRANSIT_NS) && period.contains(untilNs));
+                .anyMatch(period -> period.overlaps(message.answeredNs, message.answeredNs + IN_TRANSIT_NS)
+                        && period.contains(untilNs));
     }
 
     /** The faults of a subscriber, of its nodes, and of the daemons that have held the log of an origin. In a sparse mesh, others relay for them. */
@@ -197,13 +198,11 @@ final class Causes {
 
     /** The session ended while the message was on its way there. {@link #explainEnd} judges that end. */
     boolean explainLoss(MqttSubscriber device, Period session, Publication message) {
-        long dueNs = device.presentFromNs(message.answeredNs);
         return excuses.apply(
                         "lost message: its MQTT session ended before it could arrive",
                         session.toNs() != Timeline.OPEN
-                                && (dueNs + IN_TRANSIT_NS >= session.toNs()
-                                        || isHindered(device, message.origin, dueNs)
-                                                .test(session.toNs())))
+                                && (message.answeredNs + IN_TRANSIT_NS >= session.toNs()
+                                        || isHindered(device, message).test(session.toNs())))
                 || explainLoss(device, message);
     }
 

@@ -23,7 +23,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A device with a persistent MQTT session and one filter of QoS 1. As behind a load balancer, each of its connections goes to the next node.
@@ -56,9 +55,6 @@ final class MqttSubscriber extends Receiver {
 
     /** When a CONNACK has told it that its session is present. */
     private final List<Long> continuationsNs = new ArrayList<>();
-
-    /** When it has left on purpose. */
-    private final List<Long> departuresNs = new ArrayList<>();
 
     private final List<SimNode> nodes;
     private final Set<Publication> onThisConnection = new HashSet<>();
@@ -109,20 +105,8 @@ final class MqttSubscriber extends Receiver {
     /** Closes the connection for a time, and returns the daemon that has the session; null for none. */
     Daemon leave(Duration time) {
         returnsNs = sim.world.nowNs() + time.toNanos();
-        departuresNs.add(sim.world.nowNs());
         move();
         return holder;
-    }
-
-    /** A moment, or that of its return if it had left then. */
-    long presentFromNs(long atNs) {
-        return departuresNs.stream()
-                .filter(leftNs -> leftNs <= atNs)
-                .flatMap(leftNs -> Stream.concat(continuationsNs.stream(), startsNs.stream())
-                        .filter(backNs -> backNs > leftNs)
-                        .min(Long::compare)
-                        .stream())
-                .reduce(atNs, Math::max);
     }
 
     private void tick() {
