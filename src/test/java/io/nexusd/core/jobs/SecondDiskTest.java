@@ -5,8 +5,13 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.Standby;
+import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobStatus;
+import io.nexusd.model.Packed;
 import io.nexusd.proto.jobs.StoredVolume;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -156,5 +161,34 @@ class SecondDiskTest {
         mesh.restart(owner);
 
         assertEachRunsOnce();
+    }
+
+    /** The row waits behind a snapshot that exceeds the window, or for the next standby. */
+    @ParameterizedTest(name = "it is purged: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldLeaveNoReplicaOfARowThatIsRemovedOnItsWayToANewStandby(boolean isPurged) {
+        JobStore store = owner.node.store();
+        mesh.rules.backlogBytes = 64L * Standby.NOTE_BYTES;
+        mesh.nodes.forEach(each -> each.node.setRules(mesh.rules.get()));
+        owner.jobBytes = Standby.NOTE_BYTES;
+        owner.publish(10);
+        MeshNode third = mesh.withDisk("c");
+        mesh.pass(2 * SECOND);
+        boolean isFirst = store.replicator().node().orElseThrow().equals(standby.id);
+        MeshNode next = isFirst ? third : standby;
+        standby.isFrozen = true;
+        third.isFrozen = true;
+
+        store.admitSpilled(new JobCopy(GROUP, Packed.of(owner.message("j/spilled")), JobStatus.NEW));
+        if (isPurged) {
+            store.purge(GROUP, Removal.DELETED);
+        }
+        mesh.kill(isFirst ? standby : third);
+        mesh.pass(SECOND);
+        next.thaw();
+
+        assertThat(owner.work()).hasSize(isPurged ? 0 : 16);
+        mesh.pass(3 * SECOND);
+        assertThat(next.replicas()).isZero();
     }
 }

@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Replica;
 import io.nexusd.core.jobs.store.Replicator;
+import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillRow;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -171,17 +172,32 @@ public final class Replication implements Replicator, Standby.Source {
     }
 
     private void enqueue(Replica replica) {
-        if (replica instanceof Replica.Spilled job) {
-            spilled.onQueued(job);
-            // In the commit of the row, or the next process would write no hints for its replica.
-            standby.node().ifPresent(volumes.get()::onSending);
-        }
-        if (standby.exists()) {
+        if (replica instanceof Replica.Spilled row) {
+            spilled.onQueued(row);
+            enqueueRow(row);
+        } else if (standby.exists()) {
             unsent.add(replica);
             queued++;
-        } else if (replica instanceof Replica.Spilled job) {
-            spilled.keep(job);
         }
+    }
+
+    /** The standby gets hints from this commit on, since a row may be removed while it waits here. */
+    private void enqueueRow(Replica.Spilled row) {
+        if (!standby.exists()) {
+            spilled.keep(row);
+        } else if (volumes.get().onSending(standby.node().orElseThrow())) {
+            unsent.add(row);
+            queued++;
+        } else {
+            spilled.giveUp(List.of(row));
+            enqueue(new Replica.Barrier());
+            unstored = queued;
+        }
+    }
+
+    @Override
+    public void onPurged(RunId run) {
+        spilled.onPurged(run);
     }
 
     @Override
@@ -454,13 +470,12 @@ public final class Replication implements Replicator, Standby.Source {
         if (standby.exists()) {
             Stream.concat(store.get().all().stream(), store.get().stowing().keySet().stream())
                     .sorted(Comparator.comparingLong(job -> job.serial))
-                    .forEach(unsent::add);
-            store.get().ids().table().all().forEach(unsent::add);
+                    .forEach(this::enqueue);
+            store.get().ids().table().all().forEach(this::enqueue);
             // The standby deletes its replicas of these jobs once they have left the memory.
             former.stowing().forEach(spilled::repeat);
-            unsent.addAll(spilled.takeWaiting());
-            coverage.withdrawn().map(Replica.Replaced::new).forEach(unsent::add);
-            queued += unsent.size();
+            spilled.takeWaiting().forEach(this::enqueueRow);
+            coverage.withdrawn().map(Replica.Replaced::new).forEach(this::enqueue);
             initial = queued;
         }
     }
@@ -540,7 +555,7 @@ public final class Replication implements Replicator, Standby.Source {
         }
         if (!rows.isEmpty()
                 && !spilled.send(rows, to, through, copy, peers.clock().nowNs())) {
-            unstored = through;
+            unstored = Math.max(unstored, through);
         }
         peers.send(to, Note.newBuilder().setCopy(copy));
         return new Standby.Sent(through, through >= initial, true);

@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.jobs.store.Replica;
+import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.core.jobs.store.SpillRow;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Copy;
@@ -43,6 +44,10 @@ final class SpilledCopies {
         open.remove(row);
     }
 
+    void onPurged(RunId run) {
+        open.keySet().removeIf(row -> row.run().equals(run));
+    }
+
     private void answer(List<Replica.Spilled> jobs, Optional<NodeId> storedAt, boolean wereResent) {
         jobs.forEach(job -> open.remove(rowOf(job), job));
         volumes.get().onAnswered(jobs, storedAt, wereResent);
@@ -80,14 +85,18 @@ final class SpilledCopies {
     /** There is no standby, so they are copied from the disk later. */
     void giveUp() {
         if (!waiting.isEmpty()) {
-            answer(takeWaiting(), Optional.empty(), false);
+            giveUp(takeWaiting());
         }
+    }
+
+    void giveUp(List<Replica.Spilled> jobs) {
+        answer(jobs, Optional.empty(), false);
     }
 
     /** Adds jobs to a note, and returns false if its receiver cannot take them. */
     boolean send(List<Replica.Spilled> jobs, NodeId to, long through, Copy.Builder note, long nowNs) {
         if (!volumes.get().onSending(to)) {
-            answer(jobs, Optional.empty(), false);
+            giveUp(jobs);
             return false;
         }
         sent.add(new Sent(through, jobs));

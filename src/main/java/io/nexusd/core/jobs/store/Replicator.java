@@ -21,6 +21,9 @@ public interface Replicator {
     /** A spilled row was removed. If its job is in memory, it was just added. */
     default void onLoaded(JobId job, SpillRow row, long stamp) {}
 
+    /** All rows of a run were removed unread. */
+    default void onPurged(RunId run) {}
+
     void onChanged(Job job, JobStatus status);
 
     /** The standby no longer needs its copy of a closed job. */

@@ -295,6 +295,7 @@ final class Spill {
                 count(run, -run.jobs);
                 if (!run.isFound()) {
                     listener.onRemovedThrough(key, through);
+                    replicator.onPurged(key);
                 }
             }
         }
