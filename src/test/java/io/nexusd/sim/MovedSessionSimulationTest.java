@@ -6,12 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Simulated
 class MovedSessionSimulationTest {
-    @Test
-    void shouldDeliverWhatASessionBringsWhileItsOriginIsSilent() {
-        Simulation sim = new Simulation(1, 3).set("mqtt.port", 1883).up();
+    @ParameterizedTest(name = "it is stored: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldDeliverWhatASessionBringsWhileItsOriginIsSilent(boolean isStored) {
+        Simulation sim = new Simulation(1, 3)
+                .set("mqtt.port", 1883)
+                .set("data.dir", isStored ? "data" : "")
+                .up();
         MqttSubscriber device = new MqttSubscriber(sim, "m", sim.nodes());
         sim.await("its session", device::isSubscribed);
         sim.run(ofMillis(200));

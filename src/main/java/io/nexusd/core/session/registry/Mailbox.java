@@ -368,7 +368,7 @@ public final class Mailbox {
     /** Takes the gaps for the first event of a resumed stream; empty while that has to wait for the origins. */
     Optional<List<Notice.Gap>> takeInitialGaps(SubscriberSink sink) {
         // What a session has brought along may have no other copy.
-        boolean startsEarly = !sink.announcesGaps() && !backlog.isEmpty();
+        boolean startsEarly = !sink.announcesGaps() && (!backlog.isEmpty() || inFlight() > 0);
         return startsEarly || catchUp.canStart() ? Optional.of(catchUp.takeGaps()) : Optional.empty();
     }
 
