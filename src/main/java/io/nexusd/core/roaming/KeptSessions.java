@@ -64,7 +64,7 @@ final class KeptSessions {
     private static final class Transaction {
         private final List<Range> deletes = new ArrayList<>();
         private final List<Row> puts = new ArrayList<>();
-        final Set<Integer> departed = new HashSet<>();
+        private final Set<Integer> departed = new HashSet<>();
         private boolean isSnapshot;
         private long bytes;
     }
@@ -131,11 +131,7 @@ final class KeptSessions {
 
     /** A draining node continues the sessions of a holder that it cannot reach. That one still runs, and has not counted on the snapshot. */
     private boolean isTooLate(NodeId holder, SessionChanges note) {
-        return note.getFirst() && isGivenUpByDrain(holder);
-    }
-
-    private boolean isGivenUpByDrain(NodeId holder) {
-        return peers.isDraining(peers.self()) && !peers.isReachable(holder);
+        return note.getFirst() && peers.isDraining(peers.self()) && !peers.isReachable(holder);
     }
 
     private boolean stage(NodeId holder, SessionChanges note) {
@@ -146,6 +142,7 @@ final class KeptSessions {
         Transaction transaction = open.computeIfAbsent(holder, first -> new Transaction());
         transaction.isSnapshot |= note.getFirst();
         transaction.departed.addAll(note.getDepartedList());
+        transaction.bytes += (long) RemoteJournal.DEPARTED_BYTES * note.getDepartedCount();
         for (SessionChanges.Range range : note.getDeletesList()) {
             transaction.deletes.add(new Range(Table.SESSIONS, range.getKey(), range.getFrom(), range.getTo()));
             transaction.bytes += RANGE_BYTES + range.getKey().length();
@@ -295,11 +292,13 @@ final class KeptSessions {
     }
 
     private boolean hasEnded(NodeId holder, Replica replica) {
-        return isGivenUpByDrain(holder)
-                || (!peers.isReachable(holder)
-                        && (peers.isMember(holder)
-                                ? peers.isRefused(holder)
-                                : !replica.isLoaded || peers.joining().isLeftAlone()));
+        if (peers.isReachable(holder)) {
+            return false;
+        }
+        return peers.isDraining(peers.self())
+                || (peers.isMember(holder)
+                        ? peers.isRefused(holder)
+                        : !replica.isLoaded || peers.joining().isLeftAlone());
     }
 
     private void takeOverAll(NodeId holder, Replica replica) {

@@ -20,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Commits the rows of this node's sessions at a keeper, in place of a local disk. Without a keeper, commits complete in memory so that
@@ -29,12 +28,11 @@ import java.util.stream.Collectors;
 final class RemoteJournal implements Standby.Source {
     private static final int RANGE_BYTES = 64;
     private static final int MAX_DEPARTED = 16_384;
-    private static final int DEPARTED_BYTES = 64;
+    static final int DEPARTED_BYTES = 64;
 
     private record Part(List<Range> deletes, List<Row> puts, long version, boolean isLast) {}
 
-    /** A transaction, with the hash codes of the keys of the sessions that it ends. */
-    private record Commit(long version, List<Integer> ended, Runnable onDone) {}
+    private record Commit(long version, List<Range> deletes, Runnable onDone) {}
 
     private final NotePeers peers;
 
@@ -64,16 +62,19 @@ final class RemoteJournal implements Standby.Source {
 
     void commit(Storage.Changes changes, Runnable onDone) {
         image.apply(changes);
-        List<Integer> ended = changes.deletes().stream()
-                .filter(range -> range.from() == SessionRowCodec.HEAD && !image.hasSession(range.key()))
-                .map(range -> range.key().hashCode())
-                .toList();
-        commits.add(new Commit(++version, ended, onDone));
-        if (wasStored() && !standby.exists()) {
-            departed.addAll(ended);
+        commits.add(new Commit(++version, changes.deletes(), onDone));
+        if (!standby.exists()) {
+            noteDepartures(changes.deletes());
         }
-
         queue(changes.deletes(), changes.puts());
+    }
+
+    private void noteDepartures(List<Range> deletes) {
+        for (Range range : deletes) {
+            if (wasStored() && range.from() == SessionRowCodec.HEAD && !image.hasSession(range.key())) {
+                departed.add(range.key().hashCode());
+            }
+        }
     }
 
     private void queue(List<Range> deletes, List<Row> puts) {
@@ -174,10 +175,10 @@ final class RemoteJournal implements Standby.Source {
 
     @Override
     public void restart() {
-        if (wasStored()) {
-            commits.forEach(commit -> departed.addAll(commit.ended()));
+        commits.forEach(commit -> noteDepartures(commit.deletes()));
+        if (!departed.isEmpty()) {
+            image.keys().forEach(key -> departed.remove(key.hashCode()));
         }
-        departed.removeAll(image.keys().stream().map(String::hashCode).collect(Collectors.toSet()));
         unsent.clear();
         queue(List.of(), image.rows());
     }
