@@ -30,6 +30,7 @@ final class Checker {
 
     private final Simulation sim;
     private final Excuses excuses;
+    private final Reach reach;
     private final Causes causes;
     private final JobCauses jobCauses;
     private final LeaseCauses leaseCauses;
@@ -38,7 +39,7 @@ final class Checker {
     Checker(Simulation sim, Excuses excuses) {
         this.excuses = excuses;
         this.sim = sim;
-        Reach reach = new Reach(sim);
+        reach = new Reach(sim);
         causes = new Causes(sim, reach, excuses);
         jobCauses = new JobCauses(sim, reach, excuses);
         leaseCauses = new LeaseCauses(sim, reach, excuses);
@@ -230,7 +231,7 @@ final class Checker {
                 && line.text().contains("data.dir")
                 && sim.timeline.any(
                         span -> span.kind == Timeline.Kind.DISK && span.touches(daemon.ip),
-                        new Reach(sim).lastRanNs(daemon, line.atNs() - World.MS) - SETTLE.toNanos(),
+                        reach.lastRanNs(daemon, line.atNs() - World.MS) - SETTLE.toNanos(),
                         line.atNs());
         return !excuses.apply("logged error: its disk was broken", reportsItsDisk)
                 && !excuses.apply("logged error: a drain had no heir with room", reportsLeftovers);

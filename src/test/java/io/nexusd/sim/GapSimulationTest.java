@@ -295,11 +295,7 @@ class GapSimulationTest {
         mesh.node(1).client().publish("t", "received");
         mesh.run(ofSeconds(45));
         ResumeSubscribeRequest.Builder request =
-                abandoned.resumption().setOptions(awaiting("t").setAcceptPositions(hasPosition));
-        abandoned.events().stream()
-                .map(event -> event.getHeartbeat().getPosition())
-                .filter(text -> !text.isEmpty())
-                .forEach(request::setPosition);
+                resumptionOf(abandoned).setOptions(awaiting("t").setAcceptPositions(hasPosition));
         assertThat(request.getPosition().isEmpty()).isNotEqualTo(hasPosition);
         mesh.isolate(0);
         mesh.node(1).client().publish("t", "lost");

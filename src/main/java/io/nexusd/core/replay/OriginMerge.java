@@ -47,7 +47,7 @@ final class OriginMerge {
             if (origins.isFull() && origins.get(fact.getOrigin()) == null) {
                 origins.onForgotten(clock.next());
             } else if (fact.getOrigin().equals(origins.own().id)) {
-                unheard.merge(origins.own(), fact, status.getClock());
+                unheard.mergeOwn(fact);
             } else if (!origins.hasDrainedLongAgo(fact.getOrigin())) {
                 merge(from, fact, note);
             }

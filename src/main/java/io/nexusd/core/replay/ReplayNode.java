@@ -107,7 +107,7 @@ public final class ReplayNode {
         cluster = clusterId.hashCode();
         origins = new Origins(peers, interruptions);
         news = origins.news();
-        unheard = new UnheardOrigins(peers, origins);
+        unheard = new UnheardOrigins(peers, origins, () -> this.limits);
         merge = new OriginMerge(peers, origins, unheard, interruptions);
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
@@ -472,7 +472,7 @@ public final class ReplayNode {
     /** To be called about once a second. */
     public void tick() {
         origins.tick(limits);
-        unheard.tick(limits);
+        unheard.tick();
         if (maySendLogsAhead()) {
             handover.sendLogs();
         }

@@ -5,6 +5,7 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.proto.notes.Wire.Fact;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Finds the origins whose messages a floor may have passed before any subscription could get them: after a long partition, or because
@@ -15,14 +16,15 @@ final class UnheardOrigins {
     private final MeshClock clock;
     private final Origin own;
     private final OriginNews news;
+    private final Supplier<ReplayLimits> limits;
     private final long startedNs;
     private final List<Origin> unannounced = new ArrayList<>();
 
-    private long floorLagNs = Long.MAX_VALUE;
     private long checkedOffsetNs;
 
-    UnheardOrigins(NotePeers peers, Origins origins) {
+    UnheardOrigins(NotePeers peers, Origins origins, Supplier<ReplayLimits> limits) {
         this.peers = peers;
+        this.limits = limits;
         clock = peers.clock();
         own = origins.own();
         news = origins.news();
@@ -33,9 +35,7 @@ final class UnheardOrigins {
     boolean merge(Origin origin, Fact fact, long statedAt) {
         long known = origin.unheardUntil;
         origin.unheardUntil = Math.max(known, fact.getUnheardUntil());
-        if (origin == own) {
-            return false;
-        }
+
         boolean isFirst = origin.topics.isEmpty()
                 && fact.getFirstAt() > 0
                 && fact.getEndedAgoMs() < OriginMerge.MAX_RELAYED_AGE_MS;
@@ -51,9 +51,13 @@ final class UnheardOrigins {
         return origin.unheardUntil > known;
     }
 
+    /** Takes what a member states about this node. */
+    void mergeOwn(Fact fact) {
+        own.unheardUntil = Math.max(own.unheardUntil, fact.getUnheardUntil());
+    }
+
     /** To be called about once a second. */
-    void tick(ReplayLimits limits) {
-        floorLagNs = limits.floorLagNs();
+    void tick() {
         if (own.firstAt > 0 && peers.joining().isMissingItsMesh() && isOverdue(clock.sinceNs(own.firstAt))) {
             // The nodes that it finds may be too new to tell.
             own.unheardUntil = clock.next();
@@ -85,6 +89,7 @@ final class UnheardOrigins {
 
     /** Whether floors have passed a message of this age, of which this node should have heard before. */
     private boolean isOverdue(long ageNs) {
+        long floorLagNs = limits.get().floorLagNs();
         return ageNs > floorLagNs && (clock.nowNs() - startedNs > floorLagNs || hasJoinedLongAgo());
     }
 
