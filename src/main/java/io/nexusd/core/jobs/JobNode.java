@@ -309,7 +309,10 @@ public final class JobNode {
             case HANDED -> adoption.onHanded(from, note.getHanded(), jobs, roomBytes);
             case TOOK_OVER -> {
                 if (note.getTookOver().getAccepted()) {
-                    adoption.onTaken(from, note.getTookOver().getSerial(), false);
+                    adoption.onTaken(
+                            from,
+                            note.getTookOver().getSerial(),
+                            note.getTookOver().getSingleCopy());
                 }
                 handover.onTookOver(from, note.getTookOver());
             }

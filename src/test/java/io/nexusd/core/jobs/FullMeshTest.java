@@ -98,6 +98,35 @@ class FullMeshTest {
         assertThat(done).isEqualTo(jobs);
     }
 
+    /** The taker of the jobs has passed them on. Their owner has more now, and no member has the room to be its standby. */
+    @ParameterizedTest(name = "the jobs are done: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTwinsAsCopiesWhileTheirOwnerHasNoStandby(boolean areDone) {
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        MeshNode owner = mesh.server("a");
+        MeshNode taker = mesh.server("b");
+        owner.jobBytes = JOB_BYTES;
+        List<String> jobs = owner.publish(5);
+        mesh.isolate(owner);
+        mesh.nodes.remove(owner);
+        MeshNode heir = mesh.server("c");
+        mesh.drain(taker);
+        mesh.nodes.add(owner);
+        owner.publish(5);
+
+        mesh.roomBytes = 0;
+        mesh.connect(owner);
+        mesh.pass(5 * SECOND);
+        assertThat(heir.node.open()).isZero();
+        if (areDone) {
+            assertThat(owner.work()).hasSize(10);
+        }
+        mesh.kill(owner);
+        mesh.pass(5 * SECOND);
+
+        assertThat(heir.work()).isEqualTo(areDone ? List.of() : jobs);
+    }
+
     /** The draining node is the standby of neither victim. Its own standby has room for its jobs, in the place of their replicas. */
     @ParameterizedTest(name = "node {0} is killed")
     @ValueSource(ints = {1, 2})

@@ -232,14 +232,8 @@ public final class KeyedJobs {
     }
 
     private void answerParcel(NodeId sender, KeyClaim claim, KeyNote.Builder answer, List<JobCopy> jobs) {
-        boolean isSingle = answer.getParcelTaken()
-                && !jobs.isEmpty()
-                && !peers.isDraining(sender)
-                && replication.node().isEmpty();
-        peers.send(sender, KeyHolders.note(claim, answer.setSingleCopy(isSingle)));
-        if (isSingle) {
-            replication.onCopiesLeft(sender, jobs);
-        }
+        answer.setSingleCopy(answer.getParcelTaken() && replication.leaveCopiesIfSingle(sender, jobs));
+        peers.send(sender, KeyHolders.note(claim, answer));
     }
 
     /** Jobs that would have one copy at their holder stay here: as jobs if they have two that way, and otherwise as its copies. */

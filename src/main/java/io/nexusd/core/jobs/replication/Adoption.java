@@ -482,7 +482,7 @@ public final class Adoption {
                 || (parcel.getToDisk()
                         && (!disk.isOn() || (needsRoomOnDisk && !hasRoomOnDisk(jobs)) || answers.areSaferAt(owner)))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield.and(other -> !parcel.getReplicated())))) {
-            answer(owner, parcel.getSerial(), false, 0);
+            answer(owner, parcel.getSerial(), Verdict.newBuilder());
             return;
         }
         List<JobCopy> taken = jobs.stream()
@@ -502,7 +502,7 @@ public final class Adoption {
         } else {
             adopt(taken, parcel.getMayRun(), null);
         }
-        confirm(owner, parcel.getSerial(), jobs, parcel.getUrgent());
+        confirm(owner, parcel, jobs);
     }
 
     /** Another member then stands by for none, and has room for one of them. */
@@ -612,24 +612,34 @@ public final class Adoption {
     /** A node of release 0.2 hands all its jobs to its standby. */
     public void onTakeOver(NodeId owner, long serial) {
         if (peers.isDraining(peers.self()) || !copies.isAt(owner, serial)) {
-            answer(owner, serial, false, 0);
+            answer(owner, serial, Verdict.newBuilder());
             return;
         }
         adopt(copies.take(owner), true, null);
-        confirm(owner, serial, List.of(), false);
+        confirm(owner, Handed.newBuilder().setSerial(serial).build(), List.of());
     }
 
-    private void confirm(NodeId owner, long serial, List<JobCopy> jobs, boolean isUrgent) {
+    private void confirm(NodeId owner, Handed parcel, List<JobCopy> jobs) {
+        long serial = parcel.getSerial();
+        // The sender of a surplus has no room for copies, and one of a lower rank keeps none.
+        boolean mayKeepCopies = !parcel.getSurplus() && !peers.placement().isBelow(owner);
         answers.whenKept(
                 owner,
                 jobs,
-                isUrgent,
-                isKept -> answer(owner, serial, isKept, store.spilled() == 0 ? 0 : spilledBytes));
+                parcel.getUrgent(),
+                isKept -> answer(
+                        owner,
+                        serial,
+                        Verdict.newBuilder()
+                                .setAccepted(isKept)
+                                .setOwnedBytes(store.spilled() == 0 ? 0 : spilledBytes)
+                                .setSingleCopy(
+                                        isKept && mayKeepCopies && replication.leaveCopiesIfSingle(owner, jobs))));
     }
 
-    private void answer(NodeId owner, long serial, boolean isTaken, long bytesOnDisk) {
-        Verdict.Builder verdict = Verdict.newBuilder().setSerial(serial).setAccepted(isTaken);
-        peers.send(owner, Note.newBuilder().setTookOver(verdict.setOwnedBytes(store.bytes() + bytesOnDisk)));
+    private void answer(NodeId owner, long serial, Verdict.Builder verdict) {
+        verdict.setSerial(serial).setOwnedBytes(store.bytes() + verdict.getOwnedBytes());
+        peers.send(owner, Note.newBuilder().setTookOver(verdict));
     }
 
     /**

@@ -267,8 +267,17 @@ public final class Replication implements Replicator, Standby.Source {
         standby.retry();
     }
 
+    /** Returns whether the running sender of jobs is to keep them as copies, because this node has no standby. */
+    public boolean leaveCopiesIfSingle(NodeId sender, List<JobCopy> jobs) {
+        boolean isSingle = !jobs.isEmpty() && !peers.isDraining(sender) && !standby.exists();
+        if (isSingle) {
+            onCopiesLeft(sender, jobs);
+        }
+        return isSingle;
+    }
+
     /** Counts the sender of jobs as a former standby, since it keeps them as copies. */
-    public void onCopiesLeft(NodeId member, List<JobCopy> jobs) {
+    void onCopiesLeft(NodeId member, List<JobCopy> jobs) {
         standby.onStaleReplica(member);
         for (JobCopy copy : jobs) {
             Job job = store.get().get(copy.id());

@@ -46,6 +46,9 @@ final class StandbyCopies {
 
         private IdTable ids = new IdTable();
 
+        /** Those of jobs that this node has handed to the owner. They are not the beginning of a snapshot, and serve until one has ended. */
+        private final Set<JobId> handed = new HashSet<>();
+
         /** Whether it has sent an id or an ordered job. */
         private boolean hasKeys;
 
@@ -63,6 +66,17 @@ final class StandbyCopies {
 
         /** Those of the owner whose jobs are among the copies. */
         private Map<String, Long> takeovers = Map.of();
+
+        /** Copies are about to be removed that the owner has sent. */
+        void endSequence() {
+            serial = -1;
+            twins.onEvicted();
+            setTakeovers(Map.of());
+            storedThrough = 0;
+            if (stored != null) {
+                stored.setThrough(0, hasKeys);
+            }
+        }
 
         void setTakeovers(Map<String, Long> throughByOwner) {
             takeovers = throughByOwner;
@@ -151,6 +165,7 @@ final class StandbyCopies {
         JobCodec.decodeIds(note.getReplacedList()).forEach(old -> remove(kept, old));
         if (note.getComplete()) {
             kept.wasComplete = true;
+            kept.handed.clear();
             removeUnconfirmed(kept);
         }
         if (kept.stored != null) {
@@ -180,7 +195,9 @@ final class StandbyCopies {
     /** Keeps copies of jobs that this node has handed to their owner. */
     void keep(NodeId owner, List<JobCopy> jobs) {
         for (JobCopy job : jobs) {
-            put(byOwner.computeIfAbsent(owner, node -> new Kept()), job);
+            Kept kept = byOwner.computeIfAbsent(owner, node -> new Kept());
+            put(kept, job);
+            kept.handed.add(job.id());
         }
     }
 
@@ -208,6 +225,9 @@ final class StandbyCopies {
     private void remove(Kept kept, JobId job) {
         uncount(kept.jobs.remove(job));
         kept.twins.onCopyRemoved(job);
+        if (!kept.handed.isEmpty()) {
+            kept.handed.remove(job);
+        }
         if (kept.stored != null) {
             kept.stored.remove(job);
         }
@@ -216,13 +236,7 @@ final class StandbyCopies {
     /** Removes the latest copies of an owner, and at last its ids, until all fit into {@code maxBytes}. It has to begin with a snapshot again. */
     void evict(NodeId owner, long maxBytes) {
         Kept kept = byOwner.get(owner);
-        kept.serial = -1;
-        kept.twins.onEvicted();
-        kept.setTakeovers(Map.of());
-        kept.storedThrough = 0;
-        if (kept.stored != null) {
-            kept.stored.setThrough(0, kept.hasKeys);
-        }
+        kept.endSequence();
         Deque<JobId> jobs = new ArrayDeque<>(kept.jobs.keySet());
         while (bytes() > maxBytes && !jobs.isEmpty()) {
             remove(kept, jobs.removeLast());
@@ -230,6 +244,24 @@ final class StandbyCopies {
         if (bytes() > maxBytes) {
             take(owner);
         }
+    }
+
+    /** Whether copies of an owner are from a snapshot that has never ended. */
+    boolean hasPartialSnapshot(NodeId owner) {
+        Kept kept = byOwner.get(owner);
+        return kept != null && !kept.wasComplete && kept.jobs.size() > kept.handed.size();
+    }
+
+    void removePartialSnapshot(NodeId owner) {
+        Kept kept = byOwner.get(owner);
+        if (kept == null || kept.handed.isEmpty()) {
+            take(owner);
+            return;
+        }
+        kept.endSequence();
+        List.copyOf(kept.jobs.keySet()).stream()
+                .filter(job -> !kept.handed.contains(job))
+                .forEach(job -> remove(kept, job));
     }
 
     /** Whether all copies of an owner are written to the disk. */
@@ -309,7 +341,7 @@ final class StandbyCopies {
     long twinBytes() {
         long sum = 0;
         for (Kept kept : byOwner.values()) {
-            sum += kept.twins.bytes();
+            sum += kept.twins.bytes() + (long) HandedJobs.JOB_BYTES * kept.handed.size();
         }
         return sum;
     }
@@ -324,8 +356,8 @@ final class StandbyCopies {
             countIds();
         }
         if (!kept.unconfirmed.isEmpty()) {
-            kept.unconfirmed.forEach(id -> remove(kept, id));
-            kept.unconfirmed.clear();
+            kept.unconfirmed.stream().filter(id -> !kept.handed.contains(id)).forEach(id -> remove(kept, id));
+            kept.unconfirmed.retainAll(kept.handed);
         }
     }
 

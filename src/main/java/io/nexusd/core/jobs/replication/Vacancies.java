@@ -72,10 +72,7 @@ final class Vacancies {
      */
     void askToYield(NodeId waiting, Predicate<NodeId> mayYield) {
         for (NodeId owner : refusals.keySet()) {
-            if (!owner.equals(waiting)
-                    && copies.count(owner) > 0
-                    && !copies.wereComplete(owner)
-                    && mayYield.test(owner)) {
+            if (!owner.equals(waiting) && copies.hasPartialSnapshot(owner) && mayYield.test(owner)) {
                 waitingByOwner.put(owner, waiting);
             }
         }
@@ -89,7 +86,7 @@ final class Vacancies {
         }
         // If the other one does not come, the next tick offers the room to this owner again.
         onDeclined(owner);
-        copies.take(owner);
+        copies.removePartialSnapshot(owner);
         waitingByOwner.remove(waiting);
         offer(waiting, Verdict.Vacancy.FREED);
         return true;

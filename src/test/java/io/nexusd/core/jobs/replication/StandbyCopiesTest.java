@@ -175,4 +175,24 @@ class StandbyCopiesTest extends JobFixture {
         apply(note, other);
         assertThat(copies.take(OWNER)).map(JobCopy::id).containsExactly(other.id());
     }
+
+    @Test
+    void shouldKeepTheCopiesOfHandedJobsUntilASnapshotHasEnded() {
+        JobCopy handed = job();
+        copies.keep(OWNER, List.of(handed));
+        assertThat(copies.hasPartialSnapshot(OWNER)).isFalse();
+        apply(first(), one);
+        limit = 0;
+        assertThat(apply(next(), other)).isFalse();
+        assertThat(copies.hasPartialSnapshot(OWNER)).isTrue();
+
+        copies.removePartialSnapshot(OWNER);
+
+        assertThat(copies.count(OWNER)).isOne();
+        assertThat(copies.has(OWNER, handed.id())).isTrue();
+        assertThat(copies.expects(OWNER, Copy.newBuilder().setSerial(serial).build()))
+                .isFalse();
+        apply(first().setComplete(true));
+        assertThat(copies.count(OWNER)).isZero();
+    }
 }
