@@ -90,6 +90,9 @@ public final class Lanes {
     /** By origin, the highest number of the stored messages with which the subscription began. */
     private Map<String, Long> storedThrough = Map.of();
 
+    /** An origin whose log has probably ended with its process, so that no stored message waits for it. */
+    private String ended = "";
+
     private final Reader reader;
     private final Observer observer;
 
@@ -113,6 +116,10 @@ public final class Lanes {
     public void onStored(Envelope message) {
         storedThrough = storedThrough.isEmpty() ? new HashMap<>() : storedThrough;
         storedThrough.merge(message.source(), message.number(), Math::max);
+    }
+
+    public void markEnded(String origin) {
+        ended = origin;
     }
 
     public boolean hasStored() {
@@ -262,7 +269,8 @@ public final class Lanes {
     }
 
     private State withoutLog(Lane lane) {
-        boolean precedesStored = lane.through < storedThrough.getOrDefault(lane.origin, 0L);
+        boolean precedesStored =
+                lane.through < storedThrough.getOrDefault(lane.origin, 0L) && !lane.origin.equals(ended);
         return precedesStored && lane.askedNs - lane.awaySinceNs < NotePeers.PATIENCE_NS ? State.AWAITED : State.AWAY;
     }
 

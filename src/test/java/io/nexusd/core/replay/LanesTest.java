@@ -80,6 +80,14 @@ class LanesTest {
     }
 
     @Test
+    void shouldNotWaitForALogThatHasEnded() {
+        lanes.markEnded(live.get(2).source());
+        resumeWithStored();
+
+        assertThat(lanes.isActive()).isFalse();
+    }
+
+    @Test
     void shouldLetStoredMessagesPassALogThatStaysAway() {
         resumeWithStored();
         for (int second = 1; second < 5; second++) {

@@ -160,6 +160,10 @@ public final class CatchUp {
         journal.onContinued(position);
         state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
+        if (position.reported().containsKey(position.home())) {
+            // It is from the disk of that process.
+            lanes.markEnded(position.home());
+        }
         if (position.is(Position.Flag.MESHED)) {
             node = node.with(Position.Flag.MESHED);
         }
