@@ -252,11 +252,14 @@ final class Causes {
                 && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
     }
 
-    /** A partition has left a second copy of a session, which lacks what preceded the SUBACK or the end of a server, or has left the log since. */
+    /** A partition has left a second copy of a session, which lacks what preceded the SUBACK or the end of a server, or what the log has not yielded in time. */
     boolean explainMerge(Receiver device, Publication late, long arrivalNs) {
         return (late.sentNs < device.sinceNs
                         || arrivalNs - late.sentNs >= 2 * LINGER_NS
-                        || !servers.ended(late.sentNs, arrivalNs).isEmpty())
+                        || !servers.ended(late.sentNs, arrivalNs).isEmpty()
+                        || longSilences(device, late.origin).stream()
+                                .anyMatch(away ->
+                                        away.contains(late.answeredNs) && away.toNs() - late.answeredNs >= LINGER_NS))
                 && (sim.hasDisks() || sim.nodes().stream().anyMatch(SimNode::isSidecar))
                 && timeline.any(
                         span -> reach.isPartition(span)
