@@ -288,6 +288,8 @@ public final class Standby {
         } else {
             former.add(member);
             areFormerReleased = false;
+            // It has more than the beginning of a snapshot now.
+            longest = longest != null && longest.member().equals(member) ? null : longest;
             if (isSynced) {
                 releaseFormer();
             }
