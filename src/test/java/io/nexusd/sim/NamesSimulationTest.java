@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
@@ -20,6 +21,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -463,5 +465,32 @@ class NamesSimulationTest {
     /** The request of a new holder in the form that the Java client uses. */
     private static ResumeSubscribeRequest.Builder claim(SubscribeRequest.Builder options) {
         return ResumeSubscribeRequest.newBuilder().setSubscriptionId("billing").setOptions(options);
+    }
+
+    /** A client states a concurrency of 0 when its stream has ended, and may have resumed before that arrives. */
+    @ParameterizedTest(name = "with a name: {0}, resumed on node {1}")
+    @CsvSource({"true, 0", "true, 1", "false, 0", "false, 1"})
+    void shouldCloseOnlyTheStreamThatACallReportsOn(boolean isNamed, int node) {
+        Simulation sim = new Simulation(1, 2).up();
+        SubscribeRequest.Builder options = acknowledged().setDurable(isNamed ? "billing" : "");
+        GrpcClient client = client(sim, 0);
+        GrpcSubscription first = client.subscribe(options);
+        GrpcCall<AckResponse> reports = client.open("AcknowledgeStream", AckResponse.parser(), response -> {});
+        reports.send(List.of());
+        sim.run(ofSeconds(1));
+        GrpcSubscription resumed = client(sim, node).resume(first.resumption().setOptions(options));
+        AckRequest.Builder report = AckRequest.newBuilder().setSubscriptionId(resumed.id());
+
+        reports.send(List.of(report.clone().setConcurrency(0).build()));
+        sim.run(ofSeconds(1));
+        client.publish("t", "delivered");
+        long deliveryId = resumed.awaitMessages(1).messages().get(0).getDeliveryId();
+        for (AckRequest.Builder next : List.of(report.clone().addDeliveryIds(deliveryId), report.setConcurrency(0))) {
+            reports.send(List.of(next.build()));
+            sim.run(ofSeconds(1));
+        }
+        client.publish("t", "withheld");
+
+        assertGets(sim, resumed, List.of("delivered"));
     }
 }

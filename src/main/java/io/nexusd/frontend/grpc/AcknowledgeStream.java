@@ -56,7 +56,7 @@ final class AcknowledgeStream {
                     !waiting.isEmpty() && forwarded.size() < MAX_FORWARDED && bytes < MAX_FORWARDED_BYTES; ) {
                 AckRequest request = waiting.remove().parsed(AckRequest.parser());
                 if (forwarded.isEmpty() && calls.isLocal(caller, request.getSubscriptionId(), binding)) {
-                    append(marked(calls.acknowledgeHere(caller, request), request), responses);
+                    append(marked(calls.acknowledgeHere(caller, request, binding), request), responses);
                 } else {
                     forwarded.add(
                             calls.acknowledge(caller, request, binding).map(response -> marked(response, request)));

@@ -55,7 +55,16 @@ final class NamedCalls {
     static final class Binding {
         private String id = "";
         private boolean isHere;
+
+        /** When the call began, or last reported a known delivery. That covers a call whose first report is the 0, and a resume on the same node. */
+        private long currentNs = System.nanoTime();
+
         private Optional<NodeId> node = Optional.empty();
+
+        private AckResponse note(AckResponse response) {
+            currentNs = response.getAccepted() > 0 ? System.nanoTime() : currentNs;
+            return response;
+        }
 
         private void select(String wanted) {
             if (!id.equals(wanted)) {
@@ -80,19 +89,19 @@ final class NamedCalls {
     Future<AckResponse> acknowledge(Caller caller, AckRequest request, Binding binding) {
         String id = request.getSubscriptionId();
         if (isLocal(caller, id, binding)) {
-            return attempt(() -> acknowledgeHere(caller, request));
+            return attempt(() -> acknowledgeHere(caller, request, binding));
         }
         Optional<NodeId> bound = binding.node;
-        return forward(
-                        caller,
-                        id,
-                        Method.ACKNOWLEDGE,
-                        request.toBuilder().clearSubscriptionId().build(),
-                        bound)
+        Call.Builder call = call(
+                caller,
+                id,
+                Method.ACKNOWLEDGE,
+                request.toBuilder().clearSubscriptionId().build());
+        return forward(call.setAgeNs(System.nanoTime() - binding.currentNs), bound)
                 .compose(forwarded -> attempt(() -> {
                     CallOutcome outcome = forwarded.outcome();
                     if (bound.isEmpty() && isForHere(caller, id, outcome)) {
-                        return acknowledgeHere(caller, request);
+                        return acknowledgeHere(caller, request, binding);
                     }
                     if (outcome.getPresence() == Presence.ABSENT_VALUE && outcome.getStatus() == 0) {
                         throw new GrpcStatusException(
@@ -101,7 +110,7 @@ final class NamedCalls {
                     if (binding.id.equals(id)) {
                         binding.node = forwarded.node();
                     }
-                    return response(outcome, AckResponse.parser());
+                    return binding.note(response(outcome, AckResponse.parser()));
                 }));
     }
 
@@ -131,10 +140,19 @@ final class NamedCalls {
         return Optional.of(forward(caller, request.id(), Method.RELEASE, options));
     }
 
-    AckResponse acknowledgeHere(Caller caller, AckRequest request) {
+    AckResponse acknowledgeHere(Caller caller, AckRequest request, Binding binding) {
+        return binding.note(acknowledgeHere(caller, request, binding.currentNs));
+    }
+
+    private AckResponse acknowledgeHere(Caller caller, AckRequest request, long currentNs) {
+        boolean closesEarlierStream = request.hasConcurrency()
+                && request.getConcurrency() == 0
+                && keys.wasResumedAfter(caller, request.getSubscriptionId(), currentNs);
+        AckRequest current =
+                closesEarlierStream ? request.toBuilder().clearConcurrency().build() : request;
         try {
             Acknowledgement.Outcome outcome =
-                    sessions.acknowledge(caller, SubscriptionRequests.acknowledgement(request));
+                    sessions.acknowledge(caller, SubscriptionRequests.acknowledgement(current));
             return AckResponse.newBuilder()
                     .setAccepted(outcome.accepted())
                     .setUnknown(outcome.unknown())
@@ -165,20 +183,21 @@ final class NamedCalls {
     }
 
     private Future<CallOutcome> forward(Caller caller, String id, Method method, Message request) {
-        return forward(caller, id, method, request, Optional.empty()).map(Calls.Forwarded::outcome);
+        return forward(call(caller, id, method, request), Optional.empty()).map(Calls.Forwarded::outcome);
     }
 
-    private Future<Calls.Forwarded> forward(
-            Caller caller, String id, Method method, Message request, Optional<NodeId> node) {
+    private Future<Calls.Forwarded> forward(Call.Builder call, Optional<NodeId> node) {
+        return bus.request(Calls.FORWARD, new Calls.Forward(call.build(), node))
+                .otherwise(new Calls.Forwarded(CallOutcome.getDefaultInstance(), Optional.empty()));
+    }
+
+    private Call.Builder call(Caller caller, String id, Method method, Message request) {
         boolean isKeptHere = keys.presence(caller, id) == Presence.KEPT;
-        Call call = Call.newBuilder()
+        return Call.newBuilder()
                 .setKey(SessionKeys.of(caller, id))
                 .setMethod(method.getNumber())
                 .setRequest(request.toByteString())
-                .setNeedsStream(isKeptHere)
-                .build();
-        return bus.request(Calls.FORWARD, new Calls.Forward(call, node))
-                .otherwise(new Calls.Forwarded(CallOutcome.getDefaultInstance(), Optional.empty()));
+                .setNeedsStream(isKeptHere);
     }
 
     /** No other node has taken the call. If one was silent, only a subscription on this node settles it. */
@@ -217,7 +236,8 @@ final class NamedCalls {
                 AckRequest.Builder request = parsed(call.getRequest(), AckRequest.parser()).toBuilder();
                 yield acknowledgeHere(
                                 name.caller(),
-                                request.setSubscriptionId(name.id()).build())
+                                request.setSubscriptionId(name.id()).build(),
+                                System.nanoTime() - call.getAgeNs())
                         .toByteString();
             }
             case UNSUBSCRIBE -> {

@@ -207,6 +207,7 @@ public final class HeldSubscription {
     /** Sets the application and the id by which it acknowledges. Calls with the earlier id no longer reach the subscription. */
     void assignTo(Caller caller, String id) {
         session.setCaller(caller);
+        session.onResumed(System.nanoTime());
         registry.rename(session, id);
         registry.onStateChanged(session);
     }

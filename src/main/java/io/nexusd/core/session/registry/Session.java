@@ -24,6 +24,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.telemetry.Meters;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The state of one subscription's stream: attached, resuming, streaming, paused or lingering. While it has a sink, its {@link Mailbox} is
@@ -39,6 +40,7 @@ public final class Session {
     private final Meters meters;
     private final long createdMs = System.currentTimeMillis();
     private SessionState state = new SessionState.Inactive();
+    private OptionalLong resumedNs = OptionalLong.empty();
     private boolean awaitsFlush;
     private boolean isIdle;
     private Runnable onBusy = () -> {};
@@ -101,8 +103,18 @@ public final class Session {
     public List<Redelivery> resume(SubscriberSink sink, Caller resuming, long nowNs) {
         MissedMessages missed = missedSoFar();
         subscriber.setCaller(resuming);
+        onResumed(nowNs);
         enter(new SessionState.Resuming(sink, missed), nowNs);
         return mailbox.restart(missed, Meters.Dropped.DISCONNECTED, nowNs);
+    }
+
+    /** A stream has taken the place of an earlier one, on this node or another. */
+    public void onResumed(long nowNs) {
+        resumedNs = OptionalLong.of(nowNs);
+    }
+
+    boolean wasResumedAfter(long atNs) {
+        return resumedNs.isPresent() && resumedNs.getAsLong() - atNs > 0;
     }
 
     private void enter(SessionState.Attached attached, long nowNs) {

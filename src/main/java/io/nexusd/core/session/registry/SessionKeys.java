@@ -57,6 +57,11 @@ public final class SessionKeys {
         return session.isAway() ? Presence.KEPT : Presence.STREAMING;
     }
 
+    public boolean wasResumedAfter(Caller caller, String id, long atNs) {
+        Session session = registry.get(caller, id);
+        return session != null && session.wasResumedAfter(atNs);
+    }
+
     /** Returns the subscription of a key, which may have ended since. */
     public Optional<Name> find(String key) {
         return Optional.ofNullable(found.computeIfAbsent(key, this::search));
