@@ -409,6 +409,16 @@ class ReplicationTest extends JobFixture {
         assertThat(sentTo(peer)).noneMatch(Note::getDiscard);
     }
 
+    @Test
+    void shouldKeepTheShorterPartAtAMemberThatHasHandedJobsOverSince() {
+        add(job());
+        declineKeeping(peer, 3);
+        assertThat(replication.leaveCopiesIfSingle(peer, List.of(job()))).isTrue();
+        declineKeeping(server("b"), 5);
+
+        assertThat(sentTo(peer)).noneMatch(Note::getDiscard);
+    }
+
     private void declineKeeping(NodeId member, int jobs) {
         replication.onVerdict(
                 member,
