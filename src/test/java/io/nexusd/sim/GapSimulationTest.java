@@ -325,6 +325,22 @@ class GapSimulationTest {
     }
 
     @Test
+    void shouldReportNoGapForAForgottenNodeWhoseKillAFrozenMemberHasMissed() {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("m", 2);
+        Daemon killed = sim.node(0).daemon();
+        Fault pause = sim.node(1).pause();
+        sim.run(ofSeconds(1));
+        sim.node(0).kill();
+        sim.run(ofSeconds(8));
+        sim.node(0).start();
+        pause.last(ofMinutes(15));
+        sim.check();
+
+        assertThat(subscriber.reported).noneMatch(gap -> killed.hasId(gap.source()));
+    }
+
+    @Test
     void shouldReportAGapWhileTwoServersReachOnlyAThird() {
         Simulation sim = new Simulation(1, 3);
         sim.cut(sim.select(1), sim.select(2));

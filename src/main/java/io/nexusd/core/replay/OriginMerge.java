@@ -81,7 +81,8 @@ final class OriginMerge {
             isInterrupted |= origins.hold(origin, from);
         } else if (isNew) {
             origin.isOlder = fact.getOlder();
-            origin.isSilent = fact.getSilent();
+            // This node may have heard it to its end long ago, while the sender was frozen.
+            origin.isSilent = fact.getSilent() && !origin.isRefused;
             origin.isGivenUp = fact.getWhereabouts() == Whereabouts.LOST;
             origin.lostAt = fact.getLostAt() > 0 ? fact.getLostAt() : clock.next();
             origin.endedNs = endedNs;

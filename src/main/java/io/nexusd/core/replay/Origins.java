@@ -34,7 +34,7 @@ final class Origins {
     private static final int MAX_FORGOTTEN = 1024;
     private static final long CHECK_INTERVAL_NS = 1_000_000_000L;
 
-    private record Absence(long received, long since) {}
+    private record Absence(long received, long since, boolean isHeardToItsEnd) {}
 
     private final NotePeers peers;
     private final MeshClock clock;
@@ -109,6 +109,7 @@ final class Origins {
             if (absence != null) {
                 origin.received = absence.received();
                 origin.absentSince = absence.since();
+                origin.isRefused = absence.isHeardToItsEnd();
             }
             return origin;
         });
@@ -356,13 +357,7 @@ final class Origins {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
             if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
-                origins.remove(origin.id);
-                if (origin.sealedAt > 0) {
-                    drained.add(origin.id);
-                } else if (!origin.topics.isEmpty()) {
-                    forgotten.put(origin.id, new Absence(origin.received, origin.absentSince));
-                }
-                onForgotten(origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
+                forget(origin);
             } else if (origin.holders.isEmpty()) {
                 if (!origin.isGivenUp && unchangedNs > limits.lingerNs() && !isExpected(origin)) {
                     giveUp(origin);
@@ -376,6 +371,17 @@ final class Origins {
             }
         }
         tickedNs = nowNs;
+    }
+
+    private void forget(Origin origin) {
+        origins.remove(origin.id);
+        boolean isHeardToItsEnd = origin.isRefused && !origin.isSilent;
+        if (origin.sealedAt > 0) {
+            drained.add(origin.id);
+        } else if (!origin.topics.isEmpty() || isHeardToItsEnd) {
+            forgotten.put(origin.id, new Absence(origin.received, origin.absentSince, isHeardToItsEnd));
+        }
+        onForgotten(origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
     }
 
     /** Whether a link that seems open may have closed while this node was frozen, and other neighbours can tell better. */
