@@ -35,7 +35,6 @@ final class UnheardOrigins {
     boolean merge(Origin origin, Fact fact, long statedAt) {
         long known = origin.unheardUntil;
         origin.unheardUntil = Math.max(known, fact.getUnheardUntil());
-
         boolean isFirst = origin.topics.isEmpty()
                 && fact.getFirstAt() > 0
                 && fact.getEndedAgoMs() < OriginMerge.MAX_RELAYED_AGE_MS;

@@ -482,7 +482,7 @@ public final class Adoption {
                 || (parcel.getToDisk()
                         && (!disk.isOn() || (needsRoomOnDisk && !hasRoomOnDisk(jobs)) || answers.areSaferAt(owner)))
                 || !(spills || makeRoom(bytes, roomBytes, mayYield.and(other -> !parcel.getReplicated())))) {
-            answer(owner, parcel.getSerial(), Verdict.newBuilder());
+            refuse(owner, parcel.getSerial());
             return;
         }
         List<JobCopy> taken = jobs.stream()
@@ -612,7 +612,7 @@ public final class Adoption {
     /** A node of release 0.2 hands all its jobs to its standby. */
     public void onTakeOver(NodeId owner, long serial) {
         if (peers.isDraining(peers.self()) || !copies.isAt(owner, serial)) {
-            answer(owner, serial, Verdict.newBuilder());
+            refuse(owner, serial);
             return;
         }
         adopt(copies.take(owner), true, null);
@@ -623,22 +623,18 @@ public final class Adoption {
         long serial = parcel.getSerial();
         // The sender of a surplus has no room for copies, and one of a lower rank keeps none.
         boolean mayKeepCopies = !parcel.getSurplus() && !peers.placement().isBelow(owner);
-        answers.whenKept(
-                owner,
-                jobs,
-                parcel.getUrgent(),
-                isKept -> answer(
-                        owner,
-                        serial,
-                        Verdict.newBuilder()
-                                .setAccepted(isKept)
-                                .setOwnedBytes(store.spilled() == 0 ? 0 : spilledBytes)
-                                .setSingleCopy(
-                                        isKept && mayKeepCopies && replication.leaveCopiesIfSingle(owner, jobs))));
+        answers.whenKept(owner, jobs, parcel.getUrgent(), isKept -> {
+            Verdict.Builder verdict = Verdict.newBuilder()
+                    .setSerial(serial)
+                    .setAccepted(isKept)
+                    .setOwnedBytes(store.bytes() + (store.spilled() == 0 ? 0 : spilledBytes))
+                    .setSingleCopy(isKept && mayKeepCopies && replication.leaveCopiesIfSingle(owner, jobs));
+            peers.send(owner, Note.newBuilder().setTookOver(verdict));
+        });
     }
 
-    private void answer(NodeId owner, long serial, Verdict.Builder verdict) {
-        verdict.setSerial(serial).setOwnedBytes(store.bytes() + verdict.getOwnedBytes());
+    private void refuse(NodeId owner, long serial) {
+        Verdict.Builder verdict = Verdict.newBuilder().setSerial(serial).setOwnedBytes(store.bytes());
         peers.send(owner, Note.newBuilder().setTookOver(verdict));
     }
 
