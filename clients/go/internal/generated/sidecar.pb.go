@@ -1753,7 +1753,7 @@ type AckRequest struct {
 	// The new limit of the extended deliveries, from now; 0: ack_timeout_ms.
 	ExtensionMs int64 `protobuf:"varint,8,opt,name=extension_ms,json=extensionMs,proto3" json:"extension_ms,omitempty"`
 	// Changes the concurrency of this stream. 0: no further delivery, as for an application that is closing.
-	// A resumed stream takes 0 from an AcknowledgeStream that was open before it only if that has reported one of its deliveries.
+	// A resumed or durable stream takes 0 from an AcknowledgeStream that was open before it only if that has reported one of its deliveries.
 	Concurrency *int32 `protobuf:"varint,9,opt,name=concurrency,proto3,oneof" json:"concurrency,omitempty"`
 	// The number of deliveries that the application takes beyond its concurrency. Each stream begins with 0.
 	Prefetch *int32 `protobuf:"varint,10,opt,name=prefetch,proto3,oneof" json:"prefetch,omitempty"`

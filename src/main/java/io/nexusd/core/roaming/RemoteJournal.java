@@ -70,8 +70,11 @@ final class RemoteJournal implements Standby.Source {
     }
 
     private void noteDepartures(List<Range> deletes) {
+        if (!wasStored()) {
+            return;
+        }
         for (Range range : deletes) {
-            if (wasStored() && range.from() == SessionRowCodec.HEAD && !image.hasSession(range.key())) {
+            if (range.from() == SessionRowCodec.HEAD && !image.hasSession(range.key())) {
                 departed.add(range.key().hashCode());
             }
         }
