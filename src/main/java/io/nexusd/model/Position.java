@@ -42,7 +42,9 @@ public record Position(
         /** Messages before the position may be missing. */
         INEXACT(2),
         /** The subscription has not received all of its retained messages. */
-        LACKS_RETAINED(4);
+        LACKS_RETAINED(4),
+        /** The messages that a session holds after the position may follow others that only a log has. */
+        INCOMPLETE(8);
 
         private final int bit;
 

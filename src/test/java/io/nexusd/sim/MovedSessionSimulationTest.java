@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.sim.load.Simulated;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Simulated
@@ -31,6 +32,41 @@ class MovedSessionSimulationTest {
         sim.run(ofMillis(100));
 
         assertThat(device.received).hasSize(3);
+    }
+
+    @ParameterizedTest(name = "for {0} s, its node is killed: {1}")
+    @CsvSource({"3, false", "24, false", "24, true"})
+    void shouldKeepTheOrderOfStoredMessagesWhileTheLogWithAnEarlierOneIsAway(int seconds, boolean isKilled) {
+        Simulation sim = new Simulation(1, 3)
+                .set("mqtt.port", 1883)
+                .set("data.dir", "data")
+                .up();
+        MqttSubscriber device = new MqttSubscriber(sim, "m", sim.select(0, 1));
+        sim.await("its session", device::isSubscribed);
+        sim.run(ofSeconds(1));
+        sim.cut(sim.select(0), sim.select(2));
+        sim.run(ofSeconds(10));
+        Publisher publisher = sim.publisher(2).every(ofMillis(100), "m");
+        sim.run(ofMillis(200));
+        sim.heal();
+        sim.slow(sim.select(0), sim.select(2), ofMillis(200));
+        sim.awaitClosely("a later message", () -> sim.node(0).metric("nexusd_messages_targets_total") > 0);
+        publisher.stop();
+        assertThat(device.received).isEmpty();
+
+        sim.isolate(2);
+        if (isKilled) {
+            sim.run(ofMillis(50));
+            sim.node(0).kill().start();
+        } else {
+            device.move();
+        }
+        sim.run(ofSeconds(seconds));
+        sim.heal();
+
+        sim.checkNothingLost();
+        assertThat(device.machines).contains(sim.node(1).ip());
+        assertThat(device.messages()).isEqualTo(publisher.confirmed());
     }
 
     @Test

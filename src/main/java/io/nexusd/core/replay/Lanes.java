@@ -2,7 +2,6 @@ package io.nexusd.core.replay;
 
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Progress;
-import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.Envelope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,8 +20,11 @@ import java.util.function.Consumer;
  */
 public final class Lanes {
     private static final long RETRY_NS = 250_000_000L;
-    /** An entry of a map, with an id and a number. */
-    private static final int ORIGIN_BYTES = 144;
+    /** An entry of a map, with an id and its {@link Stored}. */
+    private static final int ORIGIN_BYTES = 168;
+
+    /** The longest interruption across which the order of messages is promised. */
+    private static final long ORDER_NS = 30_000_000_000L;
 
     private enum State {
         /** Newer messages of all origins wait for this lane. */
@@ -40,6 +42,15 @@ public final class Lanes {
 
         boolean isOutOfReach() {
             return this == AWAITED || this == AWAY;
+        }
+    }
+
+    /** The highest number of the stored messages of an origin, and whether they wait for its log. */
+    private record Stored(long through, boolean awaitsLog) {
+        static final Stored NONE = new Stored(0, false);
+
+        Stored and(Stored other) {
+            return new Stored(Math.max(through, other.through), awaitsLog || other.awaitsLog);
         }
     }
 
@@ -87,11 +98,8 @@ public final class Lanes {
     }
 
     private final Map<String, Lane> lanes = new LinkedHashMap<>();
-    /** By origin, the highest number of the stored messages with which the subscription began. */
-    private Map<String, Long> storedThrough = Map.of();
-
-    /** An origin whose log has probably ended with its process, so that no stored message waits for it. */
-    private String ended = "";
+    /** The stored messages with which the subscription began, by origin. */
+    private Map<String, Stored> stored = Map.of();
 
     private final Reader reader;
     private final Observer observer;
@@ -112,23 +120,24 @@ public final class Lanes {
         }
     }
 
-    /** Notes a stored message that follows the position. It is delivered even if its log never returns. */
-    public void onStored(Envelope message) {
-        storedThrough = storedThrough.isEmpty() ? new HashMap<>() : storedThrough;
-        storedThrough.merge(message.source(), message.number(), Math::max);
-    }
-
-    public void markEnded(String origin) {
-        ended = origin;
+    /**
+     * Notes a stored message that follows the position. It is delivered even if its log never returns.
+     *
+     * @param awaitsLog whether that log may have earlier messages that were not stored
+     */
+    public void onStored(Envelope message, boolean awaitsLog) {
+        stored = stored.isEmpty() ? new HashMap<>() : stored;
+        stored.merge(message.source(), new Stored(message.number(), awaitsLog), Stored::and);
     }
 
     public boolean hasStored() {
-        return !storedThrough.isEmpty();
+        return !stored.isEmpty();
     }
 
     /** Whether a message is no newer than the stored ones of its origin. */
     public boolean isAmongStored(Envelope message) {
-        return message.number() <= storedThrough.getOrDefault(message.source(), 0L);
+        return message.number()
+                <= stored.getOrDefault(message.source(), Stored.NONE).through();
     }
 
     public void markStranger(String origin) {
@@ -171,7 +180,7 @@ public final class Lanes {
 
     /** The memory that remains when no lane is open. */
     public long idleBytes() {
-        return (long) ORIGIN_BYTES * storedThrough.size();
+        return (long) ORIGIN_BYTES * stored.size();
     }
 
     /** That, and the memory of the messages that are not released yet. */
@@ -191,6 +200,12 @@ public final class Lanes {
     public boolean mayFind(String origin) {
         Lane lane = lanes.get(origin);
         return lane != null && !(lane.state == State.CAUGHT_UP && lane.through == lane.start);
+    }
+
+    /** Whether a log may have messages that are not released yet. */
+    public boolean hasUnread() {
+        return !lanes.isEmpty()
+                && lanes.values().stream().anyMatch(lane -> lane.state != State.CAUGHT_UP || !lane.page.isEmpty());
     }
 
     /** Whether live messages have to wait. */
@@ -269,9 +284,15 @@ public final class Lanes {
     }
 
     private State withoutLog(Lane lane) {
-        boolean precedesStored =
-                lane.through < storedThrough.getOrDefault(lane.origin, 0L) && !lane.origin.equals(ended);
-        return precedesStored && lane.askedNs - lane.awaySinceNs < NotePeers.PATIENCE_NS ? State.AWAITED : State.AWAY;
+        Stored later = stored.getOrDefault(lane.origin, Stored.NONE);
+        if (!later.awaitsLog() || lane.through >= later.through()) {
+            return State.AWAY;
+        }
+        if (lane.askedNs - lane.awaySinceNs < ORDER_NS) {
+            return State.AWAITED;
+        }
+        stored.put(lane.origin, new Stored(later.through(), false));
+        return State.AWAY;
     }
 
     /** The number up to which no lane lacks a message; the largest one when all have caught up. */

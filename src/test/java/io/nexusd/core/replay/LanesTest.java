@@ -63,15 +63,15 @@ class LanesTest {
     }
 
     /** Opens the lane again from its start, for a session that has stored the last of the messages. */
-    private void resumeWithStored() {
+    private void resumeWithStored(boolean awaitsLog) {
         lanes.restart();
-        lanes.onStored(live.get(2));
+        lanes.onStored(live.get(2), awaitsLog);
         answer(Found.nothing(Progress.AWAY, 0));
     }
 
     @Test
     void shouldHoldStoredMessagesUntilALogThatWasBrieflyAwayIsRead() {
-        resumeWithStored();
+        resumeWithStored(true);
         assertThat(lanes.isActive()).isTrue();
         assertThat(lanes.frontier()).isZero();
 
@@ -80,37 +80,40 @@ class LanesTest {
     }
 
     @Test
-    void shouldNotWaitForALogThatHasEnded() {
-        lanes.markEnded(live.get(2).source());
-        resumeWithStored();
+    void shouldNotWaitForALogWhoseMessagesWereAllStored() {
+        resumeWithStored(false);
 
         assertThat(lanes.isActive()).isFalse();
     }
 
     @Test
     void shouldLetStoredMessagesPassALogThatStaysAway() {
-        resumeWithStored();
-        for (int second = 1; second < 5; second++) {
+        resumeWithStored(true);
+        for (int second = 1; second < 30; second++) {
             answer(Found.nothing(Progress.AWAY, 0));
         }
         assertThat(lanes.isActive()).isTrue();
 
         answer(Found.nothing(Progress.AWAY, 0));
         assertThat(lanes.isActive()).isFalse();
+
+        lanes.open(live.get(2).source(), 0);
+        answer(Found.nothing(Progress.AWAY, 0));
+        assertThat(lanes.isActive()).as("after a further interruption").isFalse();
     }
 
     @Test
     void shouldCountTheMemoryOfEachOriginOfStoredMessages() {
         lanes.clear();
-        lanes.onStored(live.get(1));
+        lanes.onStored(live.get(1), true);
         long bytes = lanes.bytes();
-        lanes.onStored(live.get(2));
+        lanes.onStored(live.get(2), true);
         assertThat(lanes.bytes()).isEqualTo(bytes).isPositive();
     }
 
     @Test
     void shouldNotWaitForAnOriginWithoutStoredMessages() {
-        lanes.onStored(live.get(2));
+        lanes.onStored(live.get(2), true);
         lanes.clear();
         lanes.open("other", 0);
         answer(Found.nothing(Progress.AWAY, 0));

@@ -264,7 +264,8 @@ public final class HeldSubscription {
                 .position()
                 .filter(own -> !isResuming())
                 .map(own -> own.limitedTo(Position.MAX_ORIGINS))
-                .or(() -> broughtPosition);
+                .or(() -> broughtPosition)
+                .map(at -> isResuming() || session.mailbox().isIncomplete() ? at.with(Position.Flag.INCOMPLETE) : at);
     }
 
     /** Stores the messages that the sink does not {@link SubscriberSink#mayDiscard}, beginning with these. */
@@ -317,7 +318,7 @@ public final class HeldSubscription {
             boolean isAhead = isAhead(message);
             excess -= isAhead ? 1 : 0;
             if (isAhead && excess < 0 && i >= lastPassed) {
-                mailbox.addAhead(mailbox.journal().share(message), nowNs);
+                mailbox.addAhead(mailbox.journal().share(message), broughtPosition.orElseThrow(), nowNs);
             } else {
                 first.accept(message);
             }

@@ -206,7 +206,8 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         gaps(standby)
                 .filter(gap -> !loaded.reported().containsKey(gap.origin()))
                 .forEach(sink::addGap);
-        Position position = NameStates.position(standby).orElseThrow().joined(loaded);
+        Position position =
+                NameStates.position(standby).orElseThrow().joined(loaded).with(Position.Flag.INCOMPLETE);
         open(subscription.caller(), subscription.options(), new Remainder(messages, Optional.of(position)));
     }
 

@@ -153,7 +153,7 @@ public final class Mailbox {
     /** Adds a message of another copy of the session. It waits for the earlier ones of a log that is being read. */
     public void addMerged(QueuedMessage message) {
         if (catchUp.willMerge(message.envelope()) && queue.offerIfRoom(message)) {
-            catchUp.onStored(message.envelope());
+            catchUp.onStored(message.envelope(), true);
             meters.targets(1);
         } else {
             addEarly(message);
@@ -182,9 +182,9 @@ public final class Mailbox {
         return first;
     }
 
-    /** Adds a message that follows the position, so that it is merged with those from the logs. */
-    public void addAhead(QueuedMessage message, long nowNs) {
-        catchUp.onStored(message.envelope());
+    /** Adds a message that follows a position, so that it is merged with those from the logs. */
+    public void addAhead(QueuedMessage message, Position position, long nowNs) {
+        catchUp.onStored(message.envelope(), position.is(Position.Flag.INCOMPLETE));
         meters.targets(1);
         queue.offer(message, Settings.BackpressurePolicy.DROP_OLDEST, 0, null, nowNs);
     }
@@ -192,6 +192,11 @@ public final class Mailbox {
     /** Whether logs may have messages that the subscription lacks. */
     public boolean isBehind() {
         return catchUp.isBehind();
+    }
+
+    /** See {@link CatchUp#isIncomplete}. */
+    public boolean isIncomplete() {
+        return catchUp.isIncomplete();
     }
 
     // Live messages and their producers

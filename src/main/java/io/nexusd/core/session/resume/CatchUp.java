@@ -160,10 +160,7 @@ public final class CatchUp {
         journal.onContinued(position);
         state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
-        if (position.reported().containsKey(position.home())) {
-            // It is from the disk of that process.
-            lanes.markEnded(position.home());
-        }
+
         if (position.is(Position.Flag.MESHED)) {
             node = node.with(Position.Flag.MESHED);
         }
@@ -219,6 +216,7 @@ public final class CatchUp {
                 ? mayBePassedOver && TopicCover.overlaps(event.topics(), options.filters())
                 : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
             lanes.open(event.origin(), cursor.from(event));
+            journal.onInterrupted();
             if (TopicCover.overlaps(event.topics(), options.filters())) {
                 event.unheard().ifPresent(this::onUnheard);
             }
@@ -533,8 +531,8 @@ public final class CatchUp {
     }
 
     /** A message that was stored before the subscription began here is added to its queue. */
-    public void onStored(Envelope message) {
-        lanes.onStored(message);
+    public void onStored(Envelope message, boolean awaitsLog) {
+        lanes.onStored(message, awaitsLog);
     }
 
     public boolean hasBroughtStored() {
@@ -608,6 +606,7 @@ public final class CatchUp {
             return false;
         }
         lanes.open(envelope.source(), envelope.number() - 1);
+        journal.onInterrupted();
         return supersede(message);
     }
 
@@ -701,6 +700,11 @@ public final class CatchUp {
     /** Whether logs may have messages that the subscription lacks. */
     public boolean isBehind() {
         return isStopped || state != State.LIVE || !lanes.isEmpty() || !ready.isEmpty();
+    }
+
+    /** Whether logs may have messages that precede those in the queue. */
+    public boolean isIncomplete() {
+        return state.lacksSurvey() || lanes.hasUnread();
     }
 
     boolean isInterrupted() {

@@ -290,6 +290,11 @@ public final class Journal {
         }
     }
 
+    /** The next messages may follow missed ones, so the position that says so is written with them. */
+    public void onInterrupted() {
+        hasMoved |= isFollowing;
+    }
+
     /** The floor of the node rises, which stands in for the position unless the session is behind. */
     void onFloor() {
         if (isFollowing
