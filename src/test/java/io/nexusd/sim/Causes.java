@@ -171,19 +171,20 @@ final class Causes {
                 || (mayMatch && lossesOfLog(source).stream().anyMatch(lost -> lost.stopNs <= gap.atNs()));
     }
 
-    /** A member that could not see how a node ended takes it for silent: it was cut off from its drain, or frozen at its kill. A sparse mesh relays that. */
+    /** A member that could not see how a node ended takes it for silent: it was cut off from its drain, or frozen when its kill could be seen. A sparse mesh relays that. */
     private boolean mayBeReportedAsSilent(Daemon source, Gap gap) {
         Predicate<Span> hides =
                 span -> source.wasKilled() ? span.kind == Kind.PAUSE : span.kind == Kind.CUT && span.touches(source.ip);
+        long noticedNs = source.stopNs + reach.delayNs(source.ip, gap.reporter().ip, source.stopNs);
         return timeline.any(
                 span -> hides.test(span)
                         && (sim.isSparse() || (source.wasKilled() && span.touches(gap.reporter().ip)))
-                        && span.fromNs <= source.stopNs
+                        && span.fromNs <= noticedNs
                         && span.toNs >= source.endNs
                         && span.toNs - span.fromNs > Checker.SETTLE.toNanos() / 2
                         && span.toNs <= gap.atNs(),
                 source.stopNs,
-                source.endNs);
+                Math.max(source.endNs, noticedNs));
     }
 
     /** Whether a message was published during an MQTT session. */

@@ -77,6 +77,14 @@ final class Reach {
         return arrivalNs;
     }
 
+    /** The time by which slow links delay a packet between two machines. */
+    long delayNs(String one, String other, long sentNs) {
+        return timeline.spans().stream()
+                .filter(span -> span.isBetween(one, other) && span.fromNs <= sentNs && span.toNs >= sentNs)
+                .mapToLong(span -> span.roundTripNs / 2)
+                .sum();
+    }
+
     /** The end of a daemon, or the start of the freeze in which it ended. */
     long lastRanNs(Daemon ended) {
         return lastRanNs(ended, ended.endNs);
