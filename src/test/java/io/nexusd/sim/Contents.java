@@ -32,27 +32,44 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
                 .flatMap(store -> map(store, "byOwner").entrySet().stream())
                 .filter(kept -> daemon.host.isRunning() || !isReleased(sim, daemon, (NodeId) kept.getKey()))
                 .flatMap(kept -> map(kept.getValue(), "jobs").values().stream());
-        Stream<Envelope> jobs = Stream.concat(values(daemon, "JobTable", "jobs"), copies)
-                .map(job -> ((Packed) field(job, "message")).unpack());
+        Stream<Envelope> jobs =
+                Stream.concat(values(daemon, "JobTable", "jobs"), copies).map(Contents::messageOf);
         Set<?> inherited = Stores.of(daemon.host, "LogStore")
                 .map(store -> map(store, "inherited").keySet())
                 .orElse(Set.of());
         return new Contents(
-                Stream.concat(jobs, values(daemon, "RetainedStore", "held").map(Envelope.class::cast))
-                        .map(Envelope::payload)
-                        .map(bytes -> new String(
-                                bytes.array(),
-                                bytes.offset(),
-                                Math.min(TEXT_BYTES, bytes.size()),
-                                StandardCharsets.US_ASCII))
-                        .map(sim.ledger::find)
-                        .filter(Objects::nonNull)
-                        .collect(Collectors.toSet()),
+                publications(
+                        sim,
+                        Stream.concat(
+                                jobs, values(daemon, "RetainedStore", "held").map(Envelope.class::cast))),
                 sim.daemons.values().stream()
                         .filter(origin ->
                                 origin == daemon || inherited.stream().anyMatch(id -> origin.hasId((String) id)))
                         .collect(Collectors.toSet()),
                 sessions(daemon));
+    }
+
+    private static Envelope messageOf(Object job) {
+        return ((Packed) field(job, "message")).unpack();
+    }
+
+    private static Set<Publication> publications(Simulation sim, Stream<Envelope> messages) {
+        return messages.map(Envelope::payload)
+                .map(bytes -> new String(
+                        bytes.array(), bytes.offset(), Math.min(TEXT_BYTES, bytes.size()), StandardCharsets.US_ASCII))
+                .map(sim.ledger::find)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+    }
+
+    /** The size of the jobs that several daemons own, for each owner but one. */
+    static long twinBytes(Simulation sim, Stream<Daemon> owners) {
+        Set<Publication> seen = new HashSet<>();
+        return owners.flatMap(owner ->
+                        publications(sim, values(owner, "JobTable", "jobs").map(Contents::messageOf)).stream())
+                .filter(job -> !seen.add(job))
+                .mapToLong(job -> job.bytes)
+                .sum();
     }
 
     /** The running daemons that have a job or a retained message. */

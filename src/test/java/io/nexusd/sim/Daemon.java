@@ -61,6 +61,9 @@ final class Daemon {
     /** The part of that which no other running daemon held at its end. Of a sidecar, only logs count as copies. */
     Contents heldAlone = Contents.NONE;
 
+    /** The {@link Contents#twinBytes} of the mesh at its end. */
+    long twinBytes;
+
     /** What it held when a cut or a freeze of its machine began. */
     final Set<Publication> heldAtPartitions = new HashSet<>();
 
@@ -155,6 +158,8 @@ final class Daemon {
         stopNs = Math.min(stopNs, endNs);
         held = held.with(Contents.of(sim, this));
         heldAlone = withoutCopies(held);
+        twinBytes =
+                Contents.twinBytes(sim, sim.daemons.values().stream().filter(one -> one == this || one.end == null));
         // A draining node may take over and pass on what it had neither at the beginning nor at the end.
         sim.daemons.values().stream()
                 .filter(other -> other.draining != null && other.end == null)

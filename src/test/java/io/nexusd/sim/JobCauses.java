@@ -146,7 +146,9 @@ final class JobCauses {
     /** Whether the open jobs exceeded the backlogs of all daemons. A standby needs room for all jobs of an owner. */
     private boolean lacksRoomForCopies(Daemon daemon) {
 
-        return openBytes(daemon) > (heirs(daemon) + 1) * daemon.backlogBytes();
+        // After a partition, a job may have an owner on each side.
+        long twinBytes = reach.isUndivided(0, daemon.endNs) ? 0 : daemon.twinBytes;
+        return openBytes(daemon) + twinBytes > (heirs(daemon) + 1) * daemon.backlogBytes();
     }
 
     /** The jobs of the mesh that were open at the end of a daemon. */
