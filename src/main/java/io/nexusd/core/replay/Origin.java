@@ -6,6 +6,7 @@ import io.nexusd.model.TopicCover;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -44,6 +45,9 @@ final class Origin {
 
     /** When it last sent a note, or was not expected to. */
     long heardNs;
+
+    /** When it was last in reach on a link of its own; empty if never. */
+    OptionalLong linkedNs = OptionalLong.empty();
 
     long endedNs;
     /** When it last gained or lost a holder. */
@@ -117,6 +121,10 @@ final class Origin {
         return unheardUntil == 0
                 ? Optional.empty()
                 : Optional.of(new Unheard(id, byAge ? firstAt : firstAt - skippedNs, unheardUntil));
+    }
+
+    boolean wasLinkedAfter(long atNs) {
+        return linkedNs.isPresent() && linkedNs.getAsLong() - atNs > 0;
     }
 
     boolean hasUnknownTopics() {

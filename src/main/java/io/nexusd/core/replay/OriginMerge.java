@@ -95,7 +95,7 @@ final class OriginMerge {
             }
         }
         if (isRelayed && !isNew) {
-            isNews |= mergeEnd(origin, fact);
+            isNews |= mergeEnd(origin, fact, clock.nowNs() - clock.sinceNs(status.getClock()));
         } else if (fact.getRefused() && !fact.getSilent()) {
             // The sender has heard it to its end, and so knows all its topics.
             origin.isSilent = false;
@@ -167,12 +167,14 @@ final class OriginMerge {
     }
 
     /** Takes from the neighbours of an origin what only its link could tell. Returns whether that is news. */
-    private boolean mergeEnd(Origin origin, Fact fact) {
-        boolean isNews = (fact.getSilent() && !origin.isSilent) || (fact.getRefused() && !origin.isRefused);
+    private boolean mergeEnd(Origin origin, Fact fact, long sentNs) {
+        // A cut may have held the report up until long after that silence had ended.
+        boolean isSilent = fact.getSilent() && !origin.wasLinkedAfter(sentNs + NotePeers.PATIENCE_NS);
+        boolean isNews = (isSilent && !origin.isSilent) || (fact.getRefused() && !origin.isRefused);
         if (!isNews || origin.sealedAt > 0 || peers.isReachable(new NodeId(origin.id))) {
             return false;
         }
-        origin.isSilent |= fact.getSilent();
+        origin.isSilent |= isSilent;
         origin.isRefused |= fact.getRefused();
         if (origin.holders.isEmpty() && (origin.isRefused || origin.isGivenUp)) {
             origins.giveUp(origin);

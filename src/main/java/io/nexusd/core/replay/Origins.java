@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -403,6 +404,9 @@ final class Origins {
         NodeId id = new NodeId(origin.id);
         if (origin.isOlder || !peers.isReachable(id) || peers.isOnDemand(id)) {
             origin.heardNs = clock.nowNs();
+        }
+        if (peers.isLinked(id) && peers.isReachable(id)) {
+            origin.linkedNs = OptionalLong.of(clock.nowNs());
         }
         // A report of its silence may have arrived after it was heard again.
         origin.isSilent = (origin.isSilent && !peers.isReachable(id)) || mayHaveRemovedThisNode(origin);

@@ -9,10 +9,15 @@ import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.proto.notes.Wire.Fact;
+import io.nexusd.proto.notes.Wire.Fact.Whereabouts;
+import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.Status;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginsTest {
@@ -37,6 +42,36 @@ class OriginsTest {
         origins.onDown(member, RemovalReason.REPLACED);
 
         assertThat(interruptions).extracting(Interrupted::topics).containsExactly(List.of(wasInReach ? "news" : "#"));
+    }
+
+    @ParameterizedTest(name = "it is {0} s old")
+    @CsvSource({"1, true", "10, false"})
+    void shouldIgnoreAReportOfSilenceThatPrecedesItsOwnLink(int ageSeconds, boolean isSilent) {
+        long[] nowNs = {0};
+        MeshClock clock = new MeshClock(() -> nowNs[0], SECOND_NS);
+        NotePeers peers = new NotePeers(new NodeId("self"), clock, (to, note) -> {});
+        NodeId reporter = TestPeers.add(peers, "reporter", Rank.SERVER);
+        NodeId member = TestPeers.add(peers, "member", Rank.SERVER);
+        TestPeers.setNeighbours(peers, reporter, member);
+        Origins origins = new Origins(peers, interruptions::add);
+        origins.onUp(peers.identity(member).orElseThrow());
+        ReplayLimits limits = new ReplayLimits(1 << 20, 0, 30 * SECOND_NS);
+        while (nowNs[0] < 20 * SECOND_NS) {
+            nowNs[0] += SECOND_NS;
+            origins.tick(limits);
+        }
+        TestPeers.refuse(peers, member);
+
+        Status.Builder report = Status.newBuilder()
+                .setClock(clock.ago(ageSeconds * SECOND_NS))
+                .addFacts(Fact.newBuilder()
+                        .setOrigin(member.value())
+                        .setWhereabouts(Whereabouts.AWAY)
+                        .setSilent(true));
+        new OriginMerge(peers, origins, new UnheardOrigins(peers, origins, () -> limits), interruptions::add)
+                .onStatus(reporter, Note.newBuilder().setStatus(report).build());
+
+        assertThat(origins.get(member.value()).hasUnknownTopics()).isEqualTo(isSilent);
     }
 
     @Test
