@@ -118,15 +118,38 @@ class HeldSubscriptionTest {
         assertThat(waiting).isEqualTo(2);
     }
 
-    @ParameterizedTest(name = "stored here: {0}")
-    @ValueSource(booleans = {false, true})
-    void shouldMergeABroughtMessageWithItsLogThoughALaterOneWasPassed(boolean isStored) throws Exception {
-        MemorySink witness = new MemorySink();
+    @Test
+    void shouldDeliverWhatOnlyALogHasBeforeTheMessagesOfAnotherCopy() throws Exception {
         Caller caller = Caller.anonymous("", true);
-        HeldSubscription first = MemoryRun.await(frontend.call(sessions ->
-                sessions.hold(caller, DEVICE, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
-        await().until(() -> MemoryRun.await(frontend.call(sessions -> first.hasBegun())));
-        HeldSubscription.Remainder before = MemoryRun.await(frontend.call(sessions -> first.leave()));
+        MemorySink device = new MemorySink();
+        HeldSubscription session = MemoryRun.await(frontend.call(
+                sessions -> sessions.hold(caller, DEVICE, device, HeldSubscription.Remainder.NONE, Journal.NONE)));
+        await().until(() -> MemoryRun.await(frontend.call(sessions -> session.hasBegun())));
+        // Without its route, it misses messages as behind a cut.
+        setFilter(session, "other");
+        Envelope second = publishTwo(caller).envelope();
+        setFilter(session, "t");
+
+        MemoryRun.await(frontend.call(sessions -> {
+            session.merge(List.of(second), message -> true);
+            return session;
+        }));
+
+        await().until(() -> MemoryRun.await(frontend.call(sessions -> device.messages.stream()
+                .anyMatch(message -> message.envelope().messageId().equals("second")))));
+        assertThat(device.messages)
+                .map(message -> message.envelope().messageId())
+                .containsExactly("first", "second");
+    }
+
+    private void setFilter(HeldSubscription session, String filter) throws Exception {
+        MemoryRun.await(
+                MemoryRun.await(frontend.call(sessions -> session.setFilters(List.of(filter), List.of(), 0, 0))));
+    }
+
+    /** Puts two messages into the log, and returns the second. */
+    private QueuedMessage publishTwo(Caller caller) throws Exception {
+        MemorySink witness = new MemorySink();
         MemoryRun.await(frontend.call(sessions -> {
             sessions.subscribe(caller, new SubscribeOptions("", List.of("t"), "", 0, false, false), witness);
             return witness;
@@ -134,7 +157,18 @@ class HeldSubscriptionTest {
         await().until(() -> routedFilters().contains("t"));
         MemoryRun.await(bus.request(Routing.PUBLISH, new Routing.Publish(List.of(own("first"), own("second")))));
         await().until(() -> MemoryRun.await(frontend.call(sessions -> witness.messages.size())) == 2);
-        QueuedMessage ahead = witness.messages.get(1);
+        return witness.messages.get(1);
+    }
+
+    @ParameterizedTest(name = "stored here: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldMergeABroughtMessageWithItsLogThoughALaterOneWasPassed(boolean isStored) throws Exception {
+        Caller caller = Caller.anonymous("", true);
+        HeldSubscription first = MemoryRun.await(frontend.call(sessions ->
+                sessions.hold(caller, DEVICE, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
+        await().until(() -> MemoryRun.await(frontend.call(sessions -> first.hasBegun())));
+        HeldSubscription.Remainder before = MemoryRun.await(frontend.call(sessions -> first.leave()));
+        QueuedMessage ahead = publishTwo(caller);
         Envelope passed =
                 Envelopes.message("passed", "t").numbered(ahead.envelope().number() + 1, "t");
         Optional<Position> position = before.position().map(at -> at.after(Map.of(passed.source(), passed.number())));

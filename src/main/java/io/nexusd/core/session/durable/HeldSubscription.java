@@ -90,15 +90,13 @@ public final class HeldSubscription {
      * ones that wait in both copies.
      */
     public void merge(List<Envelope> ofOther, Predicate<Envelope> isLacking) {
-        long last = ofOther.stream()
-                .filter(isLacking)
-                .mapToLong(Envelope::number)
-                .max()
-                .orElse(-1);
+        List<Envelope> lacking = ofOther.stream().filter(isLacking).toList();
+        long last = lacking.stream().mapToLong(Envelope::number).max().orElse(-1);
         if (last < 0 || !registry.has(session)) {
             return;
         }
         Mailbox mailbox = session.mailbox();
+        mailbox.prepareMerge(lacking);
         List<Envelope> messages = ofOther.stream()
                 .filter(message -> isLacking.test(message) || (message.number() < last && mailbox.isQueued(message)))
                 .toList();

@@ -150,6 +150,14 @@ public final class Mailbox {
         }
     }
 
+    /** Reads the logs that may have earlier messages than these of another copy, provided that all of them can wait in the queue. */
+    public void prepareMerge(List<Envelope> messages) {
+        long bytes = messages.stream().mapToLong(Envelope::memoryBytes).sum();
+        if (queue.size() + messages.size() <= queue.limit() && queue.weight() + bytes <= queue.byteLimit()) {
+            messages.forEach(catchUp::readUpTo);
+        }
+    }
+
     /** Adds a message of another copy of the session. It waits for the earlier ones of a log that is being read. */
     public void addMerged(QueuedMessage message) {
         if (catchUp.willMerge(message.envelope()) && queue.offerIfRoom(message)) {

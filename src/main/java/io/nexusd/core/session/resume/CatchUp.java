@@ -539,21 +539,27 @@ public final class CatchUp {
         return lanes.hasStored();
     }
 
+    /** Reads the log of a message that another copy of the session has got, which may have lacked earlier ones. */
+    public void readUpTo(Envelope message) {
+        String origin = message.source();
+        if (cursor != null && !isStopped && follows(message) && !cursor.isLost(origin) && !willMerge(message)) {
+            lanes.open(origin, cursor.from(origin));
+            journal.onInterrupted();
+        }
+    }
+
+    private boolean follows(Envelope message) {
+        return !anticipates(message) && cursor.from(message.source()) < message.number();
+    }
+
     /** Whether a message that is queued now gets its place among those that a log is about to yield. */
     public boolean willMerge(Envelope message) {
-        return cursor != null
-                && !anticipates(message)
-                && cursor.from(message.source()) < message.number()
-                && (state.isReplay() || lanes.isBehind(message));
+        return cursor != null && follows(message) && (state.isReplay() || lanes.isBehind(message));
     }
 
     /** Whether a message waits ahead of the position, so that one which is added early would overtake it. */
     public boolean isQueued(Envelope message) {
-        return cursor != null
-                && journal.holds(message)
-                && cursor.from(message.source()) < message.number()
-                && !anticipates(message)
-                && !willMerge(message);
+        return cursor != null && journal.holds(message) && follows(message) && !willMerge(message);
     }
 
     /** Whether a message is left to a log that is out of reach. A stored one is not, because that log may never return. */
