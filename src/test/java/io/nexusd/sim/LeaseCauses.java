@@ -10,6 +10,9 @@ import java.util.function.Predicate;
 final class LeaseCauses {
     private static final long SETTLE_NS = Checker.SETTLE.toNanos();
 
+    /** {@code discovery.peer-timeout-ms}, and the check that follows it. */
+    private static final long TAKEOVER_NS = 5 * Reach.SECOND + Reach.SECOND / 2;
+
     private final Timeline timeline;
     private final Reach reach;
     private final Excuses excuses;
@@ -83,6 +86,9 @@ final class LeaseCauses {
                         "repeated job: the node of its worker ended before any server could learn of its end",
                         hadNobodyToTell(last, next))
                 || excuses.apply(
+                        "repeated job: the node of its worker was killed between its owner and the takeover",
+                        hasLostBothWitnesses(job, last))
+                || excuses.apply(
                         "repeated job: of two servers, the one that was killed first returned alone",
                         reach.ofServers().hasReturnedStale(job.sentNs, next.startNs()))
                 || excuses.apply(
@@ -146,6 +152,19 @@ final class LeaseCauses {
                 && reach.ofServers().daemons().stream()
                         .allMatch(server -> server.endNs <= last.endNs() + Reach.IN_TRANSIT_NS
                                 || server.startNs + Reach.REDIAL_NS >= witness.endNs);
+    }
+
+    /** The owner was killed before it had the report of a run, and the node that had the report before the standby asked for it. */
+    private boolean hasLostBothWitnesses(Publication job, Run run) {
+        Daemon witness = run.at();
+        return witness.wasKilled()
+                && witness.endNs >= run.endNs()
+                && reach.ofServers().daemons().stream()
+                        .anyMatch(owner -> !owner.equals(witness)
+                                && owner.wasKilled()
+                                && owner.held.messages().contains(job)
+                                && owner.endNs <= run.endNs() + Reach.IN_TRANSIT_NS
+                                && witness.endNs <= owner.endNs + TAKEOVER_NS);
     }
 
     /** A client needs seconds for each silent node that it tries, and a job waits only for one. */
