@@ -160,7 +160,6 @@ public final class CatchUp {
         journal.onContinued(position);
         state = isSurveyed ? state.withSurveyDue() : state;
         formerHome = position.home().equals(node.home()) ? formerHome : position.home();
-
         if (position.is(Position.Flag.MESHED)) {
             node = node.with(Position.Flag.MESHED);
         }
