@@ -118,7 +118,7 @@ public final class Recovery {
         }
     }
 
-    /** A time in which an origin has published, while a part of the mesh raised its floors without knowing it. */
+    /** A time in which an origin has published, while a part of the mesh raised its floors without hearing it. */
     public record Unheard(String origin, long since, long until) {
         /** Whether a floor may have passed messages of this time that were never offered. */
         public boolean covers(long floor) {
@@ -135,7 +135,7 @@ public final class Recovery {
      * @param isNewTopic whether the origin has only begun to publish on these topics. It may not yet have known a subscription that has just
      *     resumed, whose survey passed over it
      * @param begunAfter the clock before which the subscriptions began that this does not concern, or 0
-     * @param unheard present if this node has just met an origin that was unknown to a part of the mesh for long
+     * @param unheard present if this node has just met an origin that a part of the mesh has not heard for long
      */
     public record Interrupted(
             String origin,

@@ -500,6 +500,41 @@ class GapSimulationTest {
         return request;
     }
 
+    /** The subscription began after its side had lost the origin, so it has never reported that loss. */
+    @ParameterizedTest(name = "it resumes after the heal: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldReportWhatAnAbsentNodePublishedBeforeTheFloorOfAResumedPosition(boolean isHealed) {
+        Simulation sim = new Simulation(6, 3).up();
+        Publisher publisher = sim.publisher(1).publish("t", 1).awaitConfirmed();
+        sim.run(ofSeconds(1));
+        Fault cut = sim.isolate(1);
+        sim.run(ofSeconds(45));
+        Subscriber subscriber = sim.subscriber("t", 0, 2);
+        Subscriber other = sim.subscriber("other", 0, 2);
+        publisher.publish("t", 1).awaitConfirmed();
+        sim.run(ofMinutes(3));
+        assertThat(subscriber.gaps()).isEmpty();
+
+        if (isHealed) {
+            Fault away = subscriber.application().pause();
+            sim.node(0).kill();
+            cut.end();
+            sim.run(ofSeconds(20));
+            away.end();
+        } else {
+            sim.node(0).stop();
+            sim.run(ofSeconds(5));
+            cut.end();
+        }
+        sim.run(ofMinutes(1));
+
+        assertThat(subscriber.messages()).isEmpty();
+        assertThat(subscriber.gaps())
+                .filteredOn(GapSimulationTest::isOfPosition)
+                .hasSize(1);
+        assertThat(other.gaps()).noneMatch(GapSimulationTest::isOfPosition);
+    }
+
     private static boolean isOfPosition(SubscriptionEvent event) {
         return event instanceof SubscriptionEvent.Gap gap && gap.reason().contains("unknown_position");
     }

@@ -40,6 +40,9 @@ final class Origin {
     /** The clock of the mesh when its first messages became known after a long partition, or when its clock jumped; otherwise 0. */
     long unheardUntil;
 
+    /** The last time in which this node lacked it for so long that floors have passed its messages. */
+    Optional<Unheard> absence = Optional.empty();
+
     /** When its log was last out of reach. */
     long absentNs;
 
@@ -121,6 +124,10 @@ final class Origin {
         return unheardUntil == 0
                 ? Optional.empty()
                 : Optional.of(new Unheard(id, byAge ? firstAt : firstAt - skippedNs, unheardUntil));
+    }
+
+    boolean wasAbsentAt(long floor) {
+        return absence.filter(time -> time.covers(floor)).isPresent();
     }
 
     boolean wasLinkedAfter(long atNs) {

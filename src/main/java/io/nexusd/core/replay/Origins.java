@@ -20,10 +20,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended.
@@ -57,6 +59,8 @@ final class Origins {
 
     /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
     private long settledNs = Long.MAX_VALUE;
+
+    private long floorLagNs = Long.MAX_VALUE;
 
     Origins(NotePeers peers, Consumer<Interrupted> interruptions) {
         this.peers = peers;
@@ -176,6 +180,11 @@ final class Origins {
     }
 
     boolean hold(Origin origin, NodeId holder) {
+        long since = origin.absentSince > 0 ? origin.absentSince : origin.lostAt;
+        if (origin.holders.isEmpty() && origin.sealedAt == 0 && since > 0 && clock.sinceNs(since) > floorLagNs) {
+            // A subscription that began meanwhile has reported no loss, and its position does not tell when it began.
+            origin.absence = Optional.of(new Unheard(origin.id, since, clock.next()));
+        }
         origin.changedNs = clock.nowNs();
         origin.lostAt = 0;
         origin.isGivenUp = false;
@@ -198,7 +207,9 @@ final class Origins {
                 origin.absentSince,
                 false,
                 0,
-                origin.unheard(true).filter(any -> origin.absentSince == 0)));
+                origin.unheard(true)
+                        .filter(any -> origin.absentSince == 0)
+                        .or(() -> origin.absence.filter(time -> clock.sinceNs(time.until()) < LogReads.JOINING_NS))));
     }
 
     /** Gives a gap to the subscriptions that want what a running origin cannot send. */
@@ -354,6 +365,7 @@ final class Origins {
         freezes.onActive();
         news.briefings.trim();
         settledNs = limits.memoryNs() / 2;
+        floorLagNs = limits.floorLagNs();
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
@@ -455,10 +467,13 @@ final class Origins {
         boolean followsRestart = !origins.containsKey(position.home());
         // This node has begun with a clock that was behind.
         boolean isOwnLogNewer = !position.home().equals(own.id) && clock.hasSkipped(position.floor());
+        // A home that was absent too has probably been on the other side.
+        boolean isOfThisSide = followsRestart || !origins.get(position.home()).wasAbsentAt(position.floor());
         List<Unheard> unheard = origins.values().stream()
-                .filter(origin ->
-                        origin.unheardUntil > 0 && !origin.id.equals(position.home()) && origin.mayMatch(filters))
-                .flatMap(origin -> origin.unheard(false).stream())
+                .filter(origin -> origin.unheardUntil > 0 || (isOfThisSide && origin.wasAbsentAt(position.floor())))
+                .filter(origin -> !origin.id.equals(position.home()) && origin.mayMatch(filters))
+                .flatMap(origin -> Stream.concat(
+                        origin.unheard(false).stream(), origin.absence.filter(any -> isOfThisSide).stream()))
                 .toList();
         return new Surveyed(
                 List.copyOf(ids), forgottenThrough <= position.floor(), followsRestart, isOwnLogNewer, unheard);
