@@ -81,6 +81,11 @@ public record Position(
         return message.number() > of(message.source());
     }
 
+    /** Whether a message that a session holds at this position may follow others that it still hopes to read from the log. */
+    public boolean mayLackEarlier(Envelope held) {
+        return is(Flag.INCOMPLETE) && !reported.containsKey(held.source());
+    }
+
     private long of(String origin) {
         return numbers.getOrDefault(origin, floor);
     }

@@ -70,6 +70,28 @@ class MovedSessionSimulationTest {
     }
 
     @Test
+    void shouldNotHoldASessionUpForTheLogOfTheProcessThatStoredItsOtherCopy() {
+        Simulation sim = new Simulation(1, 2).set("data.dir", "data").set("mqtt.port", 1883);
+        sim.node(1).set("node.role", "sidecar").set("data.dir", "");
+        sim.up();
+        MqttSubscriber device = new MqttSubscriber(sim, "m", sim.select(1));
+        sim.await("its session", device::isSubscribed);
+        sim.run(ofSeconds(1));
+        sim.isolate(1);
+        sim.run(ofSeconds(7));
+        sim.publisher(0).publish("m", 1).awaitConfirmed();
+        sim.node(0).vanish().start();
+        sim.run(ofSeconds(3));
+        sim.heal();
+
+        sim.await("the stored message", ofSeconds(10), () -> device.received.size() == 1);
+        sim.publisher(1).publish("m", 1).awaitConfirmed();
+        sim.run(ofMillis(100));
+
+        assertThat(device.received).hasSize(2);
+    }
+
+    @Test
     void shouldMergeWhatOnlyAnAbsentDiskHadIntoAnOutdatedSession() {
         Simulation sim = new Simulation(1, 2)
                 .set("data.dir", "data")

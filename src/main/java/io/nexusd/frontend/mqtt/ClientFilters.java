@@ -102,6 +102,7 @@ final class ClientFilters {
                             messages.stream()
                                     .filter(message -> matches(message, QueuedMessage.Kind.LIVE))
                                     .toList(),
+                            position,
                             message -> !known.contains(message.messageId()));
         }
         apply(List.of());

@@ -110,8 +110,11 @@ class HeldSubscriptionTest {
                 Caller.anonymous("", true), DEVICE, new MemorySink(), HeldSubscription.Remainder.NONE, Journal.NONE)));
 
         int waiting = MemoryRun.await(frontend.call(sessions -> {
-            stored.merge(List.of(Envelopes.of("first", "t")), message -> true);
-            stored.merge(List.of(Envelopes.of("first", "t"), Envelopes.of("second", "t")), message -> true);
+            stored.merge(List.of(Envelopes.of("first", "t")), Optional.empty(), message -> true);
+            stored.merge(
+                    List.of(Envelopes.of("first", "t"), Envelopes.of("second", "t")),
+                    Optional.empty(),
+                    message -> true);
             return stored.waiting();
         }));
 
@@ -131,7 +134,7 @@ class HeldSubscriptionTest {
         setFilter(session, "t");
 
         MemoryRun.await(frontend.call(sessions -> {
-            session.merge(List.of(second), message -> true);
+            session.merge(List.of(second), Optional.empty(), message -> true);
             return session;
         }));
 

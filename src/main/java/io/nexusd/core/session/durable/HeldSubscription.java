@@ -89,7 +89,7 @@ public final class HeldSubscription {
      * Adds the messages that only another copy of the subscription had. They come next, in the order of their publication, and so do the earlier
      * ones that wait in both copies.
      */
-    public void merge(List<Envelope> ofOther, Predicate<Envelope> isLacking) {
+    public void merge(List<Envelope> ofOther, Optional<Position> itsPosition, Predicate<Envelope> isLacking) {
         List<Envelope> lacking = ofOther.stream().filter(isLacking).toList();
         long last = lacking.stream().mapToLong(Envelope::number).max().orElse(-1);
         if (last < 0 || !registry.has(session)) {
@@ -106,7 +106,9 @@ public final class HeldSubscription {
             QueuedMessage own = new QueuedMessage(envelope, 0, QueuedMessage.Kind.LIVE, true, nowNs);
             // Even a message behind the position may come again: the log of an origin that returns is read from its
             // absence on.
-            mailbox.addMerged(journal.share(own));
+            mailbox.addMerged(
+                    journal.share(own),
+                    itsPosition.filter(at -> at.mayLackEarlier(envelope)).isPresent());
         }
         SubscriberSink sink = session.sink();
         mailbox.sortPassed(Comparator.comparingLong(
@@ -263,7 +265,7 @@ public final class HeldSubscription {
                 .filter(own -> !isResuming())
                 .map(own -> own.limitedTo(Position.MAX_ORIGINS))
                 .or(() -> broughtPosition)
-                .map(at -> isResuming() || session.mailbox().isIncomplete() ? at.with(Position.Flag.INCOMPLETE) : at);
+                .map(at -> session.mailbox().isIncomplete() ? at.with(Position.Flag.INCOMPLETE) : at);
     }
 
     /** Stores the messages that the sink does not {@link SubscriberSink#mayDiscard}, beginning with these. */

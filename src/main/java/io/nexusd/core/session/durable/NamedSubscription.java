@@ -177,7 +177,10 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
             continueStandby(earlier, lacking);
             return;
         }
-        subscription.merge(all.stream().map(QueuedMessage::envelope).toList(), message -> !journal.knows(message));
+        subscription.merge(
+                all.stream().map(QueuedMessage::envelope).toList(),
+                NameStates.position(earlier),
+                message -> !journal.knows(message));
         if (!lacking.isEmpty()) {
             gaps(earlier)
                     .filter(gap -> !gap.origin().isEmpty() && !journal.passed().hasAnyOf(gap.origin()))

@@ -158,10 +158,14 @@ public final class Mailbox {
         }
     }
 
-    /** Adds a message of another copy of the session. It waits for the earlier ones of a log that is being read. */
-    public void addMerged(QueuedMessage message) {
+    /**
+     * Adds a message of another copy of the session. It waits for the earlier ones of a log that is being read.
+     *
+     * @param awaitsLog whether it does so even if that log is out of reach
+     */
+    public void addMerged(QueuedMessage message, boolean awaitsLog) {
         if (catchUp.willMerge(message.envelope()) && queue.offerIfRoom(message)) {
-            catchUp.onStored(message.envelope(), true);
+            catchUp.onStored(message.envelope(), awaitsLog);
             meters.targets(1);
         } else {
             addEarly(message);
@@ -192,7 +196,7 @@ public final class Mailbox {
 
     /** Adds a message that follows a position, so that it is merged with those from the logs. */
     public void addAhead(QueuedMessage message, Position position, long nowNs) {
-        catchUp.onStored(message.envelope(), position.is(Position.Flag.INCOMPLETE));
+        catchUp.onStored(message.envelope(), position.mayLackEarlier(message.envelope()));
         meters.targets(1);
         queue.offer(message, Settings.BackpressurePolicy.DROP_OLDEST, 0, null, nowNs);
     }
