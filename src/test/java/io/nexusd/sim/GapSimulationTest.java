@@ -501,30 +501,32 @@ class GapSimulationTest {
     }
 
     /** The subscription began after its side had lost the origin, so it has never reported that loss. */
-    @ParameterizedTest(name = "it resumes after the heal: {0}")
-    @ValueSource(booleans = {false, true})
-    void shouldReportWhatAnAbsentNodePublishedBeforeTheFloorOfAResumedPosition(boolean isHealed) {
+    @ParameterizedTest
+    @ValueSource(strings = {"before the heal", "after the heal", "on the other side"})
+    void shouldReportWhatAnAbsentNodePublishedBeforeTheFloorOfAResumedPosition(String resumption) {
+        int next = resumption.equals("on the other side") ? 1 : 2;
         Simulation sim = new Simulation(6, 3).up();
         Publisher publisher = sim.publisher(1).publish("t", 1).awaitConfirmed();
         sim.run(ofSeconds(1));
         Fault cut = sim.isolate(1);
         sim.run(ofSeconds(45));
-        Subscriber subscriber = sim.subscriber("t", 0, 2);
-        Subscriber other = sim.subscriber("other", 0, 2);
+        Subscriber subscriber = sim.subscriber("t", 0, next);
+        Subscriber other = sim.subscriber("other", 0, next);
         publisher.publish("t", 1).awaitConfirmed();
         sim.run(ofMinutes(3));
         assertThat(subscriber.gaps()).isEmpty();
 
-        if (isHealed) {
-            Fault away = subscriber.application().pause();
-            sim.node(0).kill();
-            cut.end();
-            sim.run(ofSeconds(20));
-            away.end();
-        } else {
+        if (resumption.equals("before the heal")) {
             sim.node(0).stop();
             sim.run(ofSeconds(5));
             cut.end();
+        } else {
+            Fault away = subscriber.application().pause();
+            sim.run(ofSeconds(80));
+            cut.end();
+            sim.run(ofSeconds(20));
+            sim.node(0).stop();
+            away.end();
         }
         sim.run(ofMinutes(1));
 

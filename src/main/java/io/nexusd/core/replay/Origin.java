@@ -126,8 +126,19 @@ final class Origin {
                 : Optional.of(new Unheard(id, byAge ? firstAt : firstAt - skippedNs, unheardUntil));
     }
 
-    boolean wasAbsentAt(long floor) {
-        return absence.filter(time -> time.covers(floor)).isPresent();
+    /**
+     * The time around a floor in which this origin and the home of a position were apart, since this node lacked just one of them.
+     *
+     * @param home null if it is unknown
+     */
+    Optional<Unheard> apartFrom(Origin home, long floor) {
+        Optional<Unheard> own = absence.filter(time -> time.covers(floor));
+        Optional<Unheard> ofHome = home == null ? Optional.empty() : home.absence.filter(time -> time.covers(floor));
+        if (ofHome.isEmpty()) {
+            return own;
+        }
+        return ofHome.filter(time -> own.isEmpty() && firstAt > 0 && firstAt <= floor)
+                .map(time -> new Unheard(id, time.since(), time.until()));
     }
 
     boolean wasLinkedAfter(long atNs) {

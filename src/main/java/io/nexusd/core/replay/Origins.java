@@ -14,6 +14,7 @@ import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.TopicCover;
 import io.nexusd.proto.notes.Wire.Capability;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,7 +26,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended.
@@ -180,7 +180,8 @@ final class Origins {
     }
 
     boolean hold(Origin origin, NodeId holder) {
-        long since = origin.absentSince > 0 ? origin.absentSince : origin.lostAt;
+        boolean wasLostEarly = origin.absentSince == 0 && origin.lostAt > 0;
+        long since = wasLostEarly ? clock.ago(clock.nowNs() - origin.endedNs) : origin.absentSince;
         if (origin.holders.isEmpty() && origin.sealedAt == 0 && since > 0 && clock.sinceNs(since) > floorLagNs) {
             // A subscription that began meanwhile has reported no loss, and its position does not tell when it began.
             origin.absence = Optional.of(new Unheard(origin.id, since, clock.next()));
@@ -467,14 +468,14 @@ final class Origins {
         boolean followsRestart = !origins.containsKey(position.home());
         // This node has begun with a clock that was behind.
         boolean isOwnLogNewer = !position.home().equals(own.id) && clock.hasSkipped(position.floor());
-        // A home that was absent too has probably been on the other side.
-        boolean isOfThisSide = followsRestart || !origins.get(position.home()).wasAbsentAt(position.floor());
-        List<Unheard> unheard = origins.values().stream()
-                .filter(origin -> origin.unheardUntil > 0 || (isOfThisSide && origin.wasAbsentAt(position.floor())))
-                .filter(origin -> !origin.id.equals(position.home()) && origin.mayMatch(filters))
-                .flatMap(origin -> Stream.concat(
-                        origin.unheard(false).stream(), origin.absence.filter(any -> isOfThisSide).stream()))
-                .toList();
+        Origin home = origins.get(position.home());
+        List<Unheard> unheard = new ArrayList<>();
+        for (Origin origin : origins.values()) {
+            Optional<Unheard> time = origin.apartFrom(home, position.floor()).or(() -> origin.unheard(false));
+            if (time.isPresent() && origin != home && origin.mayMatch(filters)) {
+                unheard.add(time.get());
+            }
+        }
         return new Surveyed(
                 List.copyOf(ids), forgottenThrough <= position.floor(), followsRestart, isOwnLogNewer, unheard);
     }
