@@ -10,8 +10,10 @@ import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
+import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.StoredVolume;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +81,28 @@ class SecondDiskTest {
         mesh.restart(back);
 
         assertEachRunsOnce();
+    }
+
+    @ParameterizedTest(name = "its memory is full too: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldStoreMovedJobsOnTheFullDiskOfAStandby(boolean lacksMemory) {
+        mesh.rules.declare(JobFixture.OTHER, "");
+        mesh.pass(2 * SECOND);
+        standby.disk.full.add("");
+        mesh.roomBytes = lacksMemory ? NO_ROOM : Long.MAX_VALUE;
+        owner.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.MOVE)
+                .addGroups(GROUP)
+                .addTargets(JobFixture.OTHER));
+
+        mesh.kill(owner, standby);
+        standby.disk.full.clear();
+        mesh.roomBytes = Long.MAX_VALUE;
+        mesh.withDisk("a");
+        mesh.restart(standby);
+        mesh.pass(70 * SECOND);
+
+        assertThat(mesh.nodes.get(0).work(JobFixture.OTHER, Result.DONE)).containsExactlyInAnyOrderElementsOf(jobs);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -162,7 +163,7 @@ final class StandbyCopies {
         for (JobCopy job : jobs) {
             put(kept, job);
         }
-        JobCodec.decodeIds(note.getReplacedList()).forEach(old -> remove(kept, old));
+        removeReplaced(kept, JobCodec.decodeIds(note.getReplacedList()));
         if (note.getComplete()) {
             kept.wasComplete = true;
             kept.handed.clear();
@@ -207,13 +208,34 @@ final class StandbyCopies {
                 .map(kept.jobs::get)
                 .filter(Objects::nonNull)
                 .collect(Collectors.groupingBy(old -> old.message().messageId()));
+        Set<JobId> exchanged = new LinkedHashSet<>();
         for (JobCopy job : jobs) {
             List<JobCopy> earlier = byMessage.get(job.message().messageId());
             if (earlier != null) {
-                earlier.forEach(old -> remove(kept, old.id()));
+                earlier.forEach(old -> exchanged.add(old.id()));
+                exchanged.remove(job.id());
                 uncount(kept.jobs.put(job.id(), count(kept, job, job.status())));
             }
         }
+        removeReplaced(kept, exchanged);
+    }
+
+    /** On a full disk, the successors get the room of the rows. They may have come in an earlier note. */
+    private void removeReplaced(Kept kept, Collection<JobId> replaced) {
+        StoredCopies stored = kept.stored;
+        if (stored != null && !stored.isComplete() && !replaced.isEmpty()) {
+            Set<String> messages = replaced.stream()
+                    .filter(stored::has)
+                    .map(kept.jobs::get)
+                    .filter(Objects::nonNull)
+                    .map(old -> old.message().messageId())
+                    .collect(Collectors.toSet());
+            kept.jobs.values().stream()
+                    .filter(job -> !stored.has(job.id())
+                            && messages.contains(job.message().messageId()))
+                    .forEach(stored::putSuccessor);
+        }
+        replaced.forEach(old -> remove(kept, old));
     }
 
     void remove(NodeId owner, JobId job) {

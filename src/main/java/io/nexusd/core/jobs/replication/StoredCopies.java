@@ -82,6 +82,16 @@ public final class StoredCopies {
         }
     }
 
+    /** Stores the successor of a job even on a full disk, since the row of that job is about to be deleted. */
+    void putSuccessor(JobCopy job) {
+        numbers.put(job.id(), ++lastRow);
+        put(job);
+    }
+
+    boolean has(JobId job) {
+        return numbers.containsKey(job);
+    }
+
     void remove(JobId job) {
         if (reserveBytes > 0) {
             reserveBytes -= Objects.requireNonNullElse(inReserve.remove(job), 0);
