@@ -182,7 +182,11 @@ final class Origins {
     boolean hold(Origin origin, NodeId holder) {
         boolean wasLostEarly = origin.absentSince == 0 && origin.lostAt > 0;
         long since = wasLostEarly ? clock.ago(clock.nowNs() - origin.endedNs) : origin.absentSince;
-        if (origin.holders.isEmpty() && origin.sealedAt == 0 && since > 0 && clock.sinceNs(since) > floorLagNs) {
+        // An heir also brings logs that had ended before this node began.
+        boolean returns = origin.holders.isEmpty()
+                && origin.sealedAt == 0
+                && (origin.isRemoved || holder.value().equals(origin.id));
+        if (returns && since > 0 && clock.sinceNs(since) > floorLagNs) {
             // A subscription that began meanwhile has reported no loss, and its position does not tell when it began.
             origin.absence = Optional.of(new Unheard(origin.id, since, clock.next()));
         }
