@@ -46,7 +46,8 @@ final class Causes {
         return excuses.apply(
                         "lost message: the last holder of its log ended",
                         lossesOfLog(message.origin).stream()
-                                .filter(lost -> lost.heldAlone.logs().contains(message.origin))
+                                .filter(lost -> lost.heldAlone.logs().contains(message.origin)
+                                        || hasVanishedAsHeir(lost, message.origin))
                                 .anyMatch(lost -> lost.endNs - message.answeredNs < IN_TRANSIT_NS
                                         || isHinderedUntil.test(lost.endNs)))
                 || excuses.apply(
@@ -98,12 +99,7 @@ final class Causes {
     private Predicate<Span> onPath(Receiver subscriber, Daemon origin) {
         Set<String> machines = new HashSet<>(subscriber.machines);
         daemons.stream()
-                .filter(daemon -> sim.isSparse()
-                        || (daemon.end == null
-                                        ? contents.computeIfAbsent(daemon, running -> Contents.of(sim, running))
-                                        : daemon.held)
-                                .logs()
-                                .contains(origin))
+                .filter(daemon -> sim.isSparse() || contentsOf(daemon).logs().contains(origin))
                 .forEach(holder -> machines.add(holder.ip));
         return span -> machines.stream().anyMatch(span::touches);
     }
@@ -279,6 +275,20 @@ final class Causes {
                 .filter(daemon -> daemon.wasKilled()
                         || (daemon.end != null && (reach.hasDrainedAlone(daemon) || reach.hasLostItsHeir(daemon))))
                 .toList();
+    }
+
+    /** The other holders of a log had drained to their end before they could notice the silence of this one. */
+    private boolean hasVanishedAsHeir(Daemon heir, Daemon origin) {
+        return heir.end == Kind.VANISH
+                && daemons.stream()
+                        .filter(other -> contentsOf(other).logs().contains(origin))
+                        .allMatch(other -> other.endNs < heir.endNs + REDIAL_NS);
+    }
+
+    private Contents contentsOf(Daemon daemon) {
+        return daemon.end == null
+                ? contents.computeIfAbsent(daemon, running -> Contents.of(sim, running))
+                : daemon.held;
     }
 
     private boolean hasEndedSilently(Daemon daemon) {

@@ -163,6 +163,7 @@ final class LeaseCauses {
                         .anyMatch(owner -> !owner.equals(witness)
                                 && owner.wasKilled()
                                 && owner.held.messages().contains(job)
+                                && reach.arrivalNs(owner.endNs) >= run.startNs()
                                 && owner.endNs <= run.endNs() + Reach.IN_TRANSIT_NS
                                 && witness.endNs <= owner.endNs + TAKEOVER_NS);
     }

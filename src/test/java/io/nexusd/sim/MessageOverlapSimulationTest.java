@@ -863,6 +863,27 @@ class MessageOverlapSimulationTest {
     }
 
     @Test
+    void shouldGiveAGapForALogWhoseHeirVanishesJustBeforeTheEndOfTheDrain() {
+        Simulation sim = new Simulation(1, 4).up();
+        Subscriber subscriber = sim.subscriber("t", 3);
+        sim.subscriber("slow", 0).application().pause().endAfter(ofSeconds(16));
+        sim.isolate(3).endAfter(ofSeconds(20));
+        sim.run(ofSeconds(7));
+        sim.publisher(0).publish("t", 3).awaitConfirmed();
+        sim.publisher(1).publish("slow", 30, 64 * 1024).awaitConfirmed();
+        Daemon origin = sim.node(0).drain().daemon();
+        sim.run(ofSeconds(6));
+
+        sim.select(1, 2).stream()
+                .filter(node -> Contents.of(sim, node.daemon()).logs().contains(origin))
+                .forEach(SimNode::vanish);
+
+        sim.check();
+        assertThat(subscriber.messages()).isEmpty();
+        assertThat(subscriber.reported).anyMatch(gap -> origin.hasId(gap.source()));
+    }
+
+    @Test
     void shouldReportALogWhoseOnlyHeirHasDiedDuringTheDrain() {
         Simulation sim = new Simulation(1, 3).declare("w", "j");
         sim.select(0, 2).forEach(node -> node.set("data.dir", "data"));
