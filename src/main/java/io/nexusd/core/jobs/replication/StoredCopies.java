@@ -77,8 +77,7 @@ public final class StoredCopies {
         if (!numbers.containsKey(job.id()) && !disk.isFailing() && reserveBytes + bytes <= MAX_RESERVE_BYTES) {
             reserveBytes += bytes;
             inReserve.put(job.id(), bytes);
-            numbers.put(job.id(), ++lastRow);
-            put(job);
+            putSuccessor(job);
         }
     }
 
