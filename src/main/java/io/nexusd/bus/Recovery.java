@@ -135,7 +135,7 @@ public final class Recovery {
      * @param isNewTopic whether the origin has only begun to publish on these topics. It may not yet have known a subscription that has just
      *     resumed, whose survey passed over it
      * @param begunAfter the clock before which the subscriptions began that this does not concern, or 0
-     * @param unheard present if this node has just met an origin that a part of the mesh has not heard for long
+     * @param unheard the long times in which a part of the mesh has not heard an origin that this node has just met
      */
     public record Interrupted(
             String origin,
@@ -144,18 +144,19 @@ public final class Recovery {
             long absentSince,
             boolean isNewTopic,
             long begunAfter,
-            Optional<Unheard> unheard) {
+            List<Unheard> unheard) {
         public Interrupted(String origin, List<String> topics, long intactThrough, long absentSince) {
-            this(origin, topics, intactThrough, absentSince, false, 0, Optional.empty());
+            this(origin, topics, intactThrough, absentSince, false, 0, List.of());
         }
 
         public Interrupted {
             topics = List.copyOf(topics);
+            unheard = List.copyOf(unheard);
         }
 
         /** The origin may not know new subscriptions, so what it has forwarded for others says nothing about them. */
         public static Interrupted ofUnconfirmed(String origin, List<String> topics, long begunAfter) {
-            return new Interrupted(origin, topics, 0, begunAfter, false, begunAfter, Optional.empty());
+            return new Interrupted(origin, topics, 0, begunAfter, false, begunAfter, List.of());
         }
     }
 

@@ -502,10 +502,9 @@ class GapSimulationTest {
 
     /** The subscription began after its side had lost the origin, so it has never reported that loss. */
     @ParameterizedTest
-    @ValueSource(strings = {"before the heal", "after the heal", "on the other side"})
-    void shouldReportWhatAnAbsentNodePublishedBeforeTheFloorOfAResumedPosition(String resumption) {
-        int next = resumption.equals("on the other side") ? 1 : 2;
-        Simulation sim = new Simulation(6, 3).up();
+    @CsvSource({"2, false", "2, true", "1, false", "1, true", "3, true"})
+    void shouldReportWhatAnAbsentNodePublishedBeforeTheFloorOfAResumedPosition(int next, boolean hasHealed) {
+        Simulation sim = new Simulation(6, 4).up(0, 1, 2);
         Publisher publisher = sim.publisher(1).publish("t", 1).awaitConfirmed();
         sim.run(ofSeconds(1));
         Fault cut = sim.isolate(1);
@@ -516,17 +515,19 @@ class GapSimulationTest {
         sim.run(ofMinutes(3));
         assertThat(subscriber.gaps()).isEmpty();
 
-        if (resumption.equals("before the heal")) {
-            sim.node(0).stop();
-            sim.run(ofSeconds(5));
-            cut.end();
-        } else {
+        if (hasHealed) {
             Fault away = subscriber.application().pause();
             sim.run(ofSeconds(80));
             cut.end();
-            sim.run(ofSeconds(20));
+            sim.run(ofSeconds(15));
+            sim.node(3).start();
+            sim.run(ofSeconds(5));
             sim.node(0).stop();
             away.end();
+        } else {
+            sim.node(0).stop();
+            sim.run(ofSeconds(5));
+            cut.end();
         }
         sim.run(ofMinutes(1));
 

@@ -40,7 +40,7 @@ final class Origin {
     /** The clock of the mesh when its first messages became known after a long partition, or when its clock jumped; otherwise 0. */
     long unheardUntil;
 
-    /** The last time in which this node lacked it for so long that floors have passed its messages. */
+    /** The last time in which the side of this node lacked it for long. See {@link Absences}. */
     Optional<Unheard> absence = Optional.empty();
 
     /** When its log was last out of reach. */
@@ -124,21 +124,6 @@ final class Origin {
         return unheardUntil == 0
                 ? Optional.empty()
                 : Optional.of(new Unheard(id, byAge ? firstAt : firstAt - skippedNs, unheardUntil));
-    }
-
-    /**
-     * The time around a floor in which this origin and the home of a position were apart, since this node lacked just one of them.
-     *
-     * @param home null if it is unknown
-     */
-    Optional<Unheard> apartFrom(Origin home, long floor) {
-        Optional<Unheard> own = absence.filter(time -> time.covers(floor));
-        Optional<Unheard> ofHome = home == null ? Optional.empty() : home.absence.filter(time -> time.covers(floor));
-        if (ofHome.isEmpty()) {
-            return own;
-        }
-        return ofHome.filter(time -> own.isEmpty() && firstAt > 0 && firstAt <= floor)
-                .map(time -> new Unheard(id, time.since(), time.until()));
     }
 
     boolean wasLinkedAfter(long atNs) {

@@ -12,7 +12,6 @@ import io.nexusd.proto.notes.Wire.Status.Occasion;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Takes what members say about origins into the directory, and passes on what is new. Does no I/O. Not thread-safe. */
@@ -51,6 +50,9 @@ final class OriginMerge {
             } else if (!origins.hasDrainedLongAgo(fact.getOrigin())) {
                 merge(from, fact, note);
             }
+        }
+        if (status.getOccasion() == Occasion.GREETING) {
+            origins.absences().onGreeting(status.getFactsList(), origins::get);
         }
     }
 
@@ -155,8 +157,8 @@ final class OriginMerge {
         } else if (!newTopics.isEmpty() && (origin.isRemoved || origin.outdatedUntilNs - clock.nowNs() > 0)) {
             interruptions.accept(new Interrupted(origin.id, newTopics, origin.received, origin.absentSince));
         } else if (!newTopics.isEmpty() && origins.isPassedOver(origin)) {
-            interruptions.accept(new Interrupted(
-                    origin.id, newTopics, origin.received, origin.absentSince, true, 0, Optional.empty()));
+            interruptions.accept(
+                    new Interrupted(origin.id, newTopics, origin.received, origin.absentSince, true, 0, List.of()));
         }
     }
 

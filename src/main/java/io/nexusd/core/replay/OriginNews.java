@@ -1,5 +1,6 @@
 package io.nexusd.core.replay;
 
+import io.nexusd.bus.Recovery.Unheard;
 import io.nexusd.core.cluster.Briefings;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
@@ -173,6 +174,8 @@ final class OriginNews {
                 .setFirstAt(origin.firstAt)
                 .setSkippedNs(origin.skippedNs)
                 .setUnheardUntil(origin.unheardUntil)
+                .setAbsentSince(origin.absence.map(Unheard::since).orElse(0L))
+                .setAbsentUntil(origin.absence.map(Unheard::until).orElse(0L))
                 .build();
     }
 }

@@ -21,11 +21,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The directory of origins, this node included: who holds their logs, on which topics they have published, and how they ended.
@@ -41,6 +41,7 @@ final class Origins {
 
     private final NotePeers peers;
     private final MeshClock clock;
+    private final Supplier<ReplayLimits> limits;
     private final Consumer<Interrupted> interruptions;
     private final Map<String, Origin> origins = new LinkedHashMap<>();
 
@@ -53,21 +54,19 @@ final class Origins {
     private final OriginNews news;
     private final Origin own;
     private final Freezes freezes;
+    private final Absences absences;
     private boolean hasMetServer;
     private long forgottenThrough;
     private long tickedNs;
 
-    /** The time after the end of an origin from which a change of its holder no longer concerns subscriptions. */
-    private long settledNs = Long.MAX_VALUE;
-
-    private long floorLagNs = Long.MAX_VALUE;
-
-    Origins(NotePeers peers, Consumer<Interrupted> interruptions) {
+    Origins(NotePeers peers, Supplier<ReplayLimits> limits, Consumer<Interrupted> interruptions) {
         this.peers = peers;
+        this.limits = limits;
         this.clock = peers.clock();
         this.interruptions = interruptions;
         tickedNs = clock.nowNs();
         freezes = new Freezes(clock);
+        absences = new Absences(clock, limits);
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
@@ -88,6 +87,10 @@ final class Origins {
 
     OriginNews news() {
         return news;
+    }
+
+    Absences absences() {
+        return absences;
     }
 
     boolean isFull() {
@@ -180,16 +183,7 @@ final class Origins {
     }
 
     boolean hold(Origin origin, NodeId holder) {
-        boolean wasLostEarly = origin.absentSince == 0 && origin.lostAt > 0;
-        long since = wasLostEarly ? clock.ago(clock.nowNs() - origin.endedNs) : origin.absentSince;
-        // An heir also brings logs that had ended before this node began.
-        boolean returns = origin.holders.isEmpty()
-                && origin.sealedAt == 0
-                && (origin.isRemoved || holder.value().equals(origin.id));
-        if (returns && since > 0 && clock.sinceNs(since) > floorLagNs) {
-            // A subscription that began meanwhile has reported no loss, and its position does not tell when it began.
-            origin.absence = Optional.of(new Unheard(origin.id, since, clock.next()));
-        }
+        absences.onHeld(origin, holder);
         origin.changedNs = clock.nowNs();
         origin.lostAt = 0;
         origin.isGivenUp = false;
@@ -200,21 +194,17 @@ final class Origins {
 
     /** Makes the subscriptions that the origin may concern read its log. */
     void interrupt(Origin origin) {
-        if (origin.end() != Long.MAX_VALUE && clock.nowNs() - origin.endedNs > settledNs) {
+        if (origin.end() != Long.MAX_VALUE
+                && clock.nowNs() - origin.endedNs > limits.get().memoryNs() / 2) {
             // Its log is empty, and a subscription that reads it after it is forgotten would report a gap.
             return;
         }
         List<String> topics = origin.isGivenUp && origin.hasUnknownTopics() ? List.of("#") : origin.topics.filters();
-        interruptions.accept(new Interrupted(
-                origin.id,
-                topics,
-                origin.received,
-                origin.absentSince,
-                false,
-                0,
-                origin.unheard(true)
-                        .filter(any -> origin.absentSince == 0)
-                        .or(() -> origin.absence.filter(time -> clock.sinceNs(time.until()) < LogReads.JOINING_NS))));
+        List<Unheard> unheard = new ArrayList<>();
+        origin.unheard(true).filter(any -> origin.absentSince == 0).ifPresent(unheard::add);
+        absences.justEnded(origin).ifPresent(unheard::add);
+        interruptions.accept(
+                new Interrupted(origin.id, topics, origin.received, origin.absentSince, false, 0, unheard));
     }
 
     /** Gives a gap to the subscriptions that want what a running origin cannot send. */
@@ -365,19 +355,20 @@ final class Origins {
     }
 
     /** Gives up the logs that have stayed out of reach, and forgets origins that ended long ago. */
-    void tick(ReplayLimits limits) {
+    void tick() {
         long nowNs = clock.nowNs();
         freezes.onActive();
         news.briefings.trim();
-        settledNs = limits.memoryNs() / 2;
-        floorLagNs = limits.floorLagNs();
+
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
-            if (origin.end() != Long.MAX_VALUE && origin != own && nowNs - origin.endedNs > limits.memoryNs()) {
+            if (origin.end() != Long.MAX_VALUE
+                    && origin != own
+                    && nowNs - origin.endedNs > limits.get().memoryNs()) {
                 forget(origin);
             } else if (origin.holders.isEmpty()) {
-                if (!origin.isGivenUp && unchangedNs > limits.lingerNs() && !isExpected(origin)) {
+                if (!origin.isGivenUp && unchangedNs > limits.get().lingerNs() && !isExpected(origin)) {
                     giveUp(origin);
                 }
             } else if (!origin.isOlder && unchangedNs > NotePeers.PATIENCE_NS) {
@@ -475,9 +466,9 @@ final class Origins {
         Origin home = origins.get(position.home());
         List<Unheard> unheard = new ArrayList<>();
         for (Origin origin : origins.values()) {
-            Optional<Unheard> time = origin.apartFrom(home, position.floor()).or(() -> origin.unheard(false));
-            if (time.isPresent() && origin != home && origin.mayMatch(filters)) {
-                unheard.add(time.get());
+            if (origin != home && origin.mayMatch(filters)) {
+                absences.between(origin, home, position.floor()).ifPresent(unheard::add);
+                origin.unheard(false).ifPresent(unheard::add);
             }
         }
         return new Surveyed(

@@ -105,7 +105,7 @@ public final class ReplayNode {
         this.clock = peers.clock();
         this.limits = limits;
         cluster = clusterId.hashCode();
-        origins = new Origins(peers, interruptions);
+        origins = new Origins(peers, () -> this.limits, interruptions);
         news = origins.news();
         unheard = new UnheardOrigins(peers, origins, () -> this.limits);
         merge = new OriginMerge(peers, origins, unheard, interruptions);
@@ -471,7 +471,7 @@ public final class ReplayNode {
 
     /** To be called about once a second. */
     public void tick() {
-        origins.tick(limits);
+        origins.tick();
         unheard.tick();
         if (maySendLogsAhead()) {
             handover.sendLogs();

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OriginsTest {
     private static final long SECOND_NS = 1_000_000_000L;
+    private static final ReplayLimits LIMITS = new ReplayLimits(1 << 20, 0, 30 * SECOND_NS);
 
     private final List<Interrupted> interruptions = new ArrayList<>();
 
@@ -31,12 +32,12 @@ class OriginsTest {
         NotePeers peers = new NotePeers(new NodeId("self"), new MeshClock(() -> 0, SECOND_NS), (to, note) -> {});
         TestPeers.setNeighbours(peers);
         NodeId member = TestPeers.add(peers, "member", Rank.SERVER);
-        Origins origins = new Origins(peers, interruptions::add);
+        Origins origins = new Origins(peers, () -> LIMITS, interruptions::add);
         origins.onUp(peers.identity(member).orElseThrow());
         origins.get(member.value()).topics.add("news", 1);
         origins.get(member.value()).isSilent = true;
         if (wasInReach) {
-            origins.tick(new ReplayLimits(1 << 20, 0, 30 * SECOND_NS));
+            origins.tick();
         }
 
         origins.onDown(member, RemovalReason.REPLACED);
@@ -53,12 +54,11 @@ class OriginsTest {
         NodeId reporter = TestPeers.add(peers, "reporter", Rank.SERVER);
         NodeId member = TestPeers.add(peers, "member", Rank.SERVER);
         TestPeers.setNeighbours(peers, reporter, member);
-        Origins origins = new Origins(peers, interruptions::add);
+        Origins origins = new Origins(peers, () -> LIMITS, interruptions::add);
         origins.onUp(peers.identity(member).orElseThrow());
-        ReplayLimits limits = new ReplayLimits(1 << 20, 0, 30 * SECOND_NS);
         while (nowNs[0] < 20 * SECOND_NS) {
             nowNs[0] += SECOND_NS;
-            origins.tick(limits);
+            origins.tick();
         }
         TestPeers.refuse(peers, member);
 
@@ -68,7 +68,7 @@ class OriginsTest {
                         .setOrigin(member.value())
                         .setWhereabouts(Whereabouts.AWAY)
                         .setSilent(true));
-        new OriginMerge(peers, origins, new UnheardOrigins(peers, origins, () -> limits), interruptions::add)
+        new OriginMerge(peers, origins, new UnheardOrigins(peers, origins, () -> LIMITS), interruptions::add)
                 .onStatus(reporter, Note.newBuilder().setStatus(report).build());
 
         assertThat(origins.get(member.value()).hasUnknownTopics()).isEqualTo(isSilent);
@@ -79,11 +79,11 @@ class OriginsTest {
         long[] nowNs = {0};
         NotePeers peers = new NotePeers(new NodeId("self"), new MeshClock(() -> nowNs[0], SECOND_NS), (to, note) -> {});
         TestPeers.setNeighbours(peers);
-        Origins origins = new Origins(peers, interruptions::add);
+        Origins origins = new Origins(peers, () -> LIMITS, interruptions::add);
         assertThat(origins.leavesSilenceToOthers()).isFalse();
 
         nowNs[0] += 4 * SECOND_NS;
-        origins.tick(new ReplayLimits(1 << 20, 0, 30 * SECOND_NS));
+        origins.tick();
         assertThat(origins.leavesSilenceToOthers()).isTrue();
 
         nowNs[0] += SECOND_NS;

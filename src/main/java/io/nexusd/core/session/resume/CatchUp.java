@@ -214,15 +214,19 @@ public final class CatchUp {
         if (event.isNewTopic()
                 ? mayBePassedOver && TopicCover.overlaps(event.topics(), options.filters())
                 : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
-            lanes.open(event.origin(), cursor.from(event));
-            journal.onInterrupted();
+            readMissed(event.origin(), cursor.from(event));
             if (TopicCover.overlaps(event.topics(), options.filters())) {
-                event.unheard().ifPresent(this::onUnheard);
+                event.unheard().forEach(this::onUnheard);
             }
             if (event.absentSince() == 0 && !state.lacksSurvey()) {
                 lanes.markStranger(event.origin());
             }
         }
+    }
+
+    private void readMissed(String origin, long after) {
+        lanes.open(origin, after);
+        journal.onInterrupted();
     }
 
     /** A resumed position does not tell whether its floor has passed the older messages of an origin before or without them. */
@@ -542,8 +546,7 @@ public final class CatchUp {
     public void readUpTo(Envelope message) {
         String origin = message.source();
         if (cursor != null && !isStopped && follows(message) && !cursor.isLost(origin) && !willMerge(message)) {
-            lanes.open(origin, cursor.from(origin));
-            journal.onInterrupted();
+            readMissed(origin, cursor.from(origin));
         }
     }
 
@@ -610,8 +613,7 @@ public final class CatchUp {
         if (cursor == null || envelope.number() == 0) {
             return false;
         }
-        lanes.open(envelope.source(), envelope.number() - 1);
-        journal.onInterrupted();
+        readMissed(envelope.source(), envelope.number() - 1);
         return supersede(message);
     }
 
