@@ -8,7 +8,6 @@ import io.nexusd.sim.Timeline.Kind;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
 
 /** The limits of the promises in docs/concepts/jobs.md, judged by the daemons that held a message and by the faults between them. */
 final class JobCauses {
@@ -115,7 +114,7 @@ final class JobCauses {
         return daemon.stopNs != Timeline.OPEN
                 && (reach.hasDrainedAlone(daemon)
                         || lacksRoom(daemon)
-                        || (daemon.isSidecar && lacksDisks(daemon))
+
                         // It could never read the jobs of its last process.
                         || timeline.any(
                                 span -> span.kind == Kind.DISK
@@ -172,14 +171,5 @@ final class JobCauses {
                         && other.stopNs > daemon.endNs
                         && !timeline.any(span -> span.separates(daemon.ip, other.ip), daemon.stopNs, daemon.endNs))
                 .count();
-    }
-
-    /** Whether the disk of each running server was full or failing throughout a drain. */
-    private boolean lacksDisks(Daemon draining) {
-        return daemons.stream()
-                .filter(server -> server.startNs < draining.endNs && server.endNs > draining.stopNs)
-                .allMatch(server -> LongStream.of(draining.stopNs, draining.endNs)
-                        .allMatch(
-                                ns -> timeline.any(span -> span.kind == Kind.DISK && span.touches(server.ip), ns, ns)));
     }
 }

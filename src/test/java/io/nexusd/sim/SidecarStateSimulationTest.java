@@ -126,6 +126,28 @@ class SidecarStateSimulationTest {
         assertAllOnce(visits.come(0).leave(), 15);
     }
 
+    @ParameterizedTest(name = "it fails: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldLeaveSessionsInTheMemoryOfTheOnlyServerWhileItsDiskRefusesThem(boolean fails) {
+        Simulation sim = mesh().up(0, 2, 3);
+        Visits visits = halfDone(sim);
+        Fault failure = sim.node(0).breakDisk(fails);
+        sim.run(ofSeconds(2));
+        sim.node(3).client().publishNumbers("t/a", 10, 15);
+        sim.node(3).stop();
+        // The log no longer has them.
+        sim.run(ofSeconds(90));
+
+        sim.node(2).stop();
+        failure.end();
+        sim.run(ofSeconds(5));
+        sim.node(0).kill();
+        sim.up(0);
+
+        assertThat(sim.world.journal().lines()).noneMatch(line -> line.text().contains("no member has taken over"));
+        assertAllOnce(visits.come(0).leave(), 15);
+    }
+
     @Test
     void shouldPassSessionsToAnotherSidecarWhileTheOnlyServerCannotStoreThem() {
         Simulation sim = mesh().up(0, 2, 3);

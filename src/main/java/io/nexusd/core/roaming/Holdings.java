@@ -266,7 +266,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         if (peers.has(receiver, Capability.MERGE)) {
             endings.of(parcel.epoch()).ifPresent(ending -> peers.send(receiver, Endings.note(List.of(ending))));
         }
-        return Parcels.cut(parcel, id, peers.clock());
+        return Parcels.cut(parcel, id, full.contains(receiver), peers.clock());
     }
 
     @Override

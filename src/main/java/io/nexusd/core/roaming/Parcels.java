@@ -48,7 +48,7 @@ final class Parcels {
     }
 
     /** Each piece is encoded when it is due. */
-    static Iterator<Transfer.Piece> cut(Parcel parcel, long serial, MeshClock clock) {
+    static Iterator<Transfer.Piece> cut(Parcel parcel, long serial, boolean isLastResort, MeshClock clock) {
         List<List<Envelope>> parts = parcel.messages().isEmpty()
                 ? List.of(List.of())
                 : Parts.of(parcel.messages(), Envelope::memoryBytes, PIECE_BYTES - PIECE_OVERHEAD_BYTES);
@@ -59,8 +59,11 @@ final class Parcels {
                                 .mapToLong(message -> Heap.ofArray(message.memoryBytes()) + QUEUED_BYTES)
                                 .sum()
                 : 0;
-        Piece.Builder piece =
-                Piece.newBuilder().setSerial(serial).setTitle(parcel.epoch()).setStoredBytes(storedBytes);
+        Piece.Builder piece = Piece.newBuilder()
+                .setSerial(serial)
+                .setTitle(parcel.epoch())
+                .setStoredBytes(storedBytes)
+                .setLastResort(isLastResort);
         return parts.stream()
                 .map(part -> next(piece, parcel, part, clock.nowNs()))
                 .iterator();

@@ -17,7 +17,7 @@ final class Reception {
     /** The longest wait for a greeting, and for the parcel of a draining node. */
     private static final long WAIT_NS = 1_000_000_000L;
 
-    private record Received(NodeId from, long serial, Parcel parcel, long atNs) {}
+    private record Received(NodeId from, long serial, Parcel parcel, boolean skipsDisk, long atNs) {}
 
     private record Unconfirmed(NodeId from, long serial, long sinceNs) {}
 
@@ -43,18 +43,27 @@ final class Reception {
     void onPiece(NodeId from, Piece piece, Predicate<String> isSought) {
         Title epoch = piece.getTitle();
         peers.clock().observe(epoch.getStamp());
-        if (piece.getStoredBytes() > 0
-                && !frontend.hasRoom(piece.getStoredBytes(), holdings.get(epoch.getKey()) != null)
-                && !isSought.test(epoch.getKey())) {
+        boolean skipsDisk = piece.getLastResort() && !frontend.canStore();
+        if (piece.getStoredBytes() > 0 && !hasRoom(piece) && !isSought.test(epoch.getKey())) {
             parcels.discard(from);
             decline(from, piece.getSerial());
             return;
         }
         parcels.onPiece(from, piece)
                 .map(parcel -> new Received(
-                        from, piece.getSerial(), parcel, peers.clock().nowNs()))
+                        from,
+                        piece.getSerial(),
+                        parcel,
+                        skipsDisk,
+                        peers.clock().nowNs()))
                 .filter(received -> !adopt(received))
                 .ifPresent(waiting::add);
+    }
+
+    private boolean hasRoom(Piece piece) {
+        return (piece.getLastResort() || frontend.canStore())
+                && frontend.hasRoom(
+                        piece.getStoredBytes(), holdings.get(piece.getTitle().getKey()) != null);
     }
 
     private boolean adopt(Received received) {
@@ -67,6 +76,10 @@ final class Reception {
             rivals.onEnded(epoch);
         }
         holdings.adopt(received.parcel());
+        if (received.skipsDisk()) {
+            confirm(received.from(), received.serial());
+            return true;
+        }
         frontend.whenStored(() -> {
             // The sender deletes its rows on the confirmation, which must not leave the only copy at a lower rank.
             if (frontend.isKept()

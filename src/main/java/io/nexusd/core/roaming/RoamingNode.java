@@ -103,7 +103,12 @@ public final class RoamingNode {
         /** The number of members to expect after a restart has changed. */
         default void onMembers(Roaming.Members members) {}
 
-        /** Whether this node can keep a stored session of this size, which it may merge into one that it has. */
+        /** False while the disk of this node is full or failing. */
+        default boolean canStore() {
+            return true;
+        }
+
+        /** Whether this node has the memory for a stored session of this size, which it may merge into one that it has. */
         default boolean hasRoom(long bytes, boolean isMerged) {
             return true;
         }

@@ -186,12 +186,16 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     /** The last node of a mesh that stops is offered the sessions, jobs and logs of all others, so sessions get a quarter of its memory. */
     @Override
+    public boolean canStore() {
+        return disk.refusal(Storage.Table.SESSIONS, "").isEmpty();
+    }
+
+    @Override
     public boolean hasRoom(long bytes, boolean isMerged) {
         MemoryBudget budget = bus.memory();
         long held = budget.held(Holder.QUEUES);
         boolean isNearlyEmpty = held < budget.limit() / 16;
-        return disk.refusal(Storage.Table.SESSIONS, "").isEmpty()
-                && held + bytes <= budget.allowance(Holder.QUEUES) / 8 * 7
+        return held + bytes <= budget.allowance(Holder.QUEUES) / 8 * 7
                 && (isMerged
                         || (budget.room(Holder.SUBSCRIPTIONS) > 0
                                 && (isNearlyEmpty || held + bytes <= budget.limit() / 4)));

@@ -154,7 +154,8 @@ class RoamingNodeTest {
         Parcel copy = new Parcel(
                 CLIENT.toBuilder().setStamp(9).build(), Bytes.utf8("state"), List.of(), Bytes.utf8("runs"), true);
 
-        node.onNote(from, Parcels.cut(copy, 1, peers.clock()).next().notes().get(0));
+        node.onNote(
+                from, Parcels.cut(copy, 1, false, peers.clock()).next().notes().get(0));
         node.advance();
         assertThat(frontend.arrived).isEmpty();
 
@@ -185,7 +186,8 @@ class RoamingNodeTest {
         }
         Parcel copy = new Parcel(CLIENT, Bytes.utf8("state"), List.of(), Bytes.utf8("runs"), true);
 
-        heir.onNote(from, Parcels.cut(copy, 7, peers.clock()).next().notes().get(0));
+        heir.onNote(
+                from, Parcels.cut(copy, 7, false, peers.clock()).next().notes().get(0));
         heir.advance();
         assertThat(sentTo(from, Long.class)).isEmpty();
         nowNs += 1_000_000_000L;
@@ -318,7 +320,8 @@ class RoamingNodeTest {
                 new Envelope(messageId, "t", Bytes.EMPTY, "", 0, "n", false, "", 0, Map.of(), Envelope.NEVER);
         Parcel parcel = new Parcel(SessionEpochs.of("a" + serial, "owner", 1), Bytes.EMPTY, List.of(message));
         node.onNote(
-                from, Parcels.cut(parcel, serial, peers.clock()).next().notes().get(0));
+                from,
+                Parcels.cut(parcel, serial, false, peers.clock()).next().notes().get(0));
         return frontend.arrived.get(serial).messages().get(0);
     }
 }
