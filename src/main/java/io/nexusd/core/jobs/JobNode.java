@@ -332,7 +332,10 @@ public final class JobNode {
             }
             case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
             case CENSUS -> census.onCensus(from, note);
-            case COUNTED -> census.onCounted(from, note.getCounted());
+            case COUNTED -> {
+                census.onCounted(from, note.getCounted());
+                adoption.onCounted(from, note.getCounted().getId());
+            }
             default -> {}
         }
     }

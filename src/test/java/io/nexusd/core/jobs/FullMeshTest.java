@@ -4,8 +4,8 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.intake.Acceptance;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
@@ -96,6 +96,27 @@ class FullMeshTest {
         done.addAll(mesh.nodes.get(0).work());
 
         assertThat(done).isEqualTo(jobs);
+    }
+
+    @Test
+    void shouldNotEvictTheReplicasOfAnOwnerWhoseDeathIsNotNoticedYet() {
+        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
+        List.of("a", "b", "c", "d", "e").forEach(name -> mesh.server(name).jobBytes = JOB_BYTES);
+        mesh.nodes.forEach(node -> node.publish(20));
+        mesh.roomBytes = 41L * JOB_BYTES;
+        MeshNode dead = mesh.nodes.get(0);
+        MeshNode draining = mesh.nodes.get(4);
+        dead.isFrozen = true;
+
+        mesh.beginDrain(draining);
+        draining.node.proceed(DrainPhase.LAST_ATTEMPT);
+        draining.wake();
+        mesh.pass(2 * SECOND);
+        mesh.kill(dead);
+        mesh.pass(5 * SECOND);
+
+        assertThat(draining.node.open()).isZero();
+        assertThat(mesh.open()).isEqualTo(100);
     }
 
     /** The taker of the jobs has passed them on. Their owner has more now, and no member has the room to be its standby. */
@@ -391,26 +412,5 @@ class FullMeshTest {
         mesh.pass(10 * SECOND);
 
         assertThat(holder.work()).containsExactlyInAnyOrderElementsOf(jobs);
-    }
-
-    /** A receiver may make room with the replicas of the lost standby, until it has noticed that loss too. */
-    @Test
-    void shouldOfferASurplusOnlyAWhileAfterItsStandbyHasFallenSilent() {
-        mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
-        List.of("a", "b").forEach(name -> mesh.server(name).jobBytes = JOB_BYTES);
-        mesh.nodes.forEach(node -> node.publish(BACKLOG_JOBS - 4));
-        mesh.kill(mesh.nodes.get(0));
-        MeshNode taker = mesh.nodes.get(0);
-        MeshNode silent = mesh.server("c");
-        mesh.pass(5 * SECOND);
-        mesh.roomBytes = mesh.rules.backlogBytes;
-        silent.isFrozen = true;
-        TestPeers.setLinked(taker.peers, silent.id, false);
-        MeshNode receiver = mesh.server("d");
-
-        mesh.pass(SECOND);
-        assertThat(receiver.node.open()).isZero();
-        mesh.pass(3 * SECOND);
-        assertThat(receiver.node.open()).isPositive();
     }
 }

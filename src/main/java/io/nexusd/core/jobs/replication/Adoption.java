@@ -4,7 +4,6 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;
@@ -35,7 +34,6 @@ import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +71,7 @@ public final class Adoption {
     private final StandbyCopies copies;
     private final ReplicaRows rows;
     private final Vacancies vacancies;
+    private final Evictions evictions;
     private final HandedJobs handed;
     private final ParcelAnswers answers;
     private final TakeoverReports reports;
@@ -121,7 +120,8 @@ public final class Adoption {
         twins = new Twins(parts, copies, handover);
         handed = new HandedJobs(parts, copies);
         loads = new LoadNotices(parts, copies);
-        answers = new ParcelAnswers(parts, replication, copies, handed);
+        evictions = new Evictions(peers, copies, this::decline);
+        answers = new ParcelAnswers(parts, replication, copies, handed, evictions);
         vacancies = new Vacancies(parts, copies, replication.standby());
     }
 
@@ -287,6 +287,7 @@ public final class Adoption {
                     .filter(owner -> copies.areStored(owner) && room.exceedsMargin(copies.bytes(owner)))
                     .forEach(this::decline);
         }
+        evictions.tick();
         answers.tick();
         twins.tick();
     }
@@ -481,7 +482,7 @@ public final class Adoption {
                 || (parcel.getSurplus() && !room.takesSurplus(jobs) && !areKnown)
                 || (parcel.getToDisk()
                         && (!disk.isOn() || (needsRoomOnDisk && !hasRoomOnDisk(jobs)) || answers.areSaferAt(owner)))
-                || !(spills || makeRoom(bytes, roomBytes, mayYield.and(other -> !parcel.getReplicated())))) {
+                || !(spills || evictions.makeRoom(bytes, roomBytes, mayYield.and(other -> !parcel.getReplicated())))) {
             refuse(owner, parcel.getSerial());
             return;
         }
@@ -544,7 +545,7 @@ public final class Adoption {
                 || mayBeRecalled(owner)
                 || isSendingAny(jobs)
                 || (parcel.getToDisk() && !disk.isOn())
-                || !(fitsInMargin(bytes, roomBytes) || makeRoom(bytes, roomBytes, any -> true))) {
+                || !evictions.makeRoom(bytes, roomBytes, any -> true)) {
             reply.accept(false);
             return;
         }
@@ -557,12 +558,6 @@ public final class Adoption {
         }
         store.ids().adopt(parcel.getIds().getGroup(), ids);
         answers.whenKept(owner, jobs, false, reply);
-    }
-
-    /** Copies may exceed the room by a note. Keys take that margin before they evict any, whose owner may just have ended. */
-    private boolean fitsInMargin(long bytes, long roomBytes) {
-        return bytes - Standby.NOTE_BYTES <= roomBytes
-                && copies.owners().stream().anyMatch(peers::isReachable);
     }
 
     private boolean hasRoomOnDisk(List<JobCopy> jobs) {
@@ -584,24 +579,11 @@ public final class Adoption {
         }
     }
 
-    /** An owner that is in reach has its jobs without these copies, and looks for another standby. The fewest copies go first. */
-    private boolean makeRoom(long bytes, long roomBytes, Predicate<NodeId> mayYield) {
-        return bytes == 0 || bytes <= roomBytes || evict(copies.bytes() - (bytes - roomBytes), mayYield);
-    }
-
-    private boolean evict(long allowed, Predicate<NodeId> mayYield) {
-        List<NodeId> owners = copies.owners().stream()
-                .filter(peers::isReachable)
-                .filter(mayYield)
-                .sorted(Comparator.comparingInt(copies::count))
-                .toList();
-        for (NodeId owner : owners) {
-            if (allowed >= 0 && copies.bytes() > allowed) {
-                copies.evict(owner, allowed);
-                decline(owner);
-            }
+    /** Takes the answer to a census, if {@link Evictions} has asked. */
+    public void onCounted(NodeId owner, long id) {
+        if (id == Evictions.QUESTION_ID) {
+            evictions.onAnswer(owner);
         }
-        return copies.bytes() <= allowed;
     }
 
     private void decline(NodeId owner) {

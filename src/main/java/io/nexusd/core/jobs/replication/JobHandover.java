@@ -63,9 +63,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     private static final long SLOW_NS = 1_000_000_000L;
     private static final List<State> RESTING = List.of(State.WAITING, State.DELAYED, State.DETACHED, State.FAILED);
 
-    /** Members notice the same loss up to this time apart. */
-    private static final long NOTICE_NS = 2_000_000_000L;
-
     private static final long RETRY_NS = 250_000_000L;
 
     /** What one note carries. Any member may take it, unless it has a holder or goes back to a former owner. */
@@ -117,7 +114,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     private long handoverEndNs;
     private long sendBackNs;
     private long retryNs;
-    private long spreadingNs;
+
     private boolean hasInquired;
     private boolean isSpreading;
 
@@ -215,9 +212,8 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                 && !peers.placement().isOutranked();
         if (isSpreading && !wasSpreading) {
             full.clear();
-            spreadingNs = peers.clock().nowNs();
         }
-        if (isSpreading && grants.isCertain() && !mayEvictLastCopies()) {
+        if (isSpreading && grants.isCertain()) {
             transfer.place(
                     member -> (replication.standby().hasDeclined(member) || isCrowded)
                             && !peers.placement().isBelow(member)
@@ -227,11 +223,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         } else if (wasSpreading && store.bytes() <= limitBytes) {
             replication.standby().retry();
         }
-    }
-
-    /** A receiver makes room with the replicas of owners that it takes for running, such as the standby that this node has just lost. */
-    private boolean mayEvictLastCopies() {
-        return peers.clock().nowNs() - spreadingNs < NOTICE_NS && peers.isAnyOutOfReach();
     }
 
     /**

@@ -24,6 +24,7 @@ final class ParcelAnswers {
     private final Replication replication;
     private final StandbyCopies copies;
     private final HandedJobs handed;
+    private final Evictions evictions;
 
     /** The windows of their senders bound them. */
     private final List<Answer> withheld = new ArrayList<>();
@@ -31,7 +32,9 @@ final class ParcelAnswers {
     /** The replies that are due, with their receivers. */
     private final Map<Consumer<Boolean>, NodeId> unsent = new LinkedHashMap<>();
 
-    ParcelAnswers(JobParts parts, Replication replication, StandbyCopies copies, HandedJobs handed) {
+    ParcelAnswers(
+            JobParts parts, Replication replication, StandbyCopies copies, HandedJobs handed, Evictions evictions) {
+        this.evictions = evictions;
         peers = parts.peers();
         disk = parts.disk();
         durability = parts.store().durability();
@@ -49,17 +52,17 @@ final class ParcelAnswers {
         if (peers.placement().isSidecar(peers.self()) && !peers.placement().isSidecar(sender) && !jobs.isEmpty()) {
             replication.onCopiesLeft(sender, jobs);
         }
+        // The sender then sends no more than its window beyond the room of this node.
+        Consumer<Boolean> answer = isKept -> evictions.whenSettled(() -> replyOnce(reply, isKept));
         if (isUrgent) {
             List<Consumer<Boolean>> due = unsent.keySet().stream()
                     .filter(one -> unsent.get(one).equals(sender))
                     .toList();
             disk.whenCommitted(failure -> due.forEach(one -> replyOnce(one, failure.isEmpty())));
         } else if (peers.isDraining(sender)) {
-            await(
-                    new Answer(sender, jobs.stream().map(JobCopy::id).toList(), isKept -> replyOnce(reply, isKept)),
-                    false);
+            await(new Answer(sender, jobs.stream().map(JobCopy::id).toList(), answer), false);
         } else {
-            durability.await(Durability.Scope.ADDITIONS, outcome -> replyOnce(reply, outcome.isCommitted()));
+            durability.await(Durability.Scope.ADDITIONS, outcome -> answer.accept(outcome.isCommitted()));
         }
     }
 

@@ -273,13 +273,38 @@ class AdoptionTest extends DispatchFixture {
         copy(few, job());
         copy(peer, job());
         assertThat(takes(0, large(6))).isFalse();
-        assertThat(takes(bytes(1), large(2))).isTrue();
-        assertThat(sentTo(few)).hasSize(1);
+        assertThat(takesInPlaceOf(few, bytes(1), large(2))).isTrue();
         assertThat(sentTo(many)).isEmpty();
-        assertThat(takes(0, large(2))).isTrue();
+        assertThat(takesInPlaceOf(many, 0, large(2))).isTrue();
         assertThat(adoption.hasCopy(job.id())).isTrue();
         assertThat(takes(0, large(2))).isFalse();
-        assertThat(adoption.copyBytes()).isEqualTo(bytes(1));
+        assertThat(adoption.copyBytes()).isEqualTo(bytes(2));
+    }
+
+    private boolean takesInPlaceOf(NodeId owner, long roomBytes, JobCopy handed) {
+        adoption.onHanded(peer, Handed.getDefaultInstance(), List.of(handed), roomBytes);
+        disk.answer();
+        assertThat(sentTo(peer)).noneMatch(Note::hasTookOver);
+        adoption.onCounted(owner, lastTo(owner).getCensus().getId());
+        assertThat(lastTo(owner).getCopied().getAccepted()).isFalse();
+        return tookOver().getAccepted();
+    }
+
+    @ParameterizedTest(name = "they are a surplus: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldEvictTheReplicasOfAnotherOwnerIfTheFirstIsSilent(boolean isSurplus) {
+        NodeId silent = server("silent");
+        copy(silent, job);
+        copy(server("other"), job(), job());
+        adoption.onHanded(peer, Handed.newBuilder().setSurplus(isSurplus).build(), List.of(job()), 0);
+
+        TestPeers.setLinked(peers, silent, false);
+        adoption.tick(PLENTY);
+        adoption.onCounted(new NodeId("other"), Evictions.QUESTION_ID);
+
+        assertThat(tookOver().getAccepted()).isTrue();
+        assertThat(adoption.hasCopy(job.id())).isTrue();
+        assertThat(adoption.copyBytes()).isEqualTo(bytes(2));
     }
 
     @Test
