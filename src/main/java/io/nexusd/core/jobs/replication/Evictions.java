@@ -107,6 +107,8 @@ final class Evictions {
                     Note.newBuilder()
                             .setCensus(Census.newBuilder().setId(QUESTION_ID).setName("/")));
         } else {
+            // It may refer to a whole parcel.
+            mayYield = owner -> false;
             List<Runnable> due = List.copyOf(waiting);
             waiting.clear();
             due.forEach(Runnable::run);
