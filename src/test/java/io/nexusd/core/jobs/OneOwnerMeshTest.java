@@ -234,6 +234,29 @@ class OneOwnerMeshTest {
         assertThat(owner.work()).hasSize(1);
     }
 
+    @Test
+    void shouldKeepOneOwnerOfJobsThatHaveSpilledBeforeAndAfterATakeover() {
+        mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode standby = mesh.withDisk("b");
+        owner.publish(8);
+        standby.disk.hangs = true;
+        owner.work(GROUP, Result.FAILED);
+        assertThat(owner.disk.rows(Table.FAILED_JOBS)).isNotEmpty();
+        mesh.kill(owner, standby);
+        standby.disk.hangs = false;
+        MeshNode taker = mesh.restart(standby);
+        mesh.pass(40 * SECOND);
+        assertThat(taker.work(GROUP, Result.FAILED)).hasSize(8);
+
+        mesh.restart(owner);
+        mesh.pass(10 * SECOND);
+        taker.run(JobCommand.newBuilder().setVerb(JobCommand.Verb.RETRY).addGroups(GROUP));
+        mesh.pass(5 * SECOND);
+
+        assertThat(taker.work()).hasSize(8).doesNotHaveDuplicates();
+    }
+
     @ParameterizedTest(name = "the heir returns: {0}")
     @ValueSource(booleans = {false, true})
     void shouldKeepOneOwnerOfJobsThatAnHeirHasSpilledBeforeItWasKilled(boolean returns) {

@@ -310,6 +310,7 @@ public final class Adoption {
         return copies.twinBytes()
                 + handed.bytes()
                 + answers.bytes()
+                + reports.bytes()
                 + store.ended().bytes()
                 + twins.bytes();
     }
@@ -576,6 +577,7 @@ public final class Adoption {
         } else {
             spilledBytes = bytes + (store.spilled() == 0 ? 0 : spilledBytes);
             store.admitSpilled(job);
+            reports.onSpilled(job.id());
         }
     }
 

@@ -6,6 +6,8 @@ import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Tells owners that return with their disks which jobs were taken over from them. Does no I/O. Not thread-safe. */
@@ -33,6 +36,8 @@ final class TakeoverReports {
     /** The answers on which returning owners delete their rows. They wait until the jobs are on a disk again. */
     private final Map<NodeId, Runnable> afterMovingUp = new HashMap<>();
 
+    /** The inherited jobs that have last gone into the spill. No other node can have their only row unless a member has ended since. */
+    private final Set<JobId> spilled = BoundedMap.newSet(FEW_JOBS);
     /** The revision of the takeovers that an heir has got. */
     private long passedOn = -1;
 
@@ -41,6 +46,15 @@ final class TakeoverReports {
         store = parts.store();
         disk = parts.disk();
         this.takeovers = takeovers;
+        store.onInheritedSpilled(this::onSpilled);
+    }
+
+    void onSpilled(JobId inherited) {
+        spilled.add(inherited);
+    }
+
+    long bytes() {
+        return 2L * HandedJobs.JOB_BYTES * spilled.size();
     }
 
     /** Answers the question about some ended processes, and returns whether anything was taken from them. */
@@ -68,6 +82,7 @@ final class TakeoverReports {
             Succeeded withJobs = taken.toBuilder()
                     .addAllInherited(latestInherited(owners, taken.equals(nothing) ? FEW_JOBS : NAMED_JOBS))
                     .addAllInherited(JobCodec.encodeIds(store.ended().all()))
+                    .addAllInherited(spilledOf(owners))
                     .build();
             disk.whenCommitted(failure -> answer.accept(failure.isEmpty() ? withJobs : nothing));
         }
@@ -86,6 +101,12 @@ final class TakeoverReports {
                 .toList());
     }
 
+    private List<Wire.Outcome> spilledOf(List<NodeId> owners) {
+        List<String> sources = NodeId.values(owners);
+        return JobCodec.encodeIds(
+                spilled.stream().filter(job -> sources.contains(job.source())).toList());
+    }
+
     /** An owner may have returned meanwhile, and asks again on this note. */
     void announce() {
         peers.members(Capability.VOLUMES).stream()
@@ -96,6 +117,7 @@ final class TakeoverReports {
 
     void onDown(NodeId owner) {
         afterMovingUp.remove(owner);
+        spilled.clear();
     }
 
     /** Reports takeovers once their jobs are with other nodes. A draining node may be gone when the owners return. */

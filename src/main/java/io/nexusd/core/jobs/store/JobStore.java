@@ -58,6 +58,7 @@ public final class JobStore {
     private Consumer<Job> onFound = job -> {};
     private Consumer<Job> onInherited = job -> {};
     private Consumer<Job> onInheritedEnded = job -> {};
+    private Consumer<JobId> onInheritedSpilled = job -> {};
     private long leftRows;
     private long chargedBytes;
     private long stowingBytes;
@@ -206,6 +207,10 @@ public final class JobStore {
     /** Sets what gets each inherited job that is done here, or that an operator deletes or replaces. */
     public void onInheritedEnded(Consumer<Job> action) {
         onInheritedEnded = action;
+    }
+
+    public void onInheritedSpilled(Consumer<JobId> action) {
+        onInheritedSpilled = action;
     }
 
     public EndedJobs ended() {
@@ -533,6 +538,9 @@ public final class JobStore {
         stowingBytes += Job.bytes(copy.message());
         replicator.onStowing(job.isInOrder() ? spill.addOrdered(copy) : spill.add(copy));
         close(job, Transition.SPILL);
+        if (job.isInherited) {
+            onInheritedSpilled.accept(job.id);
+        }
     }
 
     void onStowed(Job job) {
