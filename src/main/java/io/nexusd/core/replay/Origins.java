@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -359,7 +360,6 @@ final class Origins {
         long nowNs = clock.nowNs();
         freezes.onActive();
         news.briefings.trim();
-
         for (Origin origin : List.copyOf(origins.values())) {
             noteAbsence(origin, nowNs - tickedNs);
             long unchangedNs = nowNs - origin.changedNs;
@@ -466,9 +466,11 @@ final class Origins {
         Origin home = origins.get(position.home());
         List<Unheard> unheard = new ArrayList<>();
         for (Origin origin : origins.values()) {
-            if (origin != home && origin.mayMatch(filters)) {
-                absences.between(origin, home, position.floor()).ifPresent(unheard::add);
-                origin.unheard(false).ifPresent(unheard::add);
+            Optional<Unheard> apart = absences.between(origin, home, position.floor());
+            Optional<Unheard> early = origin.unheard(false);
+            if ((apart.isPresent() || early.isPresent()) && origin != home && origin.mayMatch(filters)) {
+                apart.ifPresent(unheard::add);
+                early.ifPresent(unheard::add);
             }
         }
         return new Surveyed(
