@@ -114,7 +114,6 @@ final class JobCauses {
         return daemon.stopNs != Timeline.OPEN
                 && (reach.hasDrainedAlone(daemon)
                         || lacksRoom(daemon)
-
                         // It could never read the jobs of its last process.
                         || timeline.any(
                                 span -> span.kind == Kind.DISK

@@ -17,7 +17,7 @@ final class Absences {
     private final MeshClock clock;
     private final Supplier<ReplayLimits> limits;
     private final long startedNs;
-    /** Whether this node has taken a side. With the absences of both sides, all origins would seem to have been together. */
+    /** Whether an absence is recorded. Mixing those of both sides of a partition would hide which origins were separated. */
     private boolean hasSide;
 
     Absences(MeshClock clock, Supplier<ReplayLimits> limits) {
@@ -36,7 +36,7 @@ final class Absences {
         }
     }
 
-    /** A node that has joined after a partition takes the side of the first member that tells of it. */
+    /** Copies the absences that ended before this node started, from the first greeting that has any. */
     void onGreeting(List<Fact> facts, Function<String, Origin> known) {
         if (hasSide) {
             return;

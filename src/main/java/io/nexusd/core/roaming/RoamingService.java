@@ -184,12 +184,12 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         kept.takeOver(holder, wanted);
     }
 
-    /** The last node of a mesh that stops is offered the sessions, jobs and logs of all others, so sessions get a quarter of its memory. */
     @Override
     public boolean canStore() {
         return disk.refusal(Storage.Table.SESSIONS, "").isEmpty();
     }
 
+    /** The last node of a mesh that stops is offered the sessions, jobs and logs of all others, so sessions get a quarter of its memory. */
     @Override
     public boolean hasRoom(long bytes, boolean isMerged) {
         MemoryBudget budget = bus.memory();
