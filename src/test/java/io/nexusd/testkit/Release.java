@@ -61,10 +61,20 @@ public enum Release {
                 "-x",
                 "*.md",
                 "-x",
+                "*.dockerignore",
+                "-x",
                 "target",
                 sources.toString(),
                 released.toString());
         return ShellCommand.attempt("", diff).exitCode() == 0 ? List.of(sources) : List.of(sources, released);
+    }
+
+    /** Returns whether the checkout has edited or deleted a file of this release that matches a pathspec of git. */
+    public boolean isChanged(String pathspec) {
+        Needs.BASELINE.require();
+        List<String> diff =
+                List.of("git", "diff", "--name-only", "--no-renames", "--diff-filter=a", commit(), "--", pathspec);
+        return !ShellCommand.output(diff).isEmpty();
     }
 
     public String version() {

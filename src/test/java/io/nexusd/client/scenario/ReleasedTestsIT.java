@@ -2,6 +2,7 @@ package io.nexusd.client.scenario;
 
 import static io.nexusd.client.scenario.ClientBuilds.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
@@ -26,13 +27,18 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.annotation.Testable;
 
-/** The client tests and README examples of the last release, on the current clients and daemon. Tests of internals are left out. */
+/**
+ * The client tests and README examples of the last release, on the current clients and daemon. Tests of internals are left out, and so is a
+ * language whose tests and examples the checkout still has unchanged, since its own test runs them.
+ */
 @LongRun
 @ExtendWith(ShowLogs.class)
 class ReleasedTestsIT {
     /** Those that need no more of the daemon than its ports. */
     private static final List<String> JAVA_TESTS =
             List.of("ClientIT", "ClientAcknowledgementsIT", "ClientCallsIT", "ClientHostsIT", "ClientSecurityIT");
+
+    private static final String UNCHANGED = "the checkout has these tests and examples unchanged, and runs them itself";
 
     @TempDir
     Path directory;
@@ -41,6 +47,7 @@ class ReleasedTestsIT {
     void shouldPassInGo(@TempDir Path files) throws IOException {
         Needs.GO.require();
         Path released = released("clients/go");
+        assumeTrue(hasOtherExamples(released, "go") || Release.last().isChanged("clients/go/*_test.go"), UNCHANGED);
         Path module = Files.createDirectory(directory.resolve("module"));
         String home = module.toString();
         run("sh", "-ec", "cp -r clients/go/. \"$0\"; rm \"$0\"/*_test.go", home);
@@ -61,8 +68,9 @@ class ReleasedTestsIT {
 
     @Test
     void shouldPassInPython(@TempDir Path files) throws IOException {
-        String python = ClientBuilds.python().resolve("venv/bin/python").toString();
         Path released = released("clients/python");
+        assumeTrue(hasOtherExamples(released, "python") || Release.last().isChanged("clients/python/tests"), UNCHANGED);
+        String python = ClientBuilds.python().resolve("venv/bin/python").toString();
         Path tests = released.resolve("tests");
         try (DirectoryStream<Path> sources = Files.newDirectoryStream(tests, "test_*.py")) {
             for (Path source : sources) {
@@ -84,6 +92,9 @@ class ReleasedTestsIT {
     @Test
     void shouldPassInNode() throws Exception {
         Needs.NODE.require();
+        assumeTrue(
+                hasOtherExamples(released("clients/js"), "js") || Release.last().isChanged("clients/js/tests"),
+                UNCHANGED);
         NodeProject project = NodeProject.install("node-released-tests", Path.of("clients", "js"), Path.of("LICENSE"));
         Path tests = project.home().resolve("tests");
         run("rm", "-r", tests.toString());
@@ -99,7 +110,9 @@ class ReleasedTestsIT {
 
     @Test
     void shouldPassInJava() {
-        Path sources = released("src/test/java/io/nexusd/client");
+        String home = "src/test/java/io/nexusd/client/";
+        assumeTrue(JAVA_TESTS.stream().anyMatch(test -> Release.last().isChanged(home + test + ".java")), UNCHANGED);
+        Path sources = released(home);
         String classes = directory.resolve("classes").toString();
         String current = System.getProperty("java.class.path");
         List<String> compile = new ArrayList<>(Program.java(
@@ -133,6 +146,12 @@ class ReleasedTestsIT {
         assertThat(run(junit.toArray(String[]::new)))
                 .containsPattern("[1-9]\\d+ tests successful")
                 .contains(" 0 tests skipped");
+    }
+
+    private static boolean hasOtherExamples(Path released, String language) throws IOException {
+        Path current = Path.of("clients").resolve(released.getFileName());
+        return !ClientDaemon.blocks(released, language).equals(ClientDaemon.blocks(current, language))
+                || !ClientDaemon.blocks(released, "").equals(ClientDaemon.blocks(current, ""));
     }
 
     private Path released(String path) {
