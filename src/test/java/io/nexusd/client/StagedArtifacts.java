@@ -3,6 +3,7 @@ package io.nexusd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.QuickJvm;
 import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShellCommand;
 import java.io.File;
@@ -110,7 +111,8 @@ final class StagedArtifacts implements AutoCloseable {
 
     private static void maven(Path project, String... arguments) {
         // Also for the JVMs that Maven starts: javadoc, and those of tests.
-        String options = System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "") + " -XX:TieredStopAtLevel=1";
+        String options =
+                System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "") + " " + String.join(" ", QuickJvm.options());
         List<String> command = new ArrayList<>(
                 List.of("env", "JAVA_TOOL_OPTIONS=" + options, "mvn", "-B", "-ntp", "-q", "-f", project.toString()));
         command.addAll(List.of(arguments));
