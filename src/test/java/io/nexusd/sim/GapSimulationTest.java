@@ -38,6 +38,26 @@ class GapSimulationTest {
         assertThat(other.gaps()).isEmpty();
     }
 
+    @ParameterizedTest(name = "it loses power: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldReportTheLossOfANewTopicOfANodeThatEndsWhileItRejoins(boolean losesPower) {
+        Simulation sim = new Simulation(1, 2).up();
+        Subscriber subscriber = sim.subscriber("m", 1);
+        Fault cut = sim.isolate(0);
+        sim.publisher(0).publish("m", 1).awaitConfirmed();
+        sim.run(ofSeconds(10));
+        Fault slow = sim.slow(sim.select(0), sim.select(1), ofMillis(500));
+        cut.end();
+        sim.awaitClosely("its hello", () -> sim.node(1).members() == 1);
+
+        (losesPower ? sim.node(0).vanish() : sim.node(0).kill()).start();
+        slow.end();
+
+        sim.check();
+        assertThat(subscriber.messages()).isEmpty();
+        assertThat(subscriber.gaps()).singleElement().asString().contains("node_lost");
+    }
+
     @Test
     void shouldConfirmTheFirstMessageOfATopicWhenItsLossCanBeReported() {
         Simulation sim = new Simulation(1, 2).up();

@@ -81,6 +81,7 @@ final class OriginMerge {
         long endedNs = clock.nowNs() - fact.getEndedAgoMs() * 1_000_000;
         if (fact.getWhereabouts() == Whereabouts.HELD) {
             isInterrupted |= origins.hold(origin, from);
+            origin.isSilent &= !isGreeting;
         } else if (isNew) {
             origin.isOlder = fact.getOlder();
             // This node may have heard it to its end long ago, while the sender was frozen.

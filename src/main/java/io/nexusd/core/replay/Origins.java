@@ -189,7 +189,6 @@ final class Origins {
         origin.lostAt = 0;
         origin.isGivenUp = false;
         origin.isVouchedFor = false;
-        origin.isSilent = false;
         return origin.holders.add(holder);
     }
 
@@ -416,7 +415,7 @@ final class Origins {
         if (peers.isLinked(id) && peers.isReachable(id)) {
             origin.linkedNs = OptionalLong.of(clock.nowNs());
         }
-        // A report of its silence may have arrived after it was heard again.
+        // Only its greeting names the topics that began meanwhile, and it is not reachable before that.
         origin.isSilent = (origin.isSilent && !peers.isReachable(id)) || mayHaveRemovedThisNode(origin);
         // A member that cannot dial this node still answers on the link from here, but sends no notes.
         long unheardNs = clock.nowNs() - origin.heardNs;

@@ -284,8 +284,9 @@ public final class ReplayNode {
     /** A member has become silent, or was heard again. */
     public void onSuspected(NodeId id, boolean isSuspected) {
         Optional.ofNullable(origins.get(id.value()))
-                .ifPresent(origin -> origin.isSilent = isSuspected
-                        && (origin.isSilent || (peers.isLinked(id) && !hasLeft && !origins.leavesSilenceToOthers())));
+                .ifPresent(origin -> origin.isSilent = origin.isSilent
+                        ? !peers.isReachable(id)
+                        : isSuspected && peers.isLinked(id) && !hasLeft && !origins.leavesSilenceToOthers());
     }
 
     /** This node has left the mesh. It no longer learns that a link has closed, so it cannot tell a killed member from a silent one. */
