@@ -241,6 +241,7 @@ final class Reach {
                             && other.startNs <= beginNs
                             && other.stopNs > endNs
                             && !(other.startNs > daemon.stopNs && isDialing(other, daemon, beginNs, lastNs))
+                            && !isRejoining(other, daemon, lastNs)
                             && !timeline.any(span -> span.separates(daemon.ip, other.ip), beginNs, endNs))) {
                 return false;
             }
@@ -270,6 +271,17 @@ final class Reach {
     /** Whether a delay has left a new daemon no time yet for its links with another one. */
     boolean isJoining(Daemon newcomer, Daemon other, long atNs) {
         return isDialing(newcomer, other, newcomer.startNs, atNs);
+    }
+
+    /** The same for two daemons that have removed each other during a cut. */
+    private boolean isRejoining(Daemon one, Daemon other, long atNs) {
+        return timeline.any(
+                span -> span.kind == Kind.CUT
+                        && span.separates(one.ip, other.ip)
+                        && span.toNs - span.fromNs >= FROZEN_NS + SECOND
+                        && isDialing(one, other, span.toNs, atNs),
+                atNs - DRAIN_NS,
+                atNs);
     }
 
     /** The same if its first dial could begin only at a later moment. */
