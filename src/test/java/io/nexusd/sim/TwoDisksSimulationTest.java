@@ -6,6 +6,7 @@ import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.memory.Heap;
@@ -428,6 +429,30 @@ class TwoDisksSimulationTest {
         ordered.addAll(put(1, 1, 2, ORDER_KEY, "k"));
 
         assertThat(desk(1).take("w", "j/#")).isEqualTo(ordered);
+    }
+
+    @ParameterizedTest(name = "the disk of the heir fails: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldTakeTheJobsOfAFailingDiskIntoMemoryWhenNoOtherHasRoom(boolean fails) {
+        mesh(1, 2).up();
+        List<String> ids = put(0, 3, 2);
+        ids.addAll(put(0, 2, 2, DELAY_MS, 40_000));
+        ids.addAll(put(0, 1, 2, DEDUP_ID, "d"));
+        ids.addAll(put(0, 2, 2, ORDER_KEY, "k"));
+        Fault full = sim.node(1).breakDisk(fails);
+        Fault failure = sim.node(0).breakDisk(true);
+        assertThatThrownBy(() -> desk(0).client()
+                        .publish(GrpcClient.message("other", "x").setRetain(true)))
+                .hasMessageContaining("cannot be written");
+        sim.run(ofSeconds(2));
+
+        sim.node(0).stop();
+        assertThat(sim.node(0).log()).noneMatch(line -> line.contains("what=jobs"));
+        full.end();
+        failure.end();
+        sim.up(0).run(ofSeconds(40));
+
+        assertThat(desk(1).take("w", "j/#")).containsExactlyInAnyOrderElementsOf(ids);
     }
 
     @Test

@@ -465,24 +465,23 @@ public final class Adoption {
         if (parcel.getDraining()) {
             peers.onDraining(owner);
         }
-        boolean spills = parcel.getToDisk() && !parcel.getMayRun() && room.spills();
+        boolean areKnown = jobs.stream().allMatch(job -> store.get(job.id()) != null);
+        boolean lacksDisk = lacksDisk(owner, parcel, jobs, areKnown);
+        boolean maySpill = room.spills() && !lacksDisk;
+        boolean spills = parcel.getToDisk() && !parcel.getMayRun() && maySpill;
         long bytes = unknownBytes(owner, jobs);
         // The copies of a draining node become jobs when it ends. Only those of a sender up to 0.4 may be stale.
         Predicate<NodeId> mayYield = other -> parcel.getSurplus()
                 ? other.equals(owner) || standsBySeveralBesides(owner)
                 : other.equals(owner) ? !peers.has(owner, Capability.JOB_LEASES) : !peers.isDraining(other);
-        boolean areKnown = jobs.stream().allMatch(job -> store.get(job.id()) != null);
-        // Jobs that are merged with those of a running node take no further room.
-        boolean needsRoomOnDisk = !areKnown || peers.isDraining(owner) || disk.isFailing();
+
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !mayTurnToSidecar(owner))
-                || (needsRoomOnDisk && disk.isRefusing())
+                || (lacksDisk && !parcel.getLastResort())
                 || (mayBeRecalled(owner) && !areKnown)
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
                 || (parcel.getSurplus() && !room.takesSurplus(jobs) && !areKnown)
-                || (parcel.getToDisk()
-                        && (!disk.isOn() || (needsRoomOnDisk && !hasRoomOnDisk(jobs)) || answers.areSaferAt(owner)))
                 || !(spills || evictions.makeRoom(bytes, roomBytes, mayYield.and(other -> !parcel.getReplicated())))) {
             refuse(owner, parcel.getSerial());
             return;
@@ -493,7 +492,7 @@ public final class Adoption {
                 .toList();
         if (spills) {
             taken.forEach(this::store);
-        } else if (room.spills() && !room.maySchedule(0)) {
+        } else if (maySpill && !room.maySchedule(0)) {
             // Otherwise each rollout would add to the delayed jobs in memory, until there is none left for jobs that
             // are due.
             Map<Boolean, List<JobCopy>> byDelay = taken.stream()
@@ -505,6 +504,15 @@ public final class Adoption {
             adopt(taken, parcel.getMayRun(), null);
         }
         confirm(owner, parcel, jobs);
+    }
+
+    /** Whether the jobs of a parcel would not be on a disk here as they should. */
+    private boolean lacksDisk(NodeId owner, Handed parcel, List<JobCopy> jobs, boolean areKnown) {
+        // Jobs that are merged with those of a running node take no further room.
+        boolean needsRoom = !areKnown || peers.isDraining(owner) || disk.isFailing();
+        return (needsRoom && disk.isRefusing())
+                || (parcel.getToDisk()
+                        && (!disk.isOn() || (needsRoom && !hasRoomOnDisk(jobs)) || answers.areSaferAt(owner)));
     }
 
     /** Another member then stands by for none, and has room for one of them. */
@@ -607,7 +615,8 @@ public final class Adoption {
         long serial = parcel.getSerial();
         // The sender of a surplus has no room for copies, and one of a lower rank keeps none.
         boolean mayKeepCopies = !parcel.getSurplus() && !peers.placement().isBelow(owner);
-        answers.whenKept(owner, jobs, parcel.getUrgent(), isKept -> {
+        answers.whenKept(owner, jobs, parcel.getUrgent(), isCommitted -> {
+            boolean isKept = isCommitted || parcel.getLastResort();
             Verdict.Builder verdict = Verdict.newBuilder()
                     .setSerial(serial)
                     .setAccepted(isKept)

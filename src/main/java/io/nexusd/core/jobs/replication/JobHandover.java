@@ -389,9 +389,12 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** Sends all ids and ordered jobs of a group, unless some are on their way. No job of them may be granted any more. */
     public void sendTo(KeyHolder holder) {
         String name = holder.getGroup();
-        if (isSending(name)
-                || retryNs - peers.clock().nowNs() > 0
-                || !peers.isReachable(new NodeId(holder.getNode()))) {
+        NodeId node = new NodeId(holder.getNode());
+        // Each refusal makes a member rest, so it would never get the jobs as an heir.
+        boolean needsHeir = isShortOfTime()
+                && full.contains(node)
+                && !store.keyQueues().jobs(name).isEmpty();
+        if (isSending(name) || needsHeir || retryNs - peers.clock().nowNs() > 0 || !peers.isReachable(node)) {
             return;
         }
         // The answers prove that every grant has arrived, so the holder will learn of all leases. Groups ask side by
@@ -510,6 +513,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
                     .setToDisk(needsDisk(heir))
                     .setUrgent(isUrgent())
                     .setReplicated(isReplicated)
+                    .setLastResort(isShortOfTime() && !isReplicated && full.contains(heir))
                     .setDraining(peers.isDraining(peers.self()))
                     .setSurplus(isSpreading && !peers.isDraining(peers.self()));
             return List.of(note.build());
@@ -599,6 +603,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
             transfer.onConfirmed(from, id);
             onLateAnswer(new Attempt(from, id));
         } else {
+            if (isShortOfTime()) {
+                full.add(from);
+            }
             transfer.onDeclined(from, id);
         }
     }
