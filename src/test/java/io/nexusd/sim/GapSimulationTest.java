@@ -58,6 +58,24 @@ class GapSimulationTest {
         assertThat(subscriber.gaps()).singleElement().asString().contains("node_lost");
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {2, 3})
+    void shouldReportWhatANodePublishedWhileItCouldDialNoSubscriber(int seed) {
+        Simulation sim = Members.machines(seed, 8, 4);
+        Fault blocked = sim.blockDials(sim.select(0, 7), sim.select(1, 2, 3, 4, 5, 6));
+        sim.nodes().forEach(SimNode::start);
+        sim.run(ofSeconds(10));
+        List<Subscriber> subscribers = IntStream.range(1, 7)
+                .mapToObj(node -> sim.subscriber("m", node))
+                .toList();
+        sim.publisher(7).publish("m", 1).awaitConfirmed();
+        blocked.last(ofMinutes(3));
+
+        sim.check();
+        assertThat(subscribers)
+                .allMatch(one -> one.messages().size() + one.gaps().size() == 1);
+    }
+
     @Test
     void shouldConfirmTheFirstMessageOfATopicWhenItsLossCanBeReported() {
         Simulation sim = new Simulation(1, 2).up();

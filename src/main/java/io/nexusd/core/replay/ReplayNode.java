@@ -321,11 +321,8 @@ public final class ReplayNode {
             ungreeted.remove(id);
             news.greet(id);
         }
-        if (isFirst
-                && peers.isOnDemand(id)
-                && !peers.hasJustJoined(id)
-                && origins.own().mayMatch(filters)) {
-            // It expects no greeting, and so cannot tell that its interest was unknown here.
+        if (isFirst && !peers.hasJustJoined(id) && origins.own().mayMatch(filters)) {
+            // Unless it has awaited a greeting, it cannot tell that its interest was unknown here.
             peers.send(id, Note.newBuilder().setHole(true));
         }
         logs.onInterest(id);
