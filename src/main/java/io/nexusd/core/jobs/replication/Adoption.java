@@ -474,7 +474,6 @@ public final class Adoption {
         Predicate<NodeId> mayYield = other -> parcel.getSurplus()
                 ? other.equals(owner) || standsBySeveralBesides(owner)
                 : other.equals(owner) ? !peers.has(owner, Capability.JOB_LEASES) : !peers.isDraining(other);
-
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !mayTurnToSidecar(owner))
                 || (lacksDisk && !parcel.getLastResort())
@@ -506,7 +505,7 @@ public final class Adoption {
         confirm(owner, parcel, jobs);
     }
 
-    /** Whether the jobs of a parcel would not be on a disk here as they should. */
+    /** Whether the disk of this node refuses a parcel, or its sender asks for a safer place than this node has. */
     private boolean lacksDisk(NodeId owner, Handed parcel, List<JobCopy> jobs, boolean areKnown) {
         // Jobs that are merged with those of a running node take no further room.
         boolean needsRoom = !areKnown || peers.isDraining(owner) || disk.isFailing();

@@ -390,7 +390,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     public void sendTo(KeyHolder holder) {
         String name = holder.getGroup();
         NodeId node = new NodeId(holder.getNode());
-        // Each refusal makes a member rest, so it would never get the jobs as an heir.
+        // The transfer skips a member after each refusal, so it would never offer it the jobs as an heir.
         boolean needsHeir = isShortOfTime()
                 && full.contains(node)
                 && !store.keyQueues().jobs(name).isEmpty();
