@@ -76,6 +76,26 @@ class GapSimulationTest {
                 .allMatch(one -> one.messages().size() + one.gaps().size() == 1);
     }
 
+    /** The two connections between the nodes resume at different times. */
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {3, 4, 5})
+    void shouldReportTheLossOfANewTopicOfANodeThatIsKilledWhenItIsHeardAgain(int seed) {
+        Simulation sim = new Simulation(seed, 2).up();
+        Subscriber subscriber = sim.subscriber("m", 1);
+        sim.run(ofSeconds(2));
+        Fault cut = sim.isolate(0);
+        sim.publisher(0).publish("m", 1).awaitConfirmed();
+        cut.last(ofMillis(600));
+        sim.awaitClosely(
+                "its heartbeat", () -> sim.node(1).log().stream().anyMatch(line -> line.contains("heard again")));
+
+        sim.node(0).kill().start();
+
+        sim.run(ofMinutes(1));
+        sim.check();
+        assertThat(subscriber.gaps()).singleElement().asString().contains("node_lost");
+    }
+
     @Test
     void shouldConfirmTheFirstMessageOfATopicWhenItsLossCanBeReported() {
         Simulation sim = new Simulation(1, 2).up();

@@ -78,6 +78,8 @@ final class Origin {
     boolean isOlder;
     /** Whether it fell silent on an open connection, so that it may have published on topics that it could not announce. */
     boolean isSilent;
+    /** The id of the fetch whose answer ends its silence, 0 for none. */
+    long question;
     /** Whether its host has refused a connection, so that its process has probably ended. */
     boolean isRefused;
 

@@ -56,6 +56,7 @@ final class Origins {
     private final Origin own;
     private final Freezes freezes;
     private final Absences absences;
+    private final Silences silences;
     private boolean hasMetServer;
     private long forgottenThrough;
     private long tickedNs;
@@ -68,6 +69,7 @@ final class Origins {
         tickedNs = clock.nowNs();
         freezes = new Freezes(clock);
         absences = new Absences(clock, limits);
+        silences = new Silences(peers);
         news = new OriginNews(peers, this);
         own = obtain(peers.self().value());
         own.holders.add(peers.self());
@@ -92,6 +94,10 @@ final class Origins {
 
     Absences absences() {
         return absences;
+    }
+
+    Silences silences() {
+        return silences;
     }
 
     boolean isFull() {
@@ -415,8 +421,8 @@ final class Origins {
         if (peers.isLinked(id) && peers.isReachable(id)) {
             origin.linkedNs = OptionalLong.of(clock.nowNs());
         }
-        // Only its greeting names the topics that began meanwhile, and it is not reachable before that.
-        origin.isSilent = (origin.isSilent && !peers.isReachable(id)) || mayHaveRemovedThisNode(origin);
+        origin.isSilent |= mayHaveRemovedThisNode(origin);
+        silences.check(origin);
         // A member that cannot dial this node still answers on the link from here, but sends no notes.
         long unheardNs = clock.nowNs() - origin.heardNs;
         long awayNs = Math.max(

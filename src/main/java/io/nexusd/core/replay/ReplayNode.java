@@ -283,10 +283,11 @@ public final class ReplayNode {
 
     /** A member has become silent, or was heard again. */
     public void onSuspected(NodeId id, boolean isSuspected) {
-        Optional.ofNullable(origins.get(id.value()))
-                .ifPresent(origin -> origin.isSilent = origin.isSilent
-                        ? !peers.isReachable(id)
-                        : isSuspected && peers.isLinked(id) && !hasLeft && !origins.leavesSilenceToOthers());
+        Origin origin = origins.get(id.value());
+        if (origin != null) {
+            origin.isSilent |= isSuspected && peers.isLinked(id) && !hasLeft && !origins.leavesSilenceToOthers();
+            origins.silences().check(origin);
+        }
     }
 
     /** This node has left the mesh. It no longer learns that a link has closed, so it cannot tell a killed member from a silent one. */
@@ -351,6 +352,9 @@ public final class ReplayNode {
             case FETCH -> onFetch(from, note.getFetch());
             case PAGE -> {
                 news.witnesses.onPage(note.getPage().getId());
+                Optional.ofNullable(origins.get(from.value()))
+                        .ifPresent(origin ->
+                                origins.silences().onPage(origin, note.getPage().getId()));
                 reads.onPage(from, note.getPage());
             }
             case BEQUEST -> handover.onPart(from, note.getBequest());

@@ -55,13 +55,14 @@ final class TopicWitnesses {
         }
     }
 
-    /** The member has no log of this node, so it answers at once with an empty page. The fetches of subscriptions have positive ids. */
     private void ask(NodeId member) {
-        Fetch.Builder fetch = Fetch.newBuilder()
-                .setId(-announced)
-                .setOrigin(peers.self().value())
-                .addFilters("#");
-        peers.send(member, Note.newBuilder().setFetch(fetch));
+        peers.send(member, question(peers.self(), -announced));
+    }
+
+    /** A member has no log of the asking node, so it answers at once with an empty page. The fetches of subscriptions have positive ids. */
+    static Note.Builder question(NodeId self, long id) {
+        return Note.newBuilder()
+                .setFetch(Fetch.newBuilder().setId(id).setOrigin(self.value()).addFilters("#"));
     }
 
     void onPage(long id) {

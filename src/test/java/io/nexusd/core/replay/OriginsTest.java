@@ -26,23 +26,27 @@ class OriginsTest {
 
     private final List<Interrupted> interruptions = new ArrayList<>();
 
-    @ParameterizedTest(name = "in reach since: {0}")
+    @ParameterizedTest(name = "it has answered: {0}")
     @ValueSource(booleans = {true, false})
-    void shouldReportAllTopicsOfASilentNodeUnlessItWasInReachSince(boolean wasInReach) {
-        NotePeers peers = new NotePeers(new NodeId("self"), new MeshClock(() -> 0, SECOND_NS), (to, note) -> {});
-        TestPeers.setNeighbours(peers);
+    void shouldReportAllTopicsOfASilentNodeUnlessItHasAnsweredSince(boolean hasAnswered) {
+        List<Note> sent = new ArrayList<>();
+        NotePeers peers =
+                new NotePeers(new NodeId("self"), new MeshClock(() -> 0, SECOND_NS), (to, note) -> sent.add(note));
         NodeId member = TestPeers.add(peers, "member", Rank.SERVER);
+        TestPeers.setNeighbours(peers, member);
         Origins origins = new Origins(peers, () -> LIMITS, interruptions::add);
         origins.onUp(peers.identity(member).orElseThrow());
         origins.get(member.value()).topics.add("news", 1);
         origins.get(member.value()).isSilent = true;
-        if (wasInReach) {
-            origins.tick();
+        origins.tick();
+        if (hasAnswered) {
+            origins.silences()
+                    .onPage(origins.get(member.value()), sent.get(0).getFetch().getId());
         }
 
         origins.onDown(member, RemovalReason.REPLACED);
 
-        assertThat(interruptions).extracting(Interrupted::topics).containsExactly(List.of(wasInReach ? "news" : "#"));
+        assertThat(interruptions).extracting(Interrupted::topics).containsExactly(List.of(hasAnswered ? "news" : "#"));
     }
 
     @ParameterizedTest(name = "it is {0} s old")
