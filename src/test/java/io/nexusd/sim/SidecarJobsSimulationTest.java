@@ -199,6 +199,30 @@ class SidecarJobsSimulationTest {
                 .containsSubsequence(ids.subList(2, 4));
     }
 
+    @ParameterizedTest(name = "the disk fails: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldTakeTheJobsOfDrainingSidecarsIntoMemoryWhenTheOnlyDiskRefusesThem(boolean fails) {
+        mesh(5, 1, true, "server").up();
+        Fault cut = sim.isolate(0);
+        sim.run(ofSeconds(40));
+        List<String> ids = ids(publishEachKind(1));
+        Fault full = sim.node(0).breakDisk(fails);
+        sim.run(ofSeconds(2));
+        cut.end();
+        sim.awaitMesh();
+        assertThat(sim.select(1, 2)).anyMatch(node -> node.metric("nexusd_jobs_bytes") > 0);
+
+        sim.select(1, 2).forEach(SimNode::drain);
+        sim.await("the end of the sidecars", () -> sim.select(1, 2).stream().noneMatch(SimNode::isStarted));
+        full.last(ofSeconds(1));
+        sim.run(ofSeconds(5));
+
+        assertThat(desk(0).client().publish(job(DEDUP_ID, "d")).getDuplicate()).isTrue();
+        assertThat(desk(0).take("w", "j/#"))
+                .containsExactlyInAnyOrderElementsOf(ids)
+                .containsSubsequence(ids.subList(2, 4));
+    }
+
     @Test
     void shouldNotRetryJobsThatAnotherServerHasTakenOverWhileOnlySidecarsAreInReach() {
         mesh(14, 2, true, "sidecar").up();

@@ -60,6 +60,11 @@ public final class Transfer<P> {
             return false;
         }
 
+        /** Whether only one member may take a parcel. Its refusal does not keep other parcels from that member. */
+        default boolean isAddressed(P parcel) {
+            return false;
+        }
+
         /** Whether to stop waiting for a receiver that has confirmed nothing for this time. */
         boolean isLost(NodeId receiver, long silentNs);
 
@@ -243,7 +248,9 @@ public final class Transfer<P> {
         if (shipment != null) {
             shipment.unconfirmedBytes.forEach(bytes -> lane.unconfirmedBytes -= bytes);
             lane.sending = shipment.equals(lane.sending) ? null : lane.sending;
-            failedNs.put(receiver, peers.clock().nowNs());
+            if (!cargo.isAddressed(shipment.parcel)) {
+                failedNs.put(receiver, peers.clock().nowNs());
+            }
             cargo.onReturned(shipment.parcel);
         }
     }

@@ -280,6 +280,11 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
         return phase.compareTo(DrainPhase.HANDOVER) > 0 && !disk.isOn();
     }
 
+    @Override
+    public boolean isAddressed(Parcel parcel) {
+        return parcel.holder().isPresent();
+    }
+
     private boolean keepsOptions(NodeId member) {
         return peers.has(member, Capability.JOB_STATUS);
     }
@@ -389,12 +394,9 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     /** Sends all ids and ordered jobs of a group, unless some are on their way. No job of them may be granted any more. */
     public void sendTo(KeyHolder holder) {
         String name = holder.getGroup();
-        NodeId node = new NodeId(holder.getNode());
-        // The transfer skips a member after each refusal, so it would never offer it the jobs as an heir.
-        boolean needsHeir = isShortOfTime()
-                && full.contains(node)
-                && !store.keyQueues().jobs(name).isEmpty();
-        if (isSending(name) || needsHeir || retryNs - peers.clock().nowNs() > 0 || !peers.isReachable(node)) {
+        if (isSending(name)
+                || retryNs - peers.clock().nowNs() > 0
+                || !peers.isReachable(new NodeId(holder.getNode()))) {
             return;
         }
         // The answers prove that every grant has arrived, so the holder will learn of all leases. Groups ask side by
@@ -603,9 +605,6 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
             transfer.onConfirmed(from, id);
             onLateAnswer(new Attempt(from, id));
         } else {
-            if (isShortOfTime()) {
-                full.add(from);
-            }
             transfer.onDeclined(from, id);
         }
     }
