@@ -142,7 +142,7 @@ public final class NoteRules {
     private static void takeovers(Wire.Takeovers note) {
         nodes(note.getThroughByOwnerMap().keySet());
         outcomes(note.getHandedList());
-        if (note.getHandedCount() > 0) {
+        if (note.getHandedCount() > 0 || note.getReplicatedThrough() > 0) {
             node(note.getDrained());
         }
     }

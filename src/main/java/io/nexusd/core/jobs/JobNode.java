@@ -325,7 +325,7 @@ public final class JobNode {
                 adoption.onTakeovers(note.getTakeovers());
                 if (note.getTakeovers().getHandedCount() > 0) {
                     volumes.onHanded(note.getTakeovers());
-                } else {
+                } else if (note.getTakeovers().getReplicatedThrough() == 0) {
                     volumes.onTakeover(from);
                     restoration.onMet();
                 }

@@ -47,6 +47,45 @@ class OneOwnerMeshTest {
         mesh.check();
     }
 
+    @ParameterizedTest(name = "with disks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepOneOwnerWhenAnOwnerIsKilledBeforeItReleasesItsFormerStandby(boolean hasDisks) {
+        MeshNode owner = hasDisks ? mesh.withDisk("a") : mesh.server("a");
+        MeshNode former = hasDisks ? mesh.withDisk("b") : mesh.server("b");
+        MeshNode next = hasDisks ? mesh.withDisk("c") : mesh.server("c");
+        List<String> jobs = owner.publish(5);
+        changeStandbyUnanswered(owner, former, next);
+
+        mesh.disconnect(owner);
+        mesh.kill(owner);
+
+        assertThat(former.node.open()).isZero();
+        assertThat(next.work()).isEqualTo(jobs);
+    }
+
+    @Test
+    void shouldKeepTheStoredReplicasOfAFormerStandbyIfTheNextOneCouldNotStoreThem() {
+        MeshNode owner = mesh.withDisk("a");
+        MeshNode former = mesh.withDisk("b");
+        MeshNode next = mesh.withDisk("c");
+        List<String> jobs = owner.publish(5);
+        next.disk.full.addAll(List.of(GROUP, ""));
+        changeStandbyUnanswered(owner, former, next);
+
+        mesh.disconnect(owner);
+        mesh.kill(owner, next);
+
+        assertThat(former.work()).isEqualTo(jobs);
+    }
+
+    private void changeStandbyUnanswered(MeshNode owner, MeshNode former, MeshNode next) {
+        next.isFrozen = true;
+        TestPeers.setLinked(owner.peers, former.id, false);
+        owner.wake();
+        owner.isFrozen = true;
+        next.thaw();
+    }
+
     @Test
     void shouldKeepOneOwnerWhenAnHeirIsKilledBeforeItsAnswer() {
         MeshNode draining = mesh.withDisk("a");

@@ -76,7 +76,7 @@ public final class Adoption {
     private final ParcelAnswers answers;
     private final TakeoverReports reports;
     private final Twins twins;
-    private final LoadNotices loads;
+    private final StandbyNotices notices;
 
     /** The ended owners of which this node had only the beginning of a snapshot. */
     private final Set<NodeId> adoptedInPart = BoundedMap.newSet(64);
@@ -119,7 +119,7 @@ public final class Adoption {
 
         twins = new Twins(parts, copies, handover);
         handed = new HandedJobs(parts, copies);
-        loads = new LoadNotices(parts, copies);
+        notices = new StandbyNotices(parts, copies);
         evictions = new Evictions(peers, copies, this::decline);
         answers = new ParcelAnswers(parts, replication, copies, handed, evictions);
         vacancies = new Vacancies(parts, copies, replication.standby());
@@ -449,7 +449,7 @@ public final class Adoption {
 
     public void passOnTakeovers() {
         handed.advance();
-        loads.advance();
+        notices.advance();
         reports.advance();
     }
 
@@ -457,6 +457,8 @@ public final class Adoption {
         takeovers.addAll(note);
         if (note.getHandedCount() > 0) {
             handed.onAnnounced(new NodeId(note.getDrained()), JobCodec.decodeIds(note.getHandedList()));
+        } else if (note.getReplicatedThrough() > 0) {
+            copies.onSuperseded(new NodeId(note.getDrained()), note.getReplicatedThrough(), note.getStored());
         }
     }
 

@@ -30,8 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The copies that this node keeps of the jobs of others. Does no I/O. Not thread-safe. */
@@ -57,6 +60,10 @@ final class StandbyCopies {
 
         /** Whether a snapshot has ever ended, so that confirmations may have counted these copies. */
         private boolean wasComplete;
+        /** When the last snapshot ended. Empty while one is arriving, and once former standbys were told of it. */
+        private OptionalLong completedNs = OptionalLong.empty();
+        /** Whether the last note was part of a snapshot that has not ended. */
+        private boolean isInSnapshot;
 
         /** These are all open jobs of the owner up to this row of its data directory. */
         private long storedThrough;
@@ -71,6 +78,7 @@ final class StandbyCopies {
         /** Copies are about to be removed that the owner has sent. */
         void endSequence() {
             serial = -1;
+            completedNs = OptionalLong.empty();
             twins.onEvicted();
             setTakeovers(Map.of());
             storedThrough = 0;
@@ -132,6 +140,8 @@ final class StandbyCopies {
             return false;
         }
         if (note.getFirst()) {
+            kept.isInSnapshot = true;
+            kept.completedNs = OptionalLong.empty();
             kept.unconfirmed.addAll(kept.jobs.keySet());
             kept.ids.all().forEach(id -> kept.unconfirmedIds.put(id, nowNs));
             kept.ids = new IdTable();
@@ -165,6 +175,8 @@ final class StandbyCopies {
         }
         removeReplaced(kept, JobCodec.decodeIds(note.getReplacedList()));
         if (note.getComplete()) {
+            kept.completedNs = kept.isInSnapshot ? OptionalLong.of(nowNs) : kept.completedNs;
+            kept.isInSnapshot = false;
             kept.wasComplete = true;
             kept.handed.clear();
             removeUnconfirmed(kept);
@@ -274,7 +286,8 @@ final class StandbyCopies {
         return kept != null && !kept.wasComplete && kept.jobs.size() > kept.handed.size();
     }
 
-    void removePartialSnapshot(NodeId owner) {
+    /** Removes the copies that an owner has sent. */
+    void removeSnapshot(NodeId owner) {
         Kept kept = byOwner.get(owner);
         if (kept == null || kept.handed.isEmpty()) {
             take(owner);
@@ -284,6 +297,24 @@ final class StandbyCopies {
         List.copyOf(kept.jobs.keySet()).stream()
                 .filter(job -> !kept.handed.contains(job))
                 .forEach(job -> remove(kept, job));
+    }
+
+    /** Passes on, once, each owner that meets a condition and whose snapshot has ended after a time, with the serial of its last note. */
+    void takeNewSnapshots(long afterNs, Predicate<NodeId> isWanted, ObjLongConsumer<NodeId> action) {
+        byOwner.forEach((owner, kept) -> {
+            if (kept.completedNs.orElse(afterNs) - afterNs > 0 && isWanted.test(owner)) {
+                kept.completedNs = OptionalLong.empty();
+                action.accept(owner, kept.serial);
+            }
+        });
+    }
+
+    /** Another standby has all jobs of an owner as of a note. Removes the copies that are older, unless only they are on a disk. */
+    void onSuperseded(NodeId owner, long serial, boolean isStoredThere) {
+        Kept kept = byOwner.get(owner);
+        if (kept != null && kept.serial > 0 && kept.serial < serial && (isStoredThere || kept.stored == null)) {
+            removeSnapshot(owner);
+        }
     }
 
     /** Whether all copies of an owner are written to the disk. */

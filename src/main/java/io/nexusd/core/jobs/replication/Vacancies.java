@@ -86,7 +86,7 @@ final class Vacancies {
         }
         // If the other one does not come, the next tick offers the room to this owner again.
         onDeclined(owner);
-        copies.removePartialSnapshot(owner);
+        copies.removeSnapshot(owner);
         waitingByOwner.remove(waiting);
         offer(waiting, Verdict.Vacancy.FREED);
         return true;

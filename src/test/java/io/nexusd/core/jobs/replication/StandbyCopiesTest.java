@@ -186,7 +186,7 @@ class StandbyCopiesTest extends JobFixture {
         assertThat(apply(next(), other)).isFalse();
         assertThat(copies.hasPartialSnapshot(OWNER)).isTrue();
 
-        copies.removePartialSnapshot(OWNER);
+        copies.removeSnapshot(OWNER);
 
         assertThat(copies.count(OWNER)).isOne();
         assertThat(copies.has(OWNER, handed.id())).isTrue();

@@ -9,31 +9,54 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Hint;
 import io.nexusd.proto.jobs.LoadedRows;
 import io.nexusd.proto.jobs.VolumeNote;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Sends the hints that a lost owner may not have sent. The replicas of the rows that it has last loaded can be at an earlier standby, which
- * would run them beside this one. Does no I/O. Not thread-safe.
+ * Tells the former standbys of a lost owner what that may not have told them: that this node has its snapshot, and which rows it has last loaded.
+ * They would run those jobs beside this node. Does no I/O. Not thread-safe.
  */
-final class LoadNotices {
+final class StandbyNotices {
+    /** An owner that was still in reach this long after the end of a snapshot has released its former standby itself. */
+    private static final long RELEASE_NS = 2 * NotePeers.PATIENCE_NS;
+
     private final NotePeers peers;
     private final JobDisk disk;
     private final StandbyCopies copies;
 
-    LoadNotices(JobParts parts, StandbyCopies copies) {
+    StandbyNotices(JobParts parts, StandbyCopies copies) {
         peers = parts.peers();
         disk = parts.disk();
         this.copies = copies;
     }
 
-    /** Names the rows of the owners that are out of reach, which precedes their takeover. */
+    /** Sends the notices for the owners that are out of reach, which precedes their takeover. */
     void advance() {
+        copies.takeNewSnapshots(peers.clock().nowNs() - RELEASE_NS, owner -> !peers.isReachable(owner), this::release);
         copies.forEachTwins((owner, twins) -> {
             if (twins.hasUnannouncedLoads() && !peers.isReachable(owner) && copies.areStored(owner)) {
                 announce(owner, twins.announceLoaded());
+            }
+        });
+    }
+
+    private void release(NodeId owner, long serial) {
+        boolean areStored = copies.areStored(owner);
+        disk.whenCommitted(failure -> {
+            if (copies.isAt(owner, serial)
+                    && !peers.isDraining(peers.self())
+                    && !peers.placement().isSidecar(peers.self())) {
+                Wire.Takeovers.Builder note = Wire.Takeovers.newBuilder()
+                        .setDrained(owner.value())
+                        .setReplicatedThrough(serial)
+                        .setStored(areStored && failure.isEmpty());
+                peers.waves()
+                        .tell(
+                                Capability.JOB_LEASES,
+                                Note.newBuilder().setTakeovers(note).build());
             }
         });
     }
