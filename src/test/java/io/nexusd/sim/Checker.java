@@ -111,6 +111,10 @@ final class Checker {
                                         && (device.hasContinuedAnOutdatedCopy(message.sentNs, arrival.atNs())
                                                 || causes.explainMerge(device, message, arrival.atNs())))
                         && !excuses.apply(
+                                "disorder: a message from before the SUBACK was recovered",
+                                subscriber instanceof MqttSubscriber device
+                                        && device.hasRecoveredEarlier(message, arrival.atNs()))
+                        && !excuses.apply(
                                 "disorder: the publisher left a delayed path",
                                 causes.explainOvertaking(subscriber, message, arrival.atNs(), last))) {
                     overtaken.add(message + " after " + last);

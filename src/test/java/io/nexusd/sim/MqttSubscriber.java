@@ -36,9 +36,6 @@ final class MqttSubscriber extends Receiver {
     /** Longer than a node lets a client wait for its CONNACK. */
     private static final long SILENCE_NS = 12 * TICK_NS;
 
-    /** A SUBACK does not wait until the other nodes know the filter. */
-    private static final long INTEREST_NS = 100 * World.MS;
-
     /** A session that another daemon has not continued, with those that had it in memory while the device connected, or at their end. */
     record Loss(List<Daemon> holders, Daemon successor, long noticedNs) {}
 
@@ -94,6 +91,13 @@ final class MqttSubscriber extends Receiver {
         return outages().stream()
                 .filter(outage -> fromNs <= outage.fromNs() && outage.toNs() <= toNs)
                 .anyMatch(outage -> continuationsNs.stream().anyMatch(outage::contains));
+    }
+
+    /** Whether a message from before a SUBACK has arrived on a later connection. The clock of its origin cannot tell it from one that is due. */
+    boolean hasRecoveredEarlier(Publication message, long arrivalNs) {
+        return sessions.stream()
+                .anyMatch(session -> message.sentNs < session.fromNs()
+                        && continuationsNs.stream().anyMatch(atNs -> session.fromNs() < atNs && atNs <= arrivalNs));
     }
 
     /** Closes the connection without a DISCONNECT, and goes to the next node. */
@@ -168,7 +172,7 @@ final class MqttSubscriber extends Receiver {
         } else if (packet instanceof MqttSubAckMessage) {
             holder = daemon;
             sinceNs = Math.min(sinceNs, heardNs);
-            sessions.add(new Period(heardNs + INTEREST_NS, Timeline.OPEN));
+            sessions.add(new Period(heardNs, Timeline.OPEN));
         } else if (packet instanceof MqttPublishMessage message) {
             onMessage(message);
         }
