@@ -399,6 +399,19 @@ class GapSimulationTest {
     }
 
     @Test
+    void shouldReportNoGapForASilentNodeWithoutTopicsThatAMemberHasHeardToItsEnd() {
+        Simulation sim = new Simulation(1, 3).up();
+        Subscriber subscriber = sim.subscriber("m", 2);
+        sim.cut(sim.select(0), sim.select(2));
+        sim.run(ofSeconds(10));
+
+        sim.node(0).kill();
+        sim.run(ofMinutes(1));
+
+        assertThat(subscriber.gaps()).isEmpty();
+    }
+
+    @Test
     void shouldReportAGapWhileTwoServersReachOnlyAThird() {
         Simulation sim = new Simulation(1, 3);
         sim.cut(sim.select(1), sim.select(2));

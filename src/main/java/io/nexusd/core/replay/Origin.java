@@ -132,6 +132,10 @@ final class Origin {
         return linkedNs.isPresent() && linkedNs.getAsLong() - atNs > 0;
     }
 
+    boolean isHeardToItsEnd() {
+        return isRefused && !isSilent;
+    }
+
     boolean hasUnknownTopics() {
         return isOlder || (isSilent && sealedAt == 0);
     }

@@ -331,8 +331,11 @@ final class Origins {
                 giveUp(origin);
             }
         }
-        if (hasFailed && member.sealedAt == 0 && !member.topics.isEmpty() && !peers.isOnDemand(id)) {
-            // This node may be the only one that has heard of its last topic.
+        if (hasFailed
+                && member.sealedAt == 0
+                && (!member.topics.isEmpty() || member.isHeardToItsEnd())
+                && !peers.isOnDemand(id)) {
+            // This node may be the only one that has heard of its last topic, or that knows it had none.
             news.announce(List.of(member));
         }
     }
@@ -389,11 +392,11 @@ final class Origins {
 
     private void forget(Origin origin) {
         origins.remove(origin.id);
-        boolean isHeardToItsEnd = origin.isRefused && !origin.isSilent;
+
         if (origin.sealedAt > 0) {
             drained.add(origin.id);
-        } else if (!origin.topics.isEmpty() || isHeardToItsEnd) {
-            forgotten.put(origin.id, new Absence(origin.received, origin.absentSince, isHeardToItsEnd));
+        } else if (!origin.topics.isEmpty() || origin.isHeardToItsEnd()) {
+            forgotten.put(origin.id, new Absence(origin.received, origin.absentSince, origin.isHeardToItsEnd()));
         }
         onForgotten(origin.hasUnknownTopics() || !origin.topics.isEmpty() ? origin.end() : 0);
     }
