@@ -392,7 +392,6 @@ final class Origins {
 
     private void forget(Origin origin) {
         origins.remove(origin.id);
-
         if (origin.sealedAt > 0) {
             drained.add(origin.id);
         } else if (!origin.topics.isEmpty() || origin.isHeardToItsEnd()) {

@@ -168,6 +168,28 @@ class KeyMeshTest {
                 .contains("data directory of");
     }
 
+    @ParameterizedTest(name = "the restarted member asks: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldAwaitTheOnlyDirectoryWithTheIdsAlthoughAMemberHasRestarted(boolean asksRestarted) {
+        MeshNode third = mesh.withDisk("c");
+        MeshNode fourth = mesh.withDisk("d");
+        mesh.pass(SECOND);
+        mesh.kill(holder, standby);
+        mesh.withDisk("b");
+        mesh.pass(10 * SECOND);
+        mesh.kill(fourth);
+        MeshNode restarted = mesh.restart(fourth);
+        mesh.pass(20 * SECOND);
+        MeshNode asking = asksRestarted ? restarted : third;
+
+        asking.submit("j/1", DEDUP_ID, "1");
+        mesh.pass(10 * SECOND);
+        mesh.restart(holder);
+        mesh.pass(10 * SECOND);
+
+        assertThat(mesh.open()).isEqualTo(5);
+    }
+
     @Test
     void shouldForgetIdsEverywhereAfterTheirWindow() {
         holder.work();

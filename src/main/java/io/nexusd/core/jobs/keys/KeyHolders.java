@@ -80,6 +80,9 @@ public final class KeyHolders {
         /** The processes whose data directories are not waited for. */
         List<String> dismissed();
 
+        /** Whether the data directory of a process was replaced, or has been missing for the longest wait. */
+        boolean isWrittenOff(NodeId process);
+
         /** Whether a process has drained with a part of its state left in a data directory that may yet return. */
         boolean isStranded(String process);
 
@@ -209,7 +212,7 @@ public final class KeyHolders {
     }
 
     KeyState state(KeyClaim claim) {
-        List<String> dismissed = keys.dismissed();
+        List<String> dismissed = dismissed(claim);
         KeyState.Builder state = KeyState.newBuilder()
                 .setHasKeys(hasKeys(claim))
                 .addAllSpilled(claim.spilled)
@@ -229,6 +232,17 @@ public final class KeyHolders {
         Stream.concat(Stream.ofNullable(claim.node).filter(peers::isMember), keys.replicated().stream())
                 .forEach(source -> state.addSources(source.value()));
         return state.build();
+    }
+
+    /** One missing directory is dismissed because another has its replicas. That does not hold for a holder whose standby is missing too. */
+    private List<String> dismissed(KeyClaim claim) {
+        List<String> dismissed = keys.dismissed();
+        Set<String> directories = claim.holder.getDirectoriesMap().keySet();
+        return directories.size() > 1 && dismissed.containsAll(directories) && !keys.isWrittenOff(claim.node)
+                ? dismissed.stream()
+                        .filter(process -> !process.equals(claim.node.value()))
+                        .toList()
+                : dismissed;
     }
 
     /** Whether this node has taken the place of an ended holder that had no standby with a disk. */

@@ -155,6 +155,11 @@ public final class KeyedJobs {
         }
 
         @Override
+        public boolean isWrittenOff(NodeId process) {
+            return volumes.isWrittenOff(process);
+        }
+
+        @Override
         public boolean wereAdopted(NodeId holder) {
             return adoption.hasAdopted(holder);
         }

@@ -375,6 +375,13 @@ public final class JobVolumes implements Replication.Volumes {
                         && volume.processes().anyMatch(process::equals));
     }
 
+    /** Whether the volume of a process was replaced or given up. */
+    public boolean isWrittenOff(NodeId process) {
+        return volumes.all().stream()
+                .anyMatch(volume -> (volume.row.getReplaced() || volume.row.getGivenUp())
+                        && volume.processes().anyMatch(process.value()::equals));
+    }
+
     /** The member that has the volume of an earlier process. */
     public Optional<NodeId> successor(NodeId process) {
         return volumes.all().stream()

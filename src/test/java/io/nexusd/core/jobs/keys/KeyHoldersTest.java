@@ -78,6 +78,11 @@ class KeyHoldersTest extends JobFixture {
         }
 
         @Override
+        public boolean isWrittenOff(NodeId process) {
+            return true;
+        }
+
+        @Override
         public boolean wereAdopted(NodeId holder) {
             return false;
         }
