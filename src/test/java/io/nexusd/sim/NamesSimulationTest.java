@@ -493,4 +493,21 @@ class NamesSimulationTest {
 
         assertGets(sim, resumed, List.of("delivered"));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kill", "vanish"})
+    void shouldKeepANameWhoseNewNodeEndsBeforeItHasReplicatedIt(String end) {
+        Simulation sim = new Simulation(1, 3).up();
+        halfDone(sim, 1, client(sim, 0)).kill();
+        GrpcClient unlucky = client(sim, 2);
+
+        // The next change of a name on this node waits for 20 ms.
+        unlucky.subscribe(plain().setDurable("other"));
+        unlucky.tryResume(claim(acknowledged()));
+        sim.run(Duration.ofMillis(4));
+        end(sim.node(2), end);
+        sim.run(ofSeconds(10));
+
+        assertGets(sim, client(sim, 0).subscribe(acknowledged()), numbers(5, 10));
+    }
 }

@@ -14,28 +14,35 @@ import java.util.function.Predicate;
 
 /** Takes the sessions that other nodes send, and declines the stored ones for which there is no room. Does no I/O. Not thread-safe. */
 final class Reception {
-    /** The longest wait for a greeting, and for the parcel of a draining node. */
+    /** The longest wait for a greeting, for the parcel of a draining node, and for the replica of a name. */
     private static final long WAIT_NS = 1_000_000_000L;
 
     private record Received(NodeId from, long serial, Parcel parcel, boolean skipsDisk, long atNs) {}
 
-    private record Unconfirmed(NodeId from, long serial, long sinceNs) {}
+    private record Unconfirmed(Received received, long sinceNs) {}
 
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
     private final Holdings holdings;
     private final RivalEpochs rivals;
+    private final SessionReplication nameCopies;
     private final Parcels parcels;
     /** They wait until another copy has left this node, whose rows they would replace, or for a greeting. The windows of their senders bound them. */
     private final List<Received> waiting = new ArrayList<>();
-    /** They wait for a keeper, as long as their senders wait. */
+    /** They wait for a keeper or a standby, as long as their senders wait. */
     private final List<Unconfirmed> unconfirmed = new ArrayList<>();
 
-    Reception(NotePeers peers, RoamingNode.Frontend frontend, Holdings holdings, RivalEpochs rivals) {
+    Reception(
+            NotePeers peers,
+            RoamingNode.Frontend frontend,
+            Holdings holdings,
+            RivalEpochs rivals,
+            SessionReplication nameCopies) {
         this.peers = peers;
         this.frontend = frontend;
         this.holdings = holdings;
         this.rivals = rivals;
+        this.nameCopies = nameCopies;
         parcels = new Parcels(peers);
     }
 
@@ -76,22 +83,43 @@ final class Reception {
             rivals.onEnded(epoch);
         }
         holdings.adopt(received.parcel());
-        if (received.skipsDisk()) {
-            confirm(received.from(), received.serial());
-            return true;
-        }
-        frontend.whenStored(() -> {
-            // The sender deletes its rows on the confirmation, which must not leave the only copy at a lower rank.
-            if (frontend.isKept()
-                    || !received.parcel().isStored()
-                    || peers.rank(received.from()) != Rank.SERVER_WITH_DISK) {
-                confirm(received.from(), received.serial());
-            } else {
-                unconfirmed.add(new Unconfirmed(
-                        received.from(), received.serial(), peers.clock().nowNs()));
+        Runnable confirm = () -> {
+            if (!confirmIfSafe(received)) {
+                unconfirmed.add(new Unconfirmed(received, peers.clock().nowNs()));
             }
-        });
+        };
+        if (received.skipsDisk()) {
+            confirm.run();
+        } else {
+            frontend.whenStored(confirm);
+        }
         return true;
+    }
+
+    /** The sender deletes its rows and its replica on the confirmation. Returns whether that was sent. */
+    private boolean confirmIfSafe(Received received) {
+        if (awaitsKeeper(received) || awaitsStandby(received)) {
+            return false;
+        }
+        peers.send(received.from(), Note.newBuilder().setTaken(received.serial()));
+        return true;
+    }
+
+    private boolean awaitsKeeper(Received received) {
+        return received.parcel().isStored()
+                && !received.skipsDisk()
+                && peers.rank(received.from()) == Rank.SERVER_WITH_DISK
+                && !frontend.isKept();
+    }
+
+    /** A draining node passes the name on, and its sender would do the same without a confirmation. */
+    private boolean awaitsStandby(Received received) {
+        Title epoch = received.parcel().epoch();
+        return SessionEpochs.isName(epoch)
+                && (holdings.get(epoch.getKey()) != null || holdings.isLeaving(epoch.getKey()))
+                && !peers.isDraining(peers.self())
+                && peers.clock().nowNs() - received.atNs() < WAIT_NS
+                && nameCopies.lacksReplica(epoch.getKey());
     }
 
     /** The messages of a second copy would overtake those in the log of its sender, which is out of reach until that has greeted this node. */
@@ -101,22 +129,17 @@ final class Reception {
                 && peers.clock().nowNs() - received.atNs() < WAIT_NS;
     }
 
-    private void confirm(NodeId sender, long serial) {
-        peers.send(sender, Note.newBuilder().setTaken(serial));
-    }
-
     void onDown(NodeId peer) {
         parcels.discard(peer);
     }
 
-    void advance() {
+    /** Returns whether a confirmation waits. */
+    boolean advance() {
         parcels.trim();
-        if (frontend.isKept()) {
-            unconfirmed.forEach(one -> confirm(one.from(), one.serial()));
-            unconfirmed.clear();
-        }
-        unconfirmed.removeIf(one -> peers.clock().nowNs() - one.sinceNs() > NotePeers.PATIENCE_NS);
+        unconfirmed.removeIf(
+                one -> confirmIfSafe(one.received()) || peers.clock().nowNs() - one.sinceNs() > NotePeers.PATIENCE_NS);
         waiting.removeIf(received -> peers.isDraining(peers.self()) || adopt(received) || declineIfOverdue(received));
+        return !unconfirmed.isEmpty();
     }
 
     /** The other copy may be on its way to a silent node, and a drain needs its time for another heir. */

@@ -214,9 +214,9 @@ public final class RoamingNode {
         endings = new Endings(frontend::onEnding);
         holdings = new Holdings(peers, frontend, endings, this::onGone);
         rivals = new RivalEpochs(peers, holdings, endings);
-        reception = new Reception(peers, frontend, holdings, rivals);
         copies = new SessionReplication(peers, false);
         nameCopies = new SessionReplication(peers, true);
+        reception = new Reception(peers, frontend, holdings, rivals, nameCopies);
         wills = new InheritedWills(peers, frontend);
         startedNs = peers.clock().nowNs();
         servedNs = startedNs;
@@ -573,11 +573,11 @@ public final class RoamingNode {
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
         isMoving = holdings.advance();
-        reception.advance();
+        boolean isConfirming = reception.advance();
         noteArrivals();
         boolean isWaiting = advanceSearches();
         rivals.advance();
-        return isWaiting;
+        return isWaiting || isConfirming;
     }
 
     private void noteArrivals() {

@@ -73,6 +73,14 @@ final class SessionReplication implements Standby.Source {
         return uncopied;
     }
 
+    /** Whether a standby could have a replica under this key, and has not acknowledged one. */
+    boolean lacksReplica(String key) {
+        if (!standby.exists()) {
+            return !isSuspended && standby.hasCandidate();
+        }
+        return !own.containsKey(key) || unsent.containsKey(key) || standby.isBehind();
+    }
+
     /** Withdraws the replicas while a keeper stores the whole sessions. */
     void setSuspended(boolean suspended) {
         isSuspended = suspended;
