@@ -372,14 +372,14 @@ public final class JobVolumes implements Replication.Volumes {
                 .anyMatch(volume -> !volume.isPresent()
                         && volume.row.getStranded()
                         && !volume.row.getReplaced()
-                        && volume.processes().anyMatch(process::equals));
+                        && volume.hasProcess(process));
     }
 
     /** Whether the volume of a process was replaced or given up. */
     public boolean isWrittenOff(NodeId process) {
         return volumes.all().stream()
-                .anyMatch(volume -> (volume.row.getReplaced() || volume.row.getGivenUp())
-                        && volume.processes().anyMatch(process.value()::equals));
+                .anyMatch(volume ->
+                        (volume.row.getReplaced() || volume.row.getGivenUp()) && volume.hasProcess(process.value()));
     }
 
     /** The member that has the volume of an earlier process. */
@@ -539,7 +539,7 @@ public final class JobVolumes implements Replication.Volumes {
     public void onHanded(Wire.Takeovers note) {
         if (!peers.isReachable(new NodeId(note.getDrained()))) {
             volumes.all().stream()
-                    .filter(volume -> volume.processes().anyMatch(note.getDrained()::equals))
+                    .filter(volume -> volume.hasProcess(note.getDrained()))
                     .forEach(volume -> found.onGone(volume.id, JobCodec.decodeIds(note.getHandedList()).stream()));
         }
     }

@@ -67,4 +67,8 @@ final class Volume {
     Stream<String> processes() {
         return Stream.concat(Stream.of(row.getLast().getProcess()), row.getEarlierProcessesList().stream());
     }
+
+    boolean hasProcess(String process) {
+        return processes().anyMatch(process::equals);
+    }
 }
