@@ -233,9 +233,10 @@ final class Causes {
                                 && (servers.hasDrainedAlone(holder) || servers.hasSavedAlone(holder))));
     }
 
-    /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there, on a slow link or for its dial. */
+    /** A publisher that leaves a node which is frozen, cut off or killed can overtake the messages that wait there or at its heir, on a slow link or for its dial. */
     boolean explainOvertaking(Receiver subscriber, Publication late, long arrivalNs, Publication early) {
         Predicate<Span> delays = span -> span.separates(late.origin.ip, early.origin.ip)
+                || hidesHeir(span, subscriber, late.origin)
                 || (span.kind == Kind.PAUSE
                         && late.origin.wasKilled()
                         && subscriber.machines.stream().anyMatch(span::touches))
@@ -247,6 +248,16 @@ final class Causes {
                                 || reach.isJoining(late.origin, daemon, late.answeredNs)));
         return late.origin != early.origin
                 && (precedesLink || timeline.any(delays, late.sentNs - Checker.SETTLE.toNanos(), arrivalNs));
+    }
+
+    /** Whether a fault keeps a subscriber from a daemon that has inherited the log of an origin. */
+    private boolean hidesHeir(Span span, Receiver subscriber, Daemon origin) {
+        return span.toNs > origin.stopNs
+                && daemons.stream()
+                        .filter(heir ->
+                                !heir.equals(origin) && contentsOf(heir).logs().contains(origin))
+                        .anyMatch(heir ->
+                                subscriber.machines.stream().anyMatch(machine -> span.separates(heir.ip, machine)));
     }
 
     /** A partition has left a second copy of a session, which lacks what preceded the SUBACK or the end of a server, or what the log has not yielded in time. */
