@@ -38,7 +38,10 @@ final class JobCauses {
         List<Daemon> ended = daemons.stream()
                 // A job with a key can pass through its holder between the beginning and the end of a drain.
                 .filter(daemon -> daemon.held.messages().contains(job)
-                        || (daemon.end != null && daemon.endNs > job.sentNs && daemon.stopNs < job.answeredNs))
+                        || (daemon.end != null
+                                && daemon.endNs > job.sentNs
+                                && daemon.stopNs < job.answeredNs
+                                && daemon.endNs > job.origin.startNs))
                 .toList();
         boolean hasOnlyPassed =
                 ended.stream().noneMatch(daemon -> daemon.held.messages().contains(job));

@@ -342,6 +342,8 @@ public final class Simulation {
         awaitMesh();
         await("an answer to each publish", () -> ledger.publishers.stream().allMatch(Publisher::isAnswered));
         await("the sessions of the devices", () -> ledger.devices.stream().allMatch(MqttSubscriber::isSubscribed));
+        // The meters of jobs are up to a second old.
+        run(Duration.ofSeconds(1));
         runUntil(isSettled, Checker.LAST_GAP, Duration.ofSeconds(1));
         // After a restart, a due time follows a clock that is set back.
         runUntil(
