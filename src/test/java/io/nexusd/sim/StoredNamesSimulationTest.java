@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import java.util.List;
@@ -130,5 +131,57 @@ class StoredNamesSimulationTest {
         GrpcSubscription successor = next.subscribe(named().setMaxBufferSize(3)).awaitMessages(3);
         assertThat(successor.payloads()).isEqualTo(numbers(7, 10));
         assertThat(successor.info().getMissedMessageCount()).isEqualTo(7);
+    }
+
+    @ParameterizedTest(name = "restart: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldKeepAGapWhoseNodeIsKilledBeforeTheFirstEvent(boolean restarts) {
+        Simulation sim = mesh(6, 3).set("discovery.peer-timeout-ms", "20000").up();
+        Fault cut = sim.isolate(2);
+        GrpcSubscription waiting = sim.node(0).client().trySubscribe(named());
+        sim.run(ofSeconds(14));
+        assertThat(sim.node(0).disk().rows(Table.SESSIONS)).isPositive();
+        assertThat(waiting.events()).isEmpty();
+
+        sim.node(0).kill();
+        cut.end();
+        if (restarts) {
+            sim.up(0);
+        }
+
+        assertThat(sim.node(1).client().subscribe(named()).hasGap()).isTrue();
+    }
+
+    @Test
+    void shouldNotRepeatAGapAfterTheFirstEvent() {
+        Simulation sim = mesh(7, 1).up();
+        assertThat(sim.node(0).client().subscribe(named()).hasGap()).isTrue();
+        sim.run(ofMillis(100));
+        sim.node(0).kill();
+
+        assertThat(sim.up().node(0).client().subscribe(named()).hasGap()).isFalse();
+    }
+
+    @Test
+    void shouldReportTheLossesOfAMergeAfterTheFirstEvent() {
+        Simulation sim = mesh(8, 3).set("discovery.peer-timeout-ms", "20000").up();
+        Fault cut = sim.isolate(1);
+        sim.node(1).kill().start();
+        sim.run(ofSeconds(90));
+        GrpcClient away = sim.grpc(sim.node(1));
+        away.subscribe(named().setMaxBufferSize(1));
+        away.kill();
+        sim.node(0).client().subscribe(named());
+        sim.run(ofSeconds(1));
+        sim.node(1).client().publishNumbers("t", 0, 3);
+        sim.run(ofSeconds(180));
+        sim.node(2).pause().endAfter(ofSeconds(18));
+        GrpcSubscription later = sim.node(0).client().trySubscribe(named());
+        sim.run(ofSeconds(1));
+
+        cut.end();
+        later.awaitEvent(MessageEvent::hasBackpressureWarning);
+
+        assertThat(later.events().get(0).hasSubscriptionInfo()).isTrue();
     }
 }

@@ -36,12 +36,10 @@ public final class NameSink implements SubscriberSink {
     }
 
     private final Owner owner;
+    /** With {@link #dropped}, the losses that were not written to a stream yet. */
     private final List<Notice.Gap> gaps = new ArrayList<>(0);
-    private long dropped;
-    /** The losses in the first event of the present stream. */
-    private List<Notice.Gap> firstGaps = List.of();
 
-    private long firstDropped;
+    private long dropped;
     private Written written = Written.NONE;
     private Listener session;
     private boolean isStopped;
@@ -67,21 +65,26 @@ public final class NameSink implements SubscriberSink {
     void attach(SubscriberSink begun, SubscribeOptions itsOptions, Notice.SubscriptionInfo info) {
         stream = begun;
         options = itsOptions;
-        Notice.SubscriptionInfo first = info.missing(gaps.isEmpty() ? dropped : Notice.SubscriptionInfo.UNKNOWN)
-                .because(gaps);
-        firstGaps = gaps();
-        firstDropped = dropped;
+        begun.notice(info.missing(gaps.isEmpty() ? dropped : Notice.SubscriptionInfo.UNKNOWN)
+                .because(gaps()));
+        forgetReported();
+    }
+
+    /** Forgets the losses if the stream has written them. Returns whether there were any. */
+    boolean forgetReported() {
+        if ((dropped == 0 && gaps.isEmpty()) || !writesNotices()) {
+            return false;
+        }
         dropped = 0;
         gaps.clear();
-        begun.notice(first);
+        return true;
+    }
+
+    private boolean writesNotices() {
+        return stream != null && !stream.withholdsFirstEvent();
     }
 
     void detach() {
-        if (stream != null && stream.withholdsFirstEvent()) {
-            firstGaps.forEach(this::addGap);
-            addDropped(firstDropped);
-        }
-        firstGaps = List.of();
         stream = null;
         options = null;
     }
@@ -192,9 +195,18 @@ public final class NameSink implements SubscriberSink {
         if (notice instanceof Notice.SubscriptionInfo info) {
             info.gaps().forEach(this::addGap);
             owner.onStarted();
-        } else if (stream != null) {
+            return;
+        }
+        if (!writesNotices()) {
+            noteLoss(notice);
+        }
+        if (stream != null) {
             pass(notice);
-        } else if (notice instanceof Notice.Gap gap) {
+        }
+    }
+
+    private void noteLoss(Notice notice) {
+        if (notice instanceof Notice.Gap gap) {
             addGap(gap);
         } else if (notice instanceof Notice.BackpressureWarning warning) {
             addDropped(warning.dropped() + warning.expired());

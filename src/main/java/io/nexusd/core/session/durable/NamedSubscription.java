@@ -292,13 +292,20 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         journal.onHeadChanged();
         sinceNs = System.nanoTime();
         subscription.assignTo(next.caller(), next.id());
-        next.listen(() -> sink.session().onWritable(), () -> {
+        next.listen(this::onWritable, () -> {
             if (next.equals(holder)) {
                 release();
             }
         });
         copy();
         beginStream();
+    }
+
+    private void onWritable() {
+        if (sink.forgetReported()) {
+            journal.onHeadChanged();
+        }
+        sink.session().onWritable();
     }
 
     private void beginStream() {

@@ -13,6 +13,7 @@ import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberEvent;
 import io.nexusd.core.session.SubscriberSink;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -32,6 +33,8 @@ final class InterestWait implements SubscriberSink {
 
     private final SubscriberSink sink;
     private final Members members;
+    /** The notices that follow the first event. Only the merge of a durable subscription causes any during the wait. */
+    private final List<Notice> deferred = new ArrayList<>(0);
 
     private Listener listener;
     private boolean isOver;
@@ -92,11 +95,15 @@ final class InterestWait implements SubscriberSink {
                     .onSuccess(informed -> {
                         isOver = true;
                         sink.notice(info.with(informed));
+                        deferred.forEach(sink::notice);
+                        deferred.clear();
                         listener.onWritable();
                     })
                     .onFailure(e -> sink.end(EndReason.NOT_READY));
-        } else {
+        } else if (isOver) {
             sink.notice(notice);
+        } else {
+            deferred.add(notice);
         }
     }
 
