@@ -105,6 +105,27 @@ class SecondDiskTest {
         assertThat(mesh.nodes.get(0).work(JobFixture.OTHER, Result.DONE)).containsExactlyInAnyOrderElementsOf(jobs);
     }
 
+    @ParameterizedTest(name = "it fails: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldStoreJobsThatLeaveTheMemoryOnTheRefusingDiskOfAStandby(boolean fails) {
+        mesh.rules.backlogBytes = 5L * JobFixture.JOB_BYTES;
+        mesh.nodes.forEach(each -> each.node.setRules(mesh.rules.get()));
+        standby.disk.full.add("");
+        standby.disk.setFailing(fails);
+        owner.work(GROUP, Result.FAILED);
+        mesh.pass(2 * SECOND);
+        assertThat(owner.disk.rows(Table.FAILED_JOBS)).isNotEmpty();
+
+        mesh.kill(owner);
+        standby.disk.full.clear();
+        standby.disk.setFailing(false);
+        MeshNode taker = mesh.withDisk("a");
+        mesh.pass(70 * SECOND);
+        taker.run(JobCommand.newBuilder().setVerb(JobCommand.Verb.RETRY).addGroups(GROUP));
+
+        assertEachRunsOnce();
+    }
+
     @Test
     void shouldDeleteRowsThatWereTakenOverIfTheDiskStaysFull() {
         mesh.kill(owner);

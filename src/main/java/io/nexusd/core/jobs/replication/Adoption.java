@@ -178,14 +178,14 @@ public final class Adoption {
     /** Writes the spilled jobs of a note, and sends the verdict after the commit. */
     private void storeAndAnswer(NodeId owner, Copy note, Verdict.Builder copied) {
         boolean isKept = copied.getAccepted();
-        boolean isWritten = isKept && disk.takesReplicas() && copies.areStored(owner);
-        List<JobCopy> spilled = disk.takesReplicas()
-                ? JobCodec.decode(note.getSpilled(), peers.clock().nowNs())
-                : List.of();
+        boolean takesRows = disk.takesReplicas();
+        boolean isWritten = isKept && takesRows && copies.areStored(owner);
+        List<JobCopy> spilled = JobCodec.decode(note.getSpilled(), peers.clock().nowNs());
         for (int i = 0; i < spilled.size(); i++) {
             JobCopy job = spilled.get(i);
-            // Of a declined note, it stores the rows that take the place of its copies.
-            if (!isWritten && !copies.has(owner, job.id())) {
+            // A row that takes the place of a copy is written even if the note is declined, or the disk takes no
+            // further rows.
+            if (!isWritten && !(takesRows ? copies.has(owner, job.id()) : copies.hasRow(owner, job.id()))) {
                 continue;
             }
             RunId run = new RunId(Table.withId(note.getSpilledTables(i)).orElseThrow(), job.group(), note.getVolume());
@@ -278,7 +278,7 @@ public final class Adoption {
 
     /** To be called about once a second. */
     public void tick(long backlogBytes) {
-        copies.expireIds(peers.clock().nowNs());
+        copies.tick(peers.clock().nowNs());
         vacancies.tick(backlogBytes);
         if (store.isRestoring() && !room.hasMemory(2L * room.pageBytes())) {
             // An owner that is declined spills what exceeds its limit, which frees the memory for the rows of this

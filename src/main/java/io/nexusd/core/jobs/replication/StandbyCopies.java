@@ -99,6 +99,9 @@ final class StandbyCopies {
     private final ErrorTexts errors = new ErrorTexts();
     private long bytes;
     private long idBytes;
+    /** The spilled jobs that wait in memory for a failing disk. */
+    private long uncommittedBytes;
+
     private final JobParts parts;
 
     StandbyCopies(JobParts parts) {
@@ -356,7 +359,8 @@ final class StandbyCopies {
     }
 
     /** To be called about once a second. */
-    void expireIds(long nowNs) {
+    void tick(long nowNs) {
+        uncommittedBytes = parts.disk().isFailing() ? uncommittedBytes : 0;
         byOwner.values().forEach(kept -> kept.twins.expire(nowNs));
         byOwner.values().stream().filter(kept -> kept.stored != null).forEach(kept -> kept.stored.expireIds(nowNs));
         byOwner.keySet().forEach(owner -> ids(owner).forEach(table -> table.expire(nowNs)));
@@ -373,6 +377,7 @@ final class StandbyCopies {
     void onSpilled(NodeId owner, JobCopy job, SpillRow row, long nowNs) {
         long stamp = SpillStamp.of(row.run().table(), job);
         boolean hasCopy = has(owner, job.id());
+        uncommittedBytes += parts.disk().isFailing() ? Job.bytes(job.message()) : 0;
         twins(owner).onSpilled(job.id(), hasCopy, row, stamp);
         if (!hasCopy && !job.id().source().equals(owner.value())) {
             twins(owner).onInherited(job.id(), row, stamp, nowNs);
@@ -450,6 +455,11 @@ final class StandbyCopies {
         return byOwner.containsKey(owner) && byOwner.get(owner).jobs.containsKey(job);
     }
 
+    boolean hasRow(NodeId owner, JobId job) {
+        Kept kept = byOwner.get(owner);
+        return kept != null && kept.stored != null && kept.stored.has(job);
+    }
+
     /** A node for which this one has a copy of a job; null for none. */
     NodeId ownerOf(JobId job) {
         for (Map.Entry<NodeId, Kept> kept : byOwner.entrySet()) {
@@ -484,7 +494,7 @@ final class StandbyCopies {
     }
 
     long bytes() {
-        long sum = bytes + errors.bytes() + idBytes;
+        long sum = bytes + errors.bytes() + idBytes + uncommittedBytes;
         for (Kept kept : byOwner.values()) {
             sum += kept.stored == null ? 0 : kept.stored.bytes();
         }

@@ -87,7 +87,7 @@ class StandbyCopiesTest extends JobFixture {
         assertThat(copies.count(OWNER)).isEqualTo(2);
         assertThat(copies.idBytes()).isEqualTo(256);
         assertThat(copies.has(OWNER, id(2, 0), nowNs)).isTrue();
-        copies.expireIds(nowNs);
+        copies.tick(nowNs);
         assertThat(copies.idBytes()).isEqualTo(256);
         apply(next().setComplete(true));
         assertThat(copies.has(OWNER, other.id())).isFalse();
@@ -137,7 +137,7 @@ class StandbyCopiesTest extends JobFixture {
         apply(first(id(1, MINUTE)));
         apply(next(id(2, SECOND)));
         assertAfter(MINUTE, () -> {
-            copies.expireIds(nowNs);
+            copies.tick(nowNs);
             return rows() == 0;
         });
         assertThat(copies.bytes()).isZero();
