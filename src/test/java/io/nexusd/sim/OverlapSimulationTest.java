@@ -442,6 +442,24 @@ class OverlapSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    void shouldNotTakeReplicatedJobsThatHaveWaitedThroughAShortFreeze(int frozen) {
+        Simulation sim = JobDesk.mesh(1, 3, false).declare("w", "j").up();
+        sim.publisher(0).publish("j", 10, LARGE_BYTES / 8).awaitConfirmed();
+        // A running job keeps the sender in the mesh until the thaw.
+        sim.worker("slow", "s", 0).takes(job -> ofSeconds(6));
+        sim.publisher(0).publish("s", 1).awaitConfirmed();
+        sim.node(frozen).pause().endAfter(ofSeconds(4));
+
+        sim.node(0).drain();
+        sim.run(ofMillis(4200));
+
+        assertThat(new JobDesk(sim, 2).group("w").getBacklog()).isEqualTo(10);
+        sim.worker("w", "j", 2);
+        sim.checkNothingLost();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
     void shouldNotTakeAParcelThatHasWaitedThroughAFreeze(int frozen) {
         Simulation sim = JobDesk.mesh(1, 3, true).declare("w", "j").up();
         sim.publisher(0).publish("j", 10, LARGE_BYTES / 8).awaitConfirmed();

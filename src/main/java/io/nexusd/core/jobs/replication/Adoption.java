@@ -479,7 +479,7 @@ public final class Adoption {
         if (peers.isDraining(peers.self())
                 || (isSidecarOfServers() && !mayTurnToSidecar(owner))
                 || (lacksDisk && !parcel.getLastResort())
-                || (mayBeRecalled(owner) && !areKnown)
+                || (mayBeRecalled(owner, parcel.getReplicated()) && !areKnown)
                 || isSendingAny(jobs)
                 || !peers.isMember(owner)
                 || (parcel.getSurplus() && !room.takesSurplus(jobs) && !areKnown)
@@ -524,9 +524,10 @@ public final class Adoption {
                 > 1;
     }
 
-    /** The sender of a parcel that has waited has probably turned to another heir. Without a disk, it may have had no other place for the jobs. */
-    private boolean mayBeRecalled(NodeId sender) {
-        return disk.isOn() && peers.placement().hasDisk(sender) && freezes.isThawing();
+    /** The sender of a parcel that has waited has probably turned to another heir. Without a disk or a standby, it may have had no other place for the jobs. */
+    private boolean mayBeRecalled(NodeId sender, boolean isReplicated) {
+        return freezes.isThawing()
+                && (isReplicated || (disk.isOn() && peers.placement().hasDisk(sender)));
     }
 
     /** If two nodes took the same job from each other, both would remove it. */
@@ -552,7 +553,7 @@ public final class Adoption {
                                 .count();
         if (!peers.isMember(owner)
                 || disk.isFailing()
-                || mayBeRecalled(owner)
+                || mayBeRecalled(owner, false)
                 || isSendingAny(jobs)
                 || (parcel.getToDisk() && !disk.isOn())
                 || !evictions.makeRoom(bytes, roomBytes, any -> true)) {
