@@ -17,7 +17,7 @@ public final class Notes {
     @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<Encoded> SEND_HANDOVER = new Address<>("notes.send-handover");
 
-    /** Queues a note that depends on no order with other kinds, and gives way to them on a slow link. */
+    /** Queues a note that depends on no order with other kinds. Beyond a small share, it gives way to them on a slow link. */
     @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<Encoded> SEND_BULK = new Address<>("notes.send-bulk");
 

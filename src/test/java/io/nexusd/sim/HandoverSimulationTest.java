@@ -243,6 +243,24 @@ class HandoverSimulationTest {
     }
 
     @Test
+    void shouldPlaceASmallLogAlthoughJobsFillTheLink() {
+        Simulation sim = new Simulation(1, 2)
+                .set("jobs.standby", false)
+                .declare("w", "j/#")
+                .up();
+        sim.publisher(0).publish("j/x", 220, 64 << 10).awaitConfirmed();
+        sim.run(ofSeconds(70));
+        sim.publisher(0).publish("logged", 10).awaitConfirmed();
+        sim.limitRate(sim.node(0), sim.node(1), 1_000_000);
+
+        sim.node(0).stop();
+
+        assertThat(sim.node(0).log())
+                .anyMatch(line -> line.contains("taken over what=jobs"))
+                .noneMatch(line -> line.contains("take over the origin log") || line.contains("what=messages"));
+    }
+
+    @Test
     void shouldUseTheWindowOfTcpInADrainAcrossASlowLink() {
         Simulation sim = new Simulation(1, 2)
                 .set("jobs.standby", false)

@@ -4,6 +4,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Predicate;
 
 /** The notes for one peer. They share their sequence numbers with its messages, and are kept until it acknowledges them. Not thread-safe. */
 final class NoteQueue {
@@ -14,7 +15,7 @@ final class NoteQueue {
     private static final Bytes HOLE =
             Bytes.wrap(Note.newBuilder().setHole(true).build().toByteArray());
 
-    /** A note waits while more than this of higher priorities is unacknowledged, because nothing overtakes what is on the wire. */
+    /** A note waits while more than this of higher priorities is unacknowledged, because nothing overtakes what is on the wire. It is also the share of bulk notes. */
     private static final int BUSY_BYTES = 64 * 1024;
 
     /** The highest first. Notes keep their order within a priority. */
@@ -58,14 +59,19 @@ final class NoteQueue {
     /** Whether a note that was never sent is due. */
     boolean hasUnsent() {
         Priority next = next();
-        return next == Priority.NORMAL || (!queue(next).isEmpty() && !isBusyAbove(next));
+        return next == Priority.NORMAL || isBulkWithinShare() || (!queue(next).isEmpty() && !isBusyAbove(next));
     }
 
     private Priority next() {
         if (hasHole || !unsent.isEmpty()) {
             return Priority.NORMAL;
         }
-        return handover.isEmpty() ? Priority.BULK : Priority.HANDOVER;
+        return handover.isEmpty() || isBulkWithinShare() ? Priority.BULK : Priority.HANDOVER;
+    }
+
+    /** Otherwise a long handover of jobs would leave no time for a small log. */
+    private boolean isBulkWithinShare() {
+        return !bulk.isEmpty() && bulk.element().size() + sentBytes(Priority.BULK::equals) <= BUSY_BYTES;
     }
 
     private Deque<Bytes> queue(Priority priority) {
@@ -77,11 +83,14 @@ final class NoteQueue {
     }
 
     private boolean isBusyAbove(Priority priority) {
+        return sentBytes(other -> other.compareTo(priority) < 0) > BUSY_BYTES;
+    }
+
+    private long sentBytes(Predicate<Priority> isCounted) {
         return sent.stream()
-                        .filter(one -> one.priority().compareTo(priority) < 0)
-                        .mapToLong(one -> one.note().size())
-                        .sum()
-                > BUSY_BYTES;
+                .filter(one -> isCounted.test(one.priority()))
+                .mapToLong(one -> one.note().size())
+                .sum();
     }
 
     /** Whether no note waits or is unacknowledged. */

@@ -67,8 +67,8 @@ class NoteQueueTest {
     }
 
     @Test
-    void shouldSendBulkNotesWhenTheOthersAreAcknowledged() {
-        outbox.notes().add(Bytes.utf8("log"), NoteQueue.Priority.BULK);
+    void shouldSendLargeBulkNotesWhenTheOthersAreAcknowledged() {
+        outbox.notes().add(Bytes.wrap(new byte[70_000]), NoteQueue.Priority.BULK);
         outbox.notes().add(Bytes.wrap(new byte[100_000]), NoteQueue.Priority.NORMAL);
 
         NoteQueue.Numbered first = outbox.nextNote(0);
@@ -77,6 +77,18 @@ class NoteQueueTest {
         outbox.acknowledge(first.sequence());
         assertThat(outbox.notes().isEmpty()).isFalse();
         assertThat(outbox.nextNote(0).priority()).isEqualTo(NoteQueue.Priority.BULK);
+    }
+
+    @Test
+    void shouldGiveBulkNotesASmallShareOfABusyLink() {
+        Bytes large = Bytes.wrap(new byte[100_000]);
+        outbox.notes().add(large, NoteQueue.Priority.NORMAL);
+        outbox.notes().add(large, NoteQueue.Priority.HANDOVER);
+        IntStream.range(0, 2).forEach(i -> outbox.notes().add(Bytes.wrap(new byte[40_000]), NoteQueue.Priority.BULK));
+
+        assertThat(outbox.nextNote(0).priority()).isEqualTo(NoteQueue.Priority.NORMAL);
+        assertThat(outbox.nextNote(0).priority()).isEqualTo(NoteQueue.Priority.BULK);
+        assertThat(outbox.nextNote(0)).isNull();
     }
 
     @Test
