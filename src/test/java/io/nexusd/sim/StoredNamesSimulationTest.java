@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -174,7 +175,7 @@ class StoredNamesSimulationTest {
         sim.node(0).client().subscribe(named());
         sim.run(ofSeconds(1));
         sim.node(1).client().publishNumbers("t", 0, 3);
-        sim.run(ofSeconds(180));
+        sim.run(ofMinutes(3));
         sim.node(2).pause().endAfter(ofSeconds(18));
         GrpcSubscription later = sim.node(0).client().trySubscribe(named());
         sim.run(ofSeconds(1));
