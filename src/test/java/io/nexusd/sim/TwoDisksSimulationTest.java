@@ -240,6 +240,30 @@ class TwoDisksSimulationTest {
         assertThat(desk(0).group("w").getBacklog()).isZero();
     }
 
+    @ParameterizedTest(name = "node {0} returns second")
+    @ValueSource(ints = {0, 1})
+    void shouldNotRepeatJobsWhenANodeThatWasKilledDuringADrainStartsFirst(int second) {
+        mesh(1, 3).declare("slow", "s/#").up();
+        List<String> ordered = put(0, 3, 2, ORDER_KEY, "k");
+        Worker slow = sim.worker("slow", "s/#", 1).takes(ofSeconds(60));
+        sim.publisher(1).publish("s/a", 1).awaitConfirmed();
+        sim.await("the job that prolongs the drain", () -> !slow.started().isEmpty());
+        sim.node(1).drain();
+        sim.run(ofSeconds(2));
+        assertThat(sim.node(1).isUp()).isTrue();
+        sim.node(2).kill();
+        assertThat(desk(0).take("w", "j/#")).isEqualTo(ordered);
+        sim.await("the end of the drain", () -> !sim.node(1).isUp());
+        sim.node(0).stop();
+
+        sim.up(2).run(ofSeconds(30));
+        assertThat(desk(2).take("w", "j/#")).isEmpty();
+        sim.up(second).run(ofSeconds(30));
+        assertThat(desk(2).take("w", "j/#")).isEmpty();
+        sim.up(1 - second);
+        assertThat(put(2, 3, 2, ORDER_KEY, "k")).isEqualTo(desk(2).take("w", "j/#"));
+    }
+
     @Test
     void shouldNotWaitForTheLostVolumeOfTheOnlyServer() {
         mesh(12, 2).node(1).set("node.role", "sidecar").set("data.dir", "");

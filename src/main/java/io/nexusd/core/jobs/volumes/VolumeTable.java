@@ -61,7 +61,10 @@ final class VolumeTable {
     /** Notes this process. Returns false if the volume begins again under a new id: it is a backup, or an older release has used it. */
     boolean begin(long generation) {
         boolean continues = own.hasLast() && own.getGeneration() == generation - 1;
-        all().forEach(volume -> volume.wasRunning = volume.row.getLast().getEndedAt() == 0);
+        boolean wasKilled = own.getLast().getEndedAt() == 0;
+        // A draining node is a witness too: it knows which of the others has outlived this one.
+        all().forEach(volume ->
+                volume.wasRunning = volume.row.getLast().getEndedAt() == 0 || (wasKilled && volume.row.getDraining()));
         if (continues) {
             predecessor = own.getLast().getProcess();
             compare(Stream.concat(Stream.of(own.getLast()), sightings().stream())
@@ -162,6 +165,7 @@ final class VolumeTable {
                 .setReplaced(false)
                 .setGivenUp(false)
                 .setAhead(false)
+                .setDraining(false)
                 .getLastBuilder()
                 .setProcess(node.value())
                 .setEndedAt(0);
@@ -215,9 +219,15 @@ final class VolumeTable {
         store(volume);
     }
 
+    /** The volume of a retiring node is not expected to return. */
     private void noteEnd(Volume volume) {
-        if (volume.row.getLast().getEndedAt() == 0) {
+        boolean isNew = volume.row.getLast().getEndedAt() == 0;
+        boolean isDraining = volume.isPresent() && !volume.hello.getRetiring();
+        if (isNew) {
             volume.row.getLastBuilder().setEndedAt(peers.clock().next());
+        }
+        if (isNew || isDraining != volume.row.getDraining()) {
+            volume.row.setDraining(isDraining);
             store(volume);
         }
     }

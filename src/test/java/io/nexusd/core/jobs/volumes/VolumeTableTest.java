@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
 import io.nexusd.proto.jobs.Sighting;
+import io.nexusd.proto.jobs.VolumeHello;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,12 +80,48 @@ class VolumeTableTest extends JobFixture {
     @Test
     void shouldNotCountVolumesThatHadLeftAsMissing() {
         table.onDown(table.onMet(server("b"), "w"), 0);
-        NodeId draining = server("c");
-        table.onMet(draining, "x");
-        peers.onDraining(draining);
+        Volume drained = draining();
+        isCleared();
+        table.onDown(drained, 0);
+        restart();
+        assertAfter(5 * SECOND, this::isCleared);
+    }
+
+    @Test
+    void shouldCountAVolumeAsMissingThatWasDrainingAtAKill() {
+        draining();
+        isCleared();
+        restart();
+        assertAfter(10 * MINUTE, this::isCleared);
+        restart();
+        assertThat(table.get("x").wasRunning).isFalse();
+    }
+
+    @Test
+    void shouldNotCountARetiringVolumeAsMissing() {
+        Volume retiring = draining();
+        isCleared();
+        retiring.hello = VolumeHello.newBuilder().setRetiring(true).build();
         isCleared();
         restart();
         assertAfter(5 * SECOND, this::isCleared);
+    }
+
+    @Test
+    void shouldNotCountVolumesAsMissingThatDrainedTogetherWithThisOne() {
+        draining();
+        peers.onDraining(peer);
+        peers.onDraining(SELF);
+        isCleared();
+        restart();
+        assertAfter(5 * SECOND, this::isCleared);
+    }
+
+    private Volume draining() {
+        NodeId node = server("c");
+        Volume volume = table.onMet(node, "x");
+        peers.onDraining(node);
+        return volume;
     }
 
     @Test
