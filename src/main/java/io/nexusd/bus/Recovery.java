@@ -92,6 +92,7 @@ public final class Recovery {
      * @param through the number up to which the log was read; for a lost one the clock of the mesh, or 0 if the loss may recur
      * @param evictedThrough the last matching number that has left the log, or 0
      * @param lostSince for a lost log, the clock before which a report concerned an earlier loss
+     * @param hasJumped whether the clock of the origin has jumped forward since the number after which the read began
      */
     public record Found(
             Progress progress,
@@ -99,14 +100,15 @@ public final class Recovery {
             long through,
             Optional<Loss> loss,
             long evictedThrough,
-            long lostSince) {
+            long lostSince,
+            boolean hasJumped) {
         public Found {
             messages = List.copyOf(messages);
         }
 
         /** A result without messages and without a loss. */
         public static Found nothing(Progress progress, long through) {
-            return new Found(progress, List.of(), through, Optional.empty(), 0, 0);
+            return new Found(progress, List.of(), through, Optional.empty(), 0, 0, false);
         }
 
         public static Found lost(Loss loss, long clock) {
@@ -114,7 +116,7 @@ public final class Recovery {
         }
 
         public static Found lost(Loss loss, long clock, long since) {
-            return new Found(Progress.LOST, List.of(), clock, Optional.of(loss), 0, since);
+            return new Found(Progress.LOST, List.of(), clock, Optional.of(loss), 0, since, false);
         }
     }
 

@@ -829,6 +829,32 @@ class MessageOverlapSimulationTest {
         sim.checkNothingLost();
     }
 
+    @ParameterizedTest(name = "a message was read from the log: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldNotRepeatMessagesAtTheirOriginAfterAStayAtANodeWhoseClockBeganAhead(boolean isFromLog) {
+        Simulation sim =
+                JobDesk.mesh(1, 3, true).set("mqtt.port", SimNode.MQTT_PORT).up();
+        sim.run(ofSeconds(30));
+        MqttDevice before = sim.mqtt(2);
+        before.connect("device");
+        before.subscribe("t");
+        sim.node(0).client().publish("t", "received");
+        sim.run(ofSeconds(2));
+        assertThat(before.texts()).containsExactly("received");
+        sim.node(2).kill().stepWallClock(Duration.ofMinutes(10));
+        List<String> missed = isFromLog ? List.of("missed") : List.of();
+        missed.forEach(text -> sim.node(0).client().publish("t", text));
+        sim.up(2);
+        // The floor of the position then lies within the jump of the other clocks.
+        sim.run(ofSeconds(20));
+
+        MqttDevice after = sim.mqtt(0);
+        after.connect("device");
+        sim.run(ofSeconds(10));
+
+        assertThat(after.texts()).isEqualTo(missed);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 5})
     void shouldHandASessionToTheOneMemberThatHasTakenTheLog(int heir) {

@@ -114,6 +114,11 @@ public final class MeshClock {
         return false;
     }
 
+    /** Whether a reading precedes the end of the last jump. */
+    public boolean hasJumpedSince(long reading) {
+        return !jumps.isEmpty() && reading < jumps.getLast().atNs() + offsetNs;
+    }
+
     /** The reading of some time ago. A jump since then does not make messages look older. */
     public long ago(long durationNs) {
         long thenNs = nowNs() - durationNs;

@@ -81,7 +81,7 @@ final class LogReads {
             if (pending != null && from.equals(pending.askedOf)) {
                 reads.asked.remove(answer.getId());
                 reads.progressNs = clock.nowNs();
-                pending.reply.accept(found(pending.read, page));
+                pending.reply.accept(found(pending.read, page, answer.getJumped()));
                 return;
             }
         }
@@ -153,7 +153,7 @@ final class LogReads {
                             : Found.lost(Loss.NODE_LOST, clock.next()));
         }
         if (origin.holders.contains(peers.self())) {
-            return Optional.of(found(read, logs.read(fetch(read), true)));
+            return Optional.of(found(read, logs.read(fetch(read), true), false));
         }
         if (origin.blocked != null && origin.sealedAt == 0 && origin.blocked.highest(read.filters()) > read.after()) {
             return Optional.of(Found.lost(Loss.NODE_LOST, clock.next()));
@@ -202,7 +202,7 @@ final class LogReads {
                 .build();
     }
 
-    private Found found(Read read, Page page) {
+    private Found found(Read read, Page page, boolean hasJumped) {
         Origin origin = origins.get(read.origin());
         boolean isSealed = origin != null && origin.sealedAt > 0;
         Progress progress = !page.isComplete() ? Progress.MORE : isSealed ? Progress.SEALED : Progress.LIVE;
@@ -218,7 +218,7 @@ final class LogReads {
                     : messages.get(messages.size() - 1).number();
             through = Math.min(through, Math.max(Math.max(last, origin.sealedAt), page.evictedThrough()));
         }
-        return new Found(progress, messages, through, loss, page.evictedThrough(), 0);
+        return new Found(progress, messages, through, loss, page.evictedThrough(), 0, hasJumped);
     }
 
     /** The clock of this node may have been behind at the start of a subscription, so that all of a log seems newer. */

@@ -109,7 +109,8 @@ final class LogStore {
                     .addAllMessages(PackedCodec.encode(page.messages(), clock.nowNs()))
                     .setThrough(page.through())
                     .setEvictedThrough(page.evictedThrough())
-                    .setComplete(page.isComplete());
+                    .setComplete(page.isComplete())
+                    .setJumped(isOwn && clock.hasJumpedSince(request.fetch().getAfter()));
             peers.send(request.from(), Note.newBuilder().setPage(answer));
             if (isOwn && page.isComplete()) {
                 completed.add(new Request(request.from(), request.fetch(), clock.nowNs() + NotePeers.PATIENCE_NS));

@@ -117,7 +117,13 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
             }
         }
         return new Found(
-                found.progress(), fitting, found.through(), found.loss(), found.evictedThrough(), found.lostSince());
+                found.progress(),
+                fitting,
+                found.through(),
+                found.loss(),
+                found.evictedThrough(),
+                found.lostSince(),
+                found.hasJumped());
     }
 
     /** Delays the result of a publish until another node knows its topics, and so could report its loss. */

@@ -75,7 +75,7 @@ class LanesTest {
         assertThat(lanes.isActive()).isTrue();
         assertThat(lanes.frontier()).isZero();
 
-        answer(new Found(Progress.LIVE, live, 3, Optional.empty(), 0, 0));
+        answer(new Found(Progress.LIVE, live, 3, Optional.empty(), 0, 0, false));
         assertThat(lanes.release(lanes.frontier())).isEqualTo(live);
     }
 

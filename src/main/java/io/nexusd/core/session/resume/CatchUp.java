@@ -308,9 +308,13 @@ public final class CatchUp {
         if (isNewLoss) {
             journal.onGap(origin, after);
         }
-        if (!found.messages().isEmpty() && found.messages().get(0).number() <= cursor.floor()) {
-            // The floor would replace so low a number, and an origin whose clock was behind would then replay its log.
+        boolean precedesFloor =
+                !found.messages().isEmpty() && found.messages().get(0).number() <= cursor.floor();
+        if (precedesFloor || found.hasJumped()) {
+            // The floor may replace so low a number. An origin whose clock has skipped it would replay its log.
             lanes.markSkipping(origin);
+        }
+        if (precedesFloor) {
             // The history lacks these messages, although the floor has passed them.
             mergedThrough = Math.max(mergedThrough, found.through());
         }
