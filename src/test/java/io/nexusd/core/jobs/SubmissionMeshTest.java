@@ -68,9 +68,9 @@ class SubmissionMeshTest {
                 .toList();
     }
 
-    private void submitPastSilentOwner() {
+    private void submitPastSilentOwner(String... headers) {
         owner.isFrozen = true;
-        List<Acceptance> answer = sidecar.submit("j/1");
+        List<Acceptance> answer = sidecar.submit("j/1", headers);
         List.of(sidecar, standby).forEach(other -> other.lose(owner));
         assertThat(sidecar.await(answer).copies().isJob()).isTrue();
         assertThat(standby.work()).hasSize(1);
@@ -503,6 +503,34 @@ class SubmissionMeshTest {
         owner.thaw();
 
         assertThat(mesh.open()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DEDUP_ID, ORDER_KEY})
+    void shouldNotTakeAKeyedSubmissionThatHasWaitedThroughAPartition(String header) {
+        chooseHolder();
+        submitPastSilentOwner(header, "k");
+
+        passWithOwnerCutOff(10);
+        owner.thaw();
+
+        assertThat(mesh.open()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {DEDUP_ID, ORDER_KEY})
+    void shouldTakeAnOldKeyedSubmissionWhenItsSenderRepeatsIt(String header) {
+        chooseHolder();
+        owner.isFrozen = true;
+        List<Acceptance> answer = sidecar.submit("j/1", header, "k");
+        passWithOwnerCutOff(4);
+
+        owner.thaw();
+        mesh.pass(SECOND);
+
+        assertThat(sidecar.await(answer).copies().isJob()).isTrue();
+        assertThat(submissions()).hasSize(2);
+        assertThat(owner.work()).hasSize(1);
     }
 
     @Test

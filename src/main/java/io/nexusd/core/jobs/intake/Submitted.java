@@ -77,7 +77,7 @@ public final class Submitted {
     /** By the group of their ids, the notes whose jobs may still be withdrawn. */
     private final Map<String, List<Decision>> open = new HashMap<>();
 
-    /** By the mark of a sender, when its old jobs were last sent back. */
+    /** By sender, group and kind, when old jobs were last sent back. */
     private final Map<UUID, Long> declinedNs = new LinkedHashMap<>();
 
     private final Freezes freezes;
@@ -113,22 +113,13 @@ public final class Submitted {
     /** Decides on the submissions of a node, and answers when the result is safe. */
     public void take(NodeId origin, KeyNote note, List<JobCopy> jobs, KeyHolders holders) {
         if (note.getSubmissions().getKeyless()) {
-            Decision decision = new Decision(origin, note, IdTable.MARKS, false);
-            // A note that has waited through a freeze or a partition may have gone to another owner too. Otherwise it
-            // comes again.
-            if (!origin.equals(peers.self())
-                    && !decision.wasBegun()
-                    && (peers.isDraining(peers.self()) || freezes.isThawing() || mayBeStale(decision.markId, jobs))) {
-                decision.answer();
-            } else {
-                decision.decide(jobs);
-            }
+            decideOrDecline(new Decision(origin, note, IdTable.MARKS, false), jobs);
             return;
         }
         KeyClaim claim = holders.learn(note.getHolder());
         // A sidecar may have inherited the keys from the last server, but a new job would end with it.
         if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer()) {
-            new Decision(origin, note, claim.group, claim.isRestoring()).decide(jobs);
+            decideOrDecline(new Decision(origin, note, claim.group, claim.isRestoring()), jobs);
         } else {
             holders.find(claim);
             post.send(
@@ -141,16 +132,29 @@ public final class Submitted {
         }
     }
 
+    /** A note that has waited through a freeze or a partition may have gone to another owner too. Otherwise it comes again. */
+    private void decideOrDecline(Decision decision, List<JobCopy> jobs) {
+        // A holder checks its claim after a freeze, and hands its jobs over with the keys in a drain.
+        boolean isUnfit = !decision.isKeyed && (peers.isDraining(peers.self()) || freezes.isThawing());
+        if (!decision.origin.equals(peers.self()) && !decision.wasBegun() && (isUnfit || mayBeStale(decision, jobs))) {
+            decision.answer();
+        } else {
+            decision.decide(jobs);
+        }
+    }
+
     /** Whether all jobs are old, and their sender has not lately shown that it still awaits this node. */
-    private boolean mayBeStale(UUID mark, List<JobCopy> jobs) {
+    private boolean mayBeStale(Decision decision, List<JobCopy> jobs) {
         if (jobs.isEmpty()
                 || peers.clock().sinceNs(jobs.get(jobs.size() - 1).message().number()) < STALE_NS) {
             return false;
         }
         expire();
+        UUID lane =
+                digests.of(decision.origin.value(), decision.note.getHolder().getGroup(), decision.idGroup);
         // A sender that cannot be remembered would be declined each time.
         return declinedNs.size() < MAX_DECLINED
-                && declinedNs.putIfAbsent(mark, peers.clock().nowNs()) == null;
+                && declinedNs.putIfAbsent(lane, peers.clock().nowNs()) == null;
     }
 
     /** Forgets the senders that were declined long ago. */
