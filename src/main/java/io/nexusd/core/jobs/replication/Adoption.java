@@ -216,8 +216,10 @@ public final class Adoption {
     public void adoptStored(List<JobCopy> jobs) {
         if (room.hasMemory(2L * room.pageBytes())) {
             adopt(jobs, true, null);
-        } else {
-            jobs.forEach(this::store);
+        } else if (!jobs.isEmpty()) {
+            // An uncertain job cannot spill.
+            jobs.forEach(job -> store(job, room.hasMemory(Job.bytes(job.message()))));
+            grants.inquireOfAll();
         }
     }
 
@@ -492,14 +494,14 @@ public final class Adoption {
                 .filter(job -> handed.take(owner, job.id()))
                 .toList();
         if (spills) {
-            taken.forEach(this::store);
+            taken.forEach(job -> store(job, false));
         } else if (maySpill && !room.maySchedule(0)) {
             // Otherwise each rollout would add to the delayed jobs in memory, until there is none left for jobs that
             // are due.
             Map<Boolean, List<JobCopy>> byDelay = taken.stream()
                     .collect(Collectors.partitioningBy(
                             job -> job.status().isScheduled(peers.clock().nowNs())));
-            byDelay.get(true).forEach(this::store);
+            byDelay.get(true).forEach(job -> store(job, false));
             adopt(byDelay.get(false), parcel.getMayRun(), null);
         } else {
             adopt(taken, parcel.getMayRun(), null);
@@ -576,14 +578,14 @@ public final class Adoption {
     }
 
     /** Takes a job like a new one: into the memory while that has room, and otherwise onto the disk alone. */
-    private void store(JobCopy job) {
+    private void store(JobCopy job, boolean mayRun) {
         GroupTable.Group group = groups.obtain(job.group(), peers.clock().next(), 0);
         int bytes = Job.bytes(job.message());
         if (store.get(job.id()) != null
                 || OrderKey.of(job.message()) != null
                 || job.status().hasLease()
                 || (group != null && room.fitsInMemory(group, job))) {
-            adopt(List.of(job), false, null);
+            adopt(job, mayRun, null);
         } else {
             spilledBytes = bytes + (store.spilled() == 0 ? 0 : spilledBytes);
             store.admitSpilled(job);
@@ -640,18 +642,19 @@ public final class Adoption {
      * @param presumed the owner that has not consented, or null
      */
     private void adopt(Collection<JobCopy> jobs, boolean mayRun, NodeId presumed) {
-        for (JobCopy copy : jobs) {
-
-            Job known = store.get(copy.id());
-            if (known == null) {
-                groups.obtain(copy.group(), peers.clock().next(), 0);
-            } else {
-                attempts.merge(known, copy.status());
-            }
-            store.adopt(copy, mayRun, presumed);
-        }
+        jobs.forEach(copy -> adopt(copy, mayRun, presumed));
         if (mayRun && !jobs.isEmpty()) {
             grants.inquireOfAll();
         }
+    }
+
+    private void adopt(JobCopy copy, boolean mayRun, NodeId presumed) {
+        Job known = store.get(copy.id());
+        if (known == null) {
+            groups.obtain(copy.group(), peers.clock().next(), 0);
+        } else {
+            attempts.merge(known, copy.status());
+        }
+        store.adopt(copy, mayRun, presumed);
     }
 }

@@ -11,6 +11,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
@@ -360,6 +361,21 @@ class AdoptionTest extends DispatchFixture {
         adoption.adoptStored(List.of(job()));
         assertThat(store.spilled()).isOne();
         assertThat(store.get(job.id()).state()).isEqualTo(State.UNCERTAIN);
+    }
+
+    @Test
+    void shouldAwaitTheClaimsOfStoredOrderedJobsWhileAnyMemoryIsLeft() {
+        admit(64, GROUP);
+        JobCopy first = ordered("k");
+        JobCopy second = ordered("l");
+        effects.memoryBytes = store.memory() + Job.bytes(first.message());
+
+        adoption.adoptStored(List.of(first, second));
+
+        assertThat(store.get(first.id()).state()).isEqualTo(State.UNCERTAIN);
+        assertThat(store.get(second.id()).state())
+                .as("one that must be free to spill")
+                .isEqualTo(State.BLOCKED);
     }
 
     @Test
