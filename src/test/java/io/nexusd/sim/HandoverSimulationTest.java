@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.client.Message;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
@@ -61,6 +62,44 @@ class HandoverSimulationTest {
         sim.worker("w", "j/#", 0);
 
         sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldAdmitAWorkerBesideFullBacklogsAndRetainedMessages() {
+        Simulation sim = new Simulation(2, 2)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j/#")
+                .up();
+        fill(sim, 0.95, 0, 1);
+        Application application = sim.application(0);
+        for (int i = 0; i < 1200; i++) {
+            Message state = Message.of("state/" + i, new byte[4096]).retained();
+            application.await(client -> client.publishAsync(state));
+        }
+        sim.run(ofSeconds(2));
+
+        sim.worker("w", "j/#", 0);
+
+        sim.checkNothingLost();
+    }
+
+    @Test
+    void shouldAdmitAWorkerIfReplicasCannotYieldToTheJobsOfADrain() {
+        Simulation sim = new Simulation(2, 3)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j/#")
+                .up();
+        fill(sim, 0.95, 0, 1, 2);
+        sim.cut(sim.select(2), sim.select(1));
+        sim.run(ofSeconds(3));
+        sim.node(1).drain();
+        sim.node(2).vanish();
+        sim.run(ofSeconds(12));
+        assertThat(sim.node(0).metric("nexusd_jobs_bytes")).isGreaterThan(0.82 * Heap.MIN_LIMIT_BYTES);
+
+        sim.worker("w", "j/#", 0);
+
+        sim.await("the end of the backlog", () -> sim.node(0).metric("nexusd_jobs_bytes") == 0);
     }
 
     @Test

@@ -20,6 +20,9 @@ public final class MemoryBudget {
 
     private static final int MIN_REQUESTS_PERCENT = 8;
 
+    /** Granted to connections and subscriptions even if a handover has exceeded the threshold of replicas. */
+    private static final int MIN_CLIENTS_PERCENT = 2;
+
     /** Stays free for what other holders take before the elastic ones, on their own event loops, have given way. */
     private static final int HEADROOM_PERCENT = 6;
 
@@ -101,10 +104,12 @@ public final class MemoryBudget {
         if (firm != Holder.CONNECTIONS && firm != Holder.SUBSCRIPTIONS) {
             return room;
         }
-        // Only workers can shrink a backlog, so what other nodes have added to it must not shut them out.
-        long reserved = Math.max(0, held(Holder.JOBS) + held(Holder.JOB_COPIES) - threshold(Holder.JOBS));
-        return Math.min(
-                room + reserved, percent(limitBytes, 100 - MIN_ELASTIC_PERCENT - MIN_REQUESTS_PERCENT) - firm());
+        // Only workers can shrink a backlog, so no amount of data may shut them out.
+        long clients = held(Holder.CONNECTIONS) + held(Holder.SUBSCRIPTIONS);
+        long reserved = threshold(firm) - threshold(Holder.JOBS) - clients;
+        long free = percent(limitBytes, 100 - MIN_ELASTIC_PERCENT - MIN_REQUESTS_PERCENT) - firm();
+        long guaranteed = percent(limitBytes, MIN_CLIENTS_PERCENT) - clients;
+        return Math.max(guaranteed, Math.min(Math.max(room, reserved), free));
     }
 
     /** How near the firm holders are to the first refusal, which comes at 1. */

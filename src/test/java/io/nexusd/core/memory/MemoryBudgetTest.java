@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MemoryBudgetTest {
     private static final long LIMIT = 1_000_000;
@@ -43,6 +45,27 @@ class MemoryBudgetTest {
         assertThat(budget.room(Holder.JOBS)).isZero();
         assertThat(budget.room(Holder.SUBSCRIPTIONS)).isPositive().isLessThan(budget.room(Holder.JOB_COPIES));
         assertThat(budget.refusal("a job")).contains("a job", "680000", "1000000", "memory.limit-bytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // jobs and replicas, retained messages, connections, room
+        "300000, 0, 100000, 340000",
+        "680000, 0, 10000, 50000",
+        "800000, 0, 0, 20000",
+        "600000, 140000, 10000, 50000",
+        "600000, 200000, 5000, 15000",
+        "920000, 0, 5000, 15000",
+        "920000, 0, 20000, 0",
+        "330000, 0, 410000, 0"
+    })
+    void shouldLeaveRoomForWorkersBesideAnyData(long jobs, long retained, long connections, long room) {
+        budget.charge(Holder.JOBS, jobs);
+        budget.charge(Holder.RETAINED, retained);
+        budget.charge(Holder.CONNECTIONS, connections);
+
+        assertThat(budget.room(Holder.CONNECTIONS)).isEqualTo(room);
+        assertThat(budget.room(Holder.SUBSCRIPTIONS)).isEqualTo(room);
     }
 
     @Test
