@@ -30,15 +30,17 @@ final class Workloads {
 
     /** Applies a file of {@code src/test/resources/k8s/cluster}, with sidecars where it has their label, and these further lines of their configuration. */
     static void install(Kube kube, String name, String... settings) throws IOException {
+        String workload = Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml");
+        if (workload.contains("nexusd.io/sidecar")) {
+            awaitSeed(kube);
+        }
         // Kustomize reads only files below the kustomization.
         String sidecarConfig =
                 Kube.read("k8s/components/sidecar/configmap.yaml").replace(".nexusd:", "." + kube.namespace() + ":");
         Files.writeString(
                 directory(kube).resolve("config.yaml"),
                 sidecarConfig + String.join("\n", settings).indent(4));
-        Files.writeString(
-                directory(kube).resolve("workload.yaml"),
-                Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml"));
+        Files.writeString(directory(kube).resolve("workload.yaml"), workload);
         Files.writeString(
                 directory(kube).resolve("pod.yaml"),
                 Kube.read("src/test/resources/k8s/cluster/pod.yaml").replace("IMAGE", Kube.IMAGE));
@@ -47,6 +49,16 @@ final class Workloads {
                 components: [../../k8s/components/sidecar]
                 patches: [{path: config.yaml}, {path: pod.yaml, target: {kind: Deployment|Job}}]
                 """);
+    }
+
+    /**
+     * An application starts even if its sidecar finds no server, and these programs do not repeat a refused publish. The cluster's DNS may
+     * still have the address that the Service had in the previous test.
+     */
+    private static void awaitSeed(Kube kube) {
+        kube.awaitOutput(
+                "kubectl exec nexusd-0 -c nexusd -- timeout 2 bash -c ': <>/dev/tcp/nexusd-seed/5671 && echo reached'",
+                "reached");
     }
 
     private static void apply(Kube kube, String kustomization) throws IOException {
