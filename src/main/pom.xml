@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nexusd</groupId>
     <artifactId>nexusd-build</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
     <relativePath>../build/pom.xml</relativePath>
   </parent>
   <artifactId>nexusd</artifactId>

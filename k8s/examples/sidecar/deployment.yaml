@@ -15,5 +15,5 @@ spec:
     spec:
       containers:
         - name: display
-          image: nexusd:0.4.0
+          image: nexusd:0.5.0
           command: ["/app/nexusd-cli", "SUBSCRIBE", "prices/#", "--retained"]

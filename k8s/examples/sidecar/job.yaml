@@ -10,5 +10,5 @@ spec:
       restartPolicy: OnFailure
       containers:
         - name: set-price
-          image: nexusd:0.4.0
+          image: nexusd:0.5.0
           command: ["/app/nexusd-cli", "PUBLISH", "prices/apple", "0.40", "--retain"]
