@@ -36,12 +36,16 @@ class HandoverSimulationTest {
         }
     }
 
-    @Test
-    void shouldKeepBacklogsThroughRollingRestarts() {
-        Simulation sim = new Simulation(1, 3)
+    private static Simulation withLeastMemory(long seed, int nodes) {
+        return new Simulation(seed, nodes)
                 .memory(Heap.MIN_LIMIT_BYTES)
                 .declare("w", "j/#")
                 .up();
+    }
+
+    @Test
+    void shouldKeepBacklogsThroughRollingRestarts() {
+        Simulation sim = withLeastMemory(1, 3);
         fill(sim, 0.6, 0, 1, 2);
         rollOut(sim);
         rollOut(sim);
@@ -53,10 +57,7 @@ class HandoverSimulationTest {
 
     @Test
     void shouldKeepFullBacklogsInThePlaceOfTheirCopies() {
-        Simulation sim = new Simulation(2, 3)
-                .memory(Heap.MIN_LIMIT_BYTES)
-                .declare("w", "j/#")
-                .up();
+        Simulation sim = withLeastMemory(2, 3);
         fill(sim, 1, 0, 1, 2);
         rollOut(sim);
         sim.worker("w", "j/#", 0);
@@ -66,10 +67,7 @@ class HandoverSimulationTest {
 
     @Test
     void shouldAdmitAWorkerBesideFullBacklogsAndRetainedMessages() {
-        Simulation sim = new Simulation(2, 2)
-                .memory(Heap.MIN_LIMIT_BYTES)
-                .declare("w", "j/#")
-                .up();
+        Simulation sim = withLeastMemory(2, 2);
         fill(sim, 0.95, 0, 1);
         Application application = sim.application(0);
         for (int i = 0; i < 1200; i++) {
@@ -85,10 +83,7 @@ class HandoverSimulationTest {
 
     @Test
     void shouldAdmitAWorkerIfReplicasCannotYieldToTheJobsOfADrain() {
-        Simulation sim = new Simulation(2, 3)
-                .memory(Heap.MIN_LIMIT_BYTES)
-                .declare("w", "j/#")
-                .up();
+        Simulation sim = withLeastMemory(2, 3);
         fill(sim, 0.95, 0, 1, 2);
         sim.cut(sim.select(2), sim.select(1));
         sim.run(ofSeconds(3));
