@@ -35,9 +35,10 @@ spec:
     - name: own
       expression: "'spiffe://nexusd.local/default/sidecar/' + request.namespace"
   validations:
-    # The names in a request are encoded, so a policy cannot read them.
-    - expression: "!variables.isRequest || request.userInfo.username.startsWith('system:serviceaccount:cert-manager:')"
-      message: only cert-manager may send requests to nexusd-ca; create a Certificate
+    # The names in a request are encoded, so a policy cannot read them. Only the controller derives them from a Certificate. Other programs
+    # in its namespace, such as csi-driver, request whatever a pod states. Change the account if your installation has another.
+    - expression: "!variables.isRequest || request.userInfo.username == 'system:serviceaccount:cert-manager:cert-manager'"
+      message: only cert-manager may send requests to nexusd-ca, as the service account cert-manager/cert-manager; create a Certificate
     - expression: variables.isRequest || object.spec.?uris.orValue([]) == [variables.own]
       messageExpression: "'spec.uris must be [' + variables.own + ']'"
     - expression: >-

@@ -123,10 +123,12 @@ class SidecarRightsKubeIT {
         for (String field : List.of("isCA: true", "dnsNames: [nexusd-lb]")) {
             assertThat(shop.refusal(patch + "'spec: {" + field + "}'")).contains("a sidecar certificate has");
         }
-        assertThat(
-                        shop.refusal(
-                                "sed 's/^kind: .*/kind: CertificateRequest/' k8s/components/sidecar-cert-manager/certificate.yaml | kubectl create -f -"))
-                .contains("only cert-manager may");
+        String request =
+                "sed 's/^kind: .*/kind: CertificateRequest/' k8s/components/sidecar-cert-manager/certificate.yaml | kubectl create -f -";
+        String account = " --as-group=system:masters --as=system:serviceaccount:cert-manager:";
+        assertThat(shop.refusal(request)).contains("only cert-manager may");
+        assertThat(shop.refusal(request + account + "cert-manager-csi-driver")).contains("only cert-manager may");
+        assertThat(shop.run(request + account + "cert-manager")).contains("created");
     }
 
     private static void assertDelivered(Kube from, Kube to, String text) {
