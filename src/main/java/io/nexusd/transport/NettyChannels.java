@@ -23,6 +23,15 @@ public final class NettyChannels {
         return actual instanceof ConnectionBase base ? base.channel() : null;
     }
 
+    /** Sends GOAWAY and closes a channel. An ordinary close would wait for the open calls. To be called on the event loop of the channel. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The close future of the channel has the result.
+    public static void closeWithOpenCalls(Channel channel) {
+        channel.close();
+        if (channel.isOpen()) {
+            channel.pipeline().firstContext().close();
+        }
+    }
+
     /** Adds a handler that reads first and writes last of those that see the bytes of HTTP. With TLS, it is behind the encryption. */
     public static void addOutermost(Channel channel, String name, ChannelHandler handler) {
         if (channel.pipeline().get(SOCKET_WRITES) != null) {

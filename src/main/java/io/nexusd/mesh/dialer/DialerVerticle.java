@@ -154,8 +154,7 @@ public final class DialerVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         resolver.close();
-        connector.close();
-        return Future.succeededFuture();
+        return connector.close();
     }
 
     private void subscribe() {

@@ -1,10 +1,12 @@
 package io.nexusd.mesh.dialer;
 
+import io.netty.channel.Channel;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.security.TlsSettings;
+import io.nexusd.transport.NettyChannels;
 import io.nexusd.transport.connect.Connector;
 import io.nexusd.transport.connect.HttpClients;
 import io.nexusd.transport.tls.ClientTls;
@@ -15,8 +17,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientConnection;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +50,7 @@ final class MeshConnections {
     private final Vertx vertx;
     private final Map<Integer, Connector> plainClients = new HashMap<>();
     private final Map<Integer, Connector> tlsClients = new HashMap<>();
+    private final Set<Channel> open = new LinkedHashSet<>();
     /** By endpoint, the time until which it is connected to without TLS, monotonic milliseconds. */
     private final Map<Endpoint, Long> plainPeers = new BoundedMap<>(MAX_PLAIN_PEERS);
 
@@ -88,7 +95,7 @@ final class MeshConnections {
         TlsSettings used = tls;
         Connector client = client(tlsClients, Optional.of(clientTls()));
         return client.connect(endpoint)
-                .map(connection -> new Opened(connection, client, Optional.of(used)))
+                .map(connection -> opened(connection, client, Optional.of(used)))
                 .recover(e -> mode == TlsMode.OPTIONAL && TlsFailures.isPlainAnswer(e)
                         ? fallBack(endpoint)
                         : Future.failedFuture(new IOException("TLS failed: " + TlsFailures.text(e), e)));
@@ -111,14 +118,28 @@ final class MeshConnections {
         return clientTls;
     }
 
-    void close() {
-        plainClients.values().forEach(Connector::close);
-        tlsClients.values().forEach(Connector::close);
+    /**
+     * Closes all connections, without waiting for their calls. Vert.x must not end before the result: a client learns of a closed connection
+     * on the accepting event loop, which ends before the event loops of the connections.
+     */
+    Future<?> close() {
+        List.copyOf(open).forEach(NettyChannels::closeWithOpenCalls);
+        return Future.join(Stream.concat(plainClients.values().stream(), tlsClients.values().stream())
+                .map(Connector::close)
+                .toList());
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // It returns the same future.
+    private Opened opened(HttpClientConnection connection, Connector client, Optional<TlsSettings> used) {
+        Channel channel = NettyChannels.of(connection);
+        open.add(channel);
+        channel.closeFuture().addListener(closed -> open.remove(channel));
+        return new Opened(connection, client, used);
     }
 
     private Future<Opened> connectPlain(Endpoint endpoint) {
         Connector client = client(plainClients, Optional.empty());
-        return client.connect(endpoint).map(connection -> new Opened(connection, client, Optional.empty()));
+        return client.connect(endpoint).map(connection -> opened(connection, client, Optional.empty()));
     }
 
     private Future<Opened> fallBack(Endpoint endpoint) {

@@ -120,8 +120,8 @@ final class PeerConnector {
         connections.apply(changed.peers().dialTimeoutMs(), tls);
     }
 
-    void close() {
-        connections.close();
+    Future<?> close() {
+        return connections.close();
     }
 
     /** Dials the address with this index, and the next one if no other node answers there. */
