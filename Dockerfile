@@ -2,8 +2,12 @@
 # The image that k8s/ runs:  docker build -t nexusd:0.5.0 .
 
 # The JVM of the image is that of the build. Java 17 works too; with 25, the daemon starts faster.
-ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-25
-ARG RUNTIME_IMAGE=debian:12-slim
+ARG BUILD_IMAGE=default-build
+ARG RUNTIME_IMAGE=default-runtime
+
+# The defaults are stages, because Dependabot updates only images that a FROM names.
+FROM maven:3.9-eclipse-temurin-25 AS default-build
+FROM debian:12-slim AS default-runtime
 
 FROM ${BUILD_IMAGE} AS build
 WORKDIR /src
@@ -11,9 +15,12 @@ WORKDIR /src
 RUN command -v npm || (apt-get update -qq && apt-get install -y -qq --no-install-recommends npm) || true
 COPY pom.xml ./
 COPY .mvn .mvn
+COPY maven maven
+COPY all all
+COPY clients/java clients/java
 COPY src src
 COPY bridge bridge
-RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q -Darchives.skip -pl bridge -am package
+RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q -f all -Dmaven.test.skip -Darchives.skip -pl :nexusd-bridge -am package
 
 # A JVM with only the modules that the daemon and its commands use.
 RUN jlink --output /opt/java --no-header-files --no-man-pages --strip-java-debug-attributes \

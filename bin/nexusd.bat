@@ -8,7 +8,7 @@ set "java=java"
 if defined JAVA_HOME set "java=%JAVA_HOME%\bin\java.exe"
 rem Without a block: a parenthesis in the path, as in "Program Files (x86)", would end it.
 if not exist "%jar%" echo nexusd: "%jar%" is missing; building it 1>&2
-if not exist "%jar%" call mvn -B -ntp -f "%~dp0..\pom.xml" -Ddaemon-only package 1>&2
+if not exist "%jar%" call mvn -B -ntp -f "%~dp0..\pom.xml" -Dmaven.test.skip -Darchives.skip package 1>&2
 if not exist "%jar%" exit /b 1
 "%java%" -Dfile.encoding=UTF-8 %NEXUSD_JAVA_OPTS% -jar "%jar%" %*
 exit /b %ERRORLEVEL%

@@ -30,7 +30,7 @@ jobs:
           go-version: stable
           cache-dependency-path: clients/go/go.sum
       - uses: azure/setup-kubectl@v4
-      - uses: actions/cache@v4
+      - uses: actions/cache@v5
         with:
           path: |
             /root/.m2/repository
@@ -43,11 +43,11 @@ jobs:
           apt-get update -qq
           apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless maven python3-pip
       - run: .ci/run
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: test-reports
-          path: target/*-reports
+          path: '**/target/*-reports'
 
   coverage:
     runs-on: ubuntu-latest
@@ -60,7 +60,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: mvn -B -ntp -Pcoverage test
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: coverage
           path: target/coverage

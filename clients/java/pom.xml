@@ -6,12 +6,14 @@
     <groupId>io.nexusd</groupId>
     <artifactId>nexusd-parent</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../maven/parent/pom.xml</relativePath>
   </parent>
   <artifactId>nexusd-clients</artifactId>
   <packaging>pom</packaging>
   <name>NexusD clients</name>
   <modules>
+    <!-- The testkit contains the daemon. .mvn/maven.config leaves out the tests of the daemon. -->
+    <module>../..</module>
     <module>client</module>
     <module>testkit</module>
     <module>spring-boot-starter</module>

@@ -13,11 +13,15 @@
   <description>Starts a mesh of NexusD daemons for JUnit tests.</description>
   <properties>
     <module.name>io.nexusd.junit</module.name>
-    <daemon.jar>${daemon}/target/nexusd.jar</daemon.jar>
-    <!-- Ant compiles, because the jar of the daemon is on the class path without being a dependency. -->
-    <maven.main.skip>true</maven.main.skip>
   </properties>
   <dependencies>
+    <!-- Only for the compiler. At run time, the testkit loads the daemon from the copy of its jar. -->
+    <dependency>
+      <groupId>io.nexusd</groupId>
+      <artifactId>nexusd</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.nexusd</groupId>
       <artifactId>nexusd-client</artifactId>
@@ -36,27 +40,13 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <phase>compile</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <target xmlns:unless="ant:unless">
-                <uptodate property="daemon.built" targetfile="${daemon.jar}">
-                  <srcfiles dir="${daemon}" includes="pom.xml,src/main/pom.xml,src/main/java/**,src/main/proto/**,src/main/resources/**"/>
-                </uptodate>
-                <condition property="mvn" value="mvn.cmd" else="mvn">
-                  <os family="windows"/>
-                </condition>
-                <exec unless:set="daemon.built" executable="${maven.home}/bin/${mvn}" dir="${daemon}" failonerror="true">
-                  <arg line="-B -ntp -q -Darchives.skip -pl :nexusd -am package"/>
-                  <arg value="-Dmaven.repo.local=${settings.localRepository}"/>
-                </exec>
-                <copy file="${daemon.jar}" todir="${project.build.outputDirectory}/io/nexusd/junit"/>
-                <javac srcdir="src/main/java" destdir="${project.build.outputDirectory}" release="17" debug="true" encoding="UTF-8" includeantruntime="false">
-                  <classpath location="${daemon.jar}"/>
-                  <classpath refid="maven.compile.classpath"/>
-                </javac>
+              <target>
+                <copy file="${daemon}/target/nexusd.jar" todir="${project.build.outputDirectory}/io/nexusd/junit"/>
               </target>
             </configuration>
           </execution>

@@ -60,11 +60,6 @@ class ArchitectureRulesTest {
     }
 
     @Test
-    void shouldFindAClassOfTheDaemonThatKnowsTheBridge() throws ClassNotFoundException {
-        assertViolated(ArchitectureTest.THE_DAEMON_DOES_NOT_KNOW_THE_BRIDGE, "core.KnowsTheBridge");
-    }
-
-    @Test
     void shouldFindAReadModelWithAnEncoding() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.READ_MODEL_HAS_NO_ENCODING, "admin.inspect.KnowsJson");
     }
@@ -120,12 +115,6 @@ class ArchitectureRulesTest {
                         .evaluate(classes("io.nexusd.client.fixture.ReturnsAVertxType"))
                         .hasViolation())
                 .isTrue();
-    }
-
-    @Test
-    void shouldFindAClassThatKnowsTheLibraryOfAnEngine() throws ClassNotFoundException {
-        assertViolated(ArchitectureTest.ENGINE_LIBRARIES_STAY_IN_THEIR_PACKAGES, "core.KnowsAnEngine");
-        assertViolated(ArchitectureTest.THE_KAFKA_LIBRARY_STAYS_IN_ITS_PACKAGE, "core.KnowsKafka");
     }
 
     @Test

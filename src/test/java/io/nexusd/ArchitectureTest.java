@@ -115,15 +115,6 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.nexusd.bus..");
 
-    /** The jar of the daemon leaves the package out. */
-    @ArchTest
-    static final ArchRule THE_DAEMON_DOES_NOT_KNOW_THE_BRIDGE = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.nexusd.bridge..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.nexusd.bridge..");
-
     @ArchTest
     static final ArchRule READ_MODEL_HAS_NO_ENCODING = noClasses()
             .that()
@@ -405,23 +396,6 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule FRONTENDS_DO_NOT_KNOW_EACH_OTHER =
             slices().matching("io.nexusd..frontend.(*)..").should().notDependOnEachOther();
-
-    /** The library of an engine is not in the jar of the daemon. */
-    @ArchTest
-    static final ArchRule ENGINE_LIBRARIES_STAY_IN_THEIR_PACKAGES = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.nexusd.bridge.nats..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.nats..");
-
-    @ArchTest
-    static final ArchRule THE_KAFKA_LIBRARY_STAYS_IN_ITS_PACKAGE = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.nexusd.bridge.kafka..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.apache.kafka..");
 
     /** The options of connections, such as TLS, are set in one place. */
     @ArchTest

@@ -30,7 +30,9 @@ class FirstCommandTest {
 
     @Test
     void shouldBuildOnceAndThenWarnOfNewerSources() throws IOException {
-        program("mvn", "echo '[INFO] --- antrun:3:run (compile-daemon)'; touch target/nexusd.jar; echo BUILD SUCCESS");
+        program(
+                "mvn",
+                "echo '[INFO] --- compiler:3:compile (default-compile)'; touch target/nexusd.jar; echo BUILD SUCCESS");
         assertThat(launch()).containsSubsequence("[1/4]", "[3/4] compiling", "built", "running");
         assertThat(launch().strip()).isEqualTo("running");
 

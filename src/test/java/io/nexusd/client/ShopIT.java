@@ -52,7 +52,7 @@ class ShopIT {
         ShellCommand.run(
                 "sh",
                 "-c",
-                "tar -c --exclude=target --exclude=node_modules LICENSE pom.xml bin clients src/main/java src/main/proto -C \"$1\" examples | tar -x -C \"$0\"",
+                "tar -c --exclude=target --exclude=node_modules LICENSE pom.xml maven bin clients src/main/java src/main/proto -C \"$1\" examples | tar -x -C \"$0\"",
                 clone.toString(),
                 examples.toAbsolutePath().getParent().toString());
         // It names the version of the clients.

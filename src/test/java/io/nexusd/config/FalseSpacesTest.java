@@ -2,21 +2,12 @@ package io.nexusd.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bridge.config.BridgeConfigLoader;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.TokenFile;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Map;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FalseSpacesTest {
-    @TempDir
-    Path directory;
-
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -25,12 +16,9 @@ class FalseSpacesTest {
                 "log:\n  level_: INFO",
                 "# a _comment\nlog:_\n  level: INFO"
             })
-    void shouldNameTheCharacterAndItsLine(String form) throws IOException {
+    void shouldNameTheCharacterAndItsLine(String form) {
         String text = form.replace('_', '\u00a0');
-        Path file = Files.writeString(directory.resolve("bridge.yaml"), text);
 
-        assertThat(BridgeConfigLoader.load(file.toString(), Map.of(), directory).report())
-                .contains("line 2", "U+00A0 (no-break space)");
         assertThat(AccessRules.parse(text, "acl.yaml").toString()).contains("line 2", "no-break space");
         assertThat(TokenFile.parse(text, "tokens.yaml").problems())
                 .first()

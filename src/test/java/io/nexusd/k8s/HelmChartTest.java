@@ -68,7 +68,7 @@ class HelmChartTest {
 
     @Test
     void shouldHaveTheVersionOfTheProject() throws IOException {
-        Matcher version = Pattern.compile("<artifactId>nexusd-parent</artifactId>\\s*<version>([^<]+)</version>")
+        Matcher version = Pattern.compile("<artifactId>nexusd</artifactId>\\s*<version>([^<]+)</version>")
                 .matcher(Files.readString(Path.of("pom.xml")));
         assertThat(version.find()).isTrue();
         assertThat(chart()).containsEntry("version", version.group(1)).containsEntry("appVersion", version.group(1));

@@ -3,7 +3,6 @@ package io.nexusd.measure;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.core.ConsoleAppender;
-import io.nexusd.measure.bridge.BridgeMeasure;
 import io.nexusd.measure.compare.ColdStart;
 import io.nexusd.measure.compare.Compare;
 import io.nexusd.measure.compare.DiskRace;
@@ -36,19 +35,23 @@ public final class Harness {
             Compare.class,
             Scale.class,
             Soak.class,
-            BridgeMeasure.class,
             Measure.class);
 
     private Harness() {}
 
     public static void main(String[] args) {
+        run(PROGRAMS, args);
+    }
+
+    /** Runs the first of these programs that the arguments name, and exits with its status. */
+    public static void run(List<Class<?>> programs, String[] args) {
         logErrorsOnly();
         // Also after a signal or a failure.
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
         List<String> words = Stream.of(args).map(word -> word.split("=", 2)[0]).toList();
-        Class<?> program = PROGRAMS.stream()
+        Class<?> program = programs.stream()
                 .filter(type -> words.containsAll(
                         List.of(type.getAnnotation(Command.class).name().split(" ", -1))))
                 .findFirst()

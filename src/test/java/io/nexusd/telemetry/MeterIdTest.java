@@ -50,7 +50,7 @@ class MeterIdTest {
 
     @Test
     void shouldBeTheOnlyPlaceWithNamesOfMeters() throws IOException {
-        try (var files = Stream.concat(Files.walk(Path.of("src/main/java")), Files.walk(Path.of("bridge/src")))) {
+        try (var files = Stream.concat(Files.walk(Path.of("src/main/java")), Files.walk(Path.of("bridge/src/main")))) {
             assertThat(files.filter(file -> file.toString().endsWith(".java"))
                             .filter(file -> !file.endsWith("MeterId.java")))
                     .allSatisfy(file -> assertThat(

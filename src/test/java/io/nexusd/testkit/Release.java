@@ -12,7 +12,8 @@ public enum Release {
     V0_1,
     V0_2,
     V0_3,
-    V0_4;
+    V0_4,
+    V0_5;
 
     public static Release last() {
         return values()[values().length - 1];

@@ -1,19 +1,28 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What the modules of the daemon, the bridge and the tests share: one set of libraries, and how a program is packaged. -->
+<!-- The parent of the daemon, the bridge and the tests of the Java clients: one set of libraries, and how a program is packaged and tested. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.nexusd</groupId>
     <artifactId>nexusd-parent</artifactId>
     <version>0.5.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../parent/pom.xml</relativePath>
   </parent>
-  <artifactId>nexusd-build</artifactId>
-  <name>NexusD build</name>
+  <artifactId>nexusd-program</artifactId>
+  <name>NexusD program</name>
   <packaging>pom</packaging>
 
   <properties>
-    <root>${maven.multiModuleProjectDirectory}</root>
+    <!-- The checkout, which each project names. Tests run in this directory, and the executable jars are in its target. -->
+    <root>${project.basedir}/../..</root>
+    <!-- Without the second compiler, the JVM would have only 48 MB for code, and compile much of it repeatedly. -->
+    <quick.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</quick.compiler>
+    <!-- Page faults are slow in a virtual machine. Only Linux has the option. -->
+    <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</huge.pages>
+    <!-- Whether to leave out the tests of .ci/release. -->
+    <release-tier.skip>${skipITs}</release-tier.skip>
+    <skipITs>false</skipITs>
+    <coverage.agent/>
   </properties>
 
   <dependencyManagement>
@@ -115,21 +124,6 @@
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <phase>none</phase>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <artifactId>maven-surefire-plugin</artifactId>
-          <executions>
-            <execution>
-              <id>default-test</id>
-              <phase>none</phase>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -232,6 +226,133 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>prepare-tests</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant dir="${root}" antfile="maven/tasks.xml" target="prepare-tests" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>list-left-out-tests</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <ant dir="${root}" antfile="maven/tasks.xml" target="list-left-out-tests" inheritRefs="true"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <basedir>${root}</basedir>
+          <workingDirectory>${root}</workingDirectory>
+          <!-- Many classes that run shortly: the better compiler would never earn back what it takes. ArchUnit needs 300 MB. -->
+          <argLine>@{coverage.agent} -Xms768m -Xmx768m -XX:+UseSerialGC ${quick.compiler} ${huge.pages} -Dnexusd.fork=${surefire.forkNumber}</argLine>
+          <forkCount>2</forkCount>
+          <trimStackTrace>false</trimStackTrace>
+          <systemPropertyVariables>
+            <logback.configurationFile>logback-build.xml</logback.configurationFile>
+            <java.util.logging.config.file>${root}/src/test/resources/logging-build.properties</java.util.logging.config.file>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <basedir>${root}</basedir>
+          <workingDirectory>${root}</workingDirectory>
+          <!-- The better compiler would take 40% of the processor time of the forks. -->
+          <argLine>-Xmx512m ${quick.compiler} ${huge.pages} -Dnexusd.fork=${surefire.forkNumber}</argLine>
+          <!-- In this order the longest of those that mostly wait does not come last. -->
+          <runOrder>alphabetical</runOrder>
+          <trimStackTrace>false</trimStackTrace>
+          <includes>
+            <include>**/*IT.java</include>
+          </includes>
+          <systemPropertyVariables>
+            <logback.configurationFile>logback-build.xml</logback.configurationFile>
+            <java.util.logging.config.file>${root}/src/test/resources/logging-build.properties</java.util.logging.config.file>
+            <nexusd.jar>${root}/target/nexusd.jar</nexusd.jar>
+            <nexusd.bridge.jar>${root}/target/nexusd-bridge.jar</nexusd.bridge.jar>
+          </systemPropertyVariables>
+        </configuration>
+        <!-- Each test has networks, ports and names of its own. Those with `busy` or `load` keep processors busy or measure time; the
+             others wait more than they work. -->
+        <executions>
+          <execution>
+            <!-- Chromium aborts requests when an address of the machine changes, and each network lab adds one. So it runs first. -->
+            <id>browser</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <forkCount>2</forkCount>
+              <groups>browser</groups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>busy</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <forkCount>2</forkCount>
+              <groups>busy</groups>
+              <excludedGroups>load</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>load</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <argLine>-Xmx1500m -Dnexusd.fork=${surefire.forkNumber}</argLine>
+              <forkCount>2</forkCount>
+              <groups>load</groups>
+              <skipITs>${release-tier.skip}</skipITs>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- These share a namespace of a cluster, and run on its node. -->
+            <id>pods</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <groups>pods</groups>
+              <skipITs>${release-tier.skip}</skipITs>
+            </configuration>
+          </execution>
+          <execution>
+            <id>others</id>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+            <configuration>
+              <forkCount>4</forkCount>
+              <excludedGroups>browser,busy,load,pods</excludedGroups>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>

@@ -100,7 +100,7 @@ public final class TestBridge {
         Path jar = Path.of(System.getProperty("nexusd.bridge.jar", "target/nexusd-bridge.jar"))
                 .toAbsolutePath();
         if (!Files.isRegularFile(jar)) {
-            throw new IllegalStateException(jar + " is missing; build it with `mvn -DskipTests package`");
+            throw new IllegalStateException(jar + " is missing; build it with `mvn -f all -DskipTests package`");
         }
         return jar;
     }

@@ -1,5 +1,6 @@
 package io.nexusd.measure.bridge;
 
+import io.nexusd.measure.Harness;
 import io.nexusd.measure.Launch;
 import io.nexusd.measure.Ledger;
 import io.nexusd.measure.Median;
@@ -18,6 +19,10 @@ import picocli.CommandLine.Option;
 @Command(name = "nexusd-bridge-measure")
 public final class BridgeMeasure {
     private static final int LAG_S = 20;
+
+    public static void main(String[] args) {
+        Harness.run(List.of(BridgeMeasure.class), args);
+    }
 
     /** The engines that can be measured. */
     enum Kind {

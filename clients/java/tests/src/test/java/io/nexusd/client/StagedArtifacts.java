@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * The Java artifacts in a repository of their own, and projects outside the tree that use them. They get a unique version, because Maven
+ * The built Java artifacts in a repository of their own, and projects outside the tree that use them. They get a unique version, because Maven
  * keeps a copy of each version that it has seen.
  */
 final class StagedArtifacts implements AutoCloseable {
@@ -33,17 +33,20 @@ final class StagedArtifacts implements AutoCloseable {
         this.directory = directory;
         this.version = version;
         staged = version + "-" + System.currentTimeMillis();
-        Path sources = copy(Path.of("clients", "java"), text -> text.replace("../../pom.xml", "parent.xml"));
-        Files.writeString(
-                sources.resolve("parent.xml"),
-                Files.readString(Path.of("pom.xml")).replace("<version>" + version, "<version>" + staged));
-        maven(
-                sources,
-                "deploy",
-                "-Dmaven.install.skip",
-                "-Ddaemon.built",
-                "-Ddaemon=" + Path.of("").toAbsolutePath(),
-                "-DaltDeploymentRepository=staging::" + repository());
+        for (String name : NAMES) {
+            Path built = Path.of("clients", "java", name, "target");
+            Files.createDirectories(file(name, ".pom").getParent());
+            Files.writeString(
+                    file(name, ".pom"),
+                    Files.readString(built.resolve("published.pom"))
+                            .replace("<version>" + version, "<version>" + staged));
+            for (String suffix : List.of(".jar", "-sources.jar", "-javadoc.jar")) {
+                Path jar = built.resolve("nexusd-" + name + "-" + version + suffix);
+                if (Files.exists(jar)) {
+                    Files.copy(jar, file(name, suffix));
+                }
+            }
+        }
     }
 
     /** Returns a published file, such as that of "client" and "-sources.jar". */

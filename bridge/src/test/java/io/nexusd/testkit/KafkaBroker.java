@@ -39,7 +39,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * A Kafka broker on free ports of the loopback interface, a process with the class path in {@code target/kafka.classpath}. Its topics
+ * A Kafka broker on free ports of the loopback interface, a process with the class path in {@code bridge/target/kafka.classpath}. Its topics
  * survive {@link #kill} and {@link #start}.
  */
 public final class KafkaBroker implements AutoCloseable {
@@ -165,7 +165,7 @@ public final class KafkaBroker implements AutoCloseable {
                     "-Xmx256m",
                     "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=file:" + directory + "/keys.json",
                     "-cp",
-                    Files.readString(Path.of("target", "kafka.classpath")),
+                    Files.readString(Path.of("bridge", "target", "kafka.classpath")),
                     main));
             command.addAll(List.of(arguments));
             return new ProcessBuilder(command)
