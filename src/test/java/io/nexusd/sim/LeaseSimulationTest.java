@@ -290,6 +290,22 @@ class LeaseSimulationTest {
     }
 
     @Test
+    void shouldCountALateAcknowledgementWhileNobodyElseHasTheJob() {
+        start(5, false);
+        put("k1", "k");
+        put("k2", "k");
+        String expired = takeOne(3, "&wait_ms=9000&lease_ms=1000");
+        sim.run(ofSeconds(5));
+
+        assertThat(post(4, expired + "/ack").status()).isEqualTo(200);
+
+        assertThat(jobs(post(3, TAKE + "&wait_ms=9000&max=9")))
+                .extracting(job -> job.getString("payload"))
+                .containsExactly("k2");
+        desk.awaitBalance();
+    }
+
+    @Test
     void shouldApplyDelaysPausesAndRetriesToPolls() {
         start(5, false);
         put("x", "");

@@ -3,6 +3,8 @@ package io.nexusd.frontend.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
 import io.nexusd.security.TokenFile;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
@@ -96,12 +98,14 @@ class HttpWorkersIT {
         return post(1, token, path, "").join().statusCode();
     }
 
-    private static Program recipe(String language, TcpProxy balancer) throws IOException {
+    private static Program recipe(String language, TcpProxy balancer, String pipe) throws IOException {
         String page = Files.readString(Path.of("docs/clients/http-workers.md"));
         String code = page.split("```" + language + "\n", 2)[1].split("```", 2)[0].replace(
                 "localhost:5672", "127.0.0.1:" + balancer.port());
         return new Program(List.of(
-                language,
+                "sh",
+                "-c",
+                "exec " + language + " \"$0\" " + pipe,
                 Files.writeString(directory.resolve("worker." + language), code).toString()));
     }
 
@@ -112,10 +116,17 @@ class HttpWorkersIT {
         try (TcpProxy balancer =
                 new TcpProxy(() -> NODES.get(calls.incrementAndGet() % 2).appPort())) {
             post(0, "ada", "publish/mail/a", "for curl").join();
-            try (Program curl = recipe("sh", balancer)) {
+            try (Program curl = recipe("sh", balancer, "")) {
                 assertThat(curl.awaitSuccess()).contains("for curl");
             }
-            try (Program php = recipe("php", balancer)) {
+            try (NexusdClient client =
+                    NexusdClient.builder("127.0.0.1:" + NODES.get(0).appPort()).connect()) {
+                client.publish(Message.of("mail/a", new byte[] {'Z', 'o', (byte) 0xEB, 0}));
+            }
+            try (Program curl = recipe("sh", balancer, "| od -An -tx1")) {
+                assertThat(curl.awaitSuccess()).contains("5a 6f eb 00");
+            }
+            try (Program php = recipe("php", balancer, "")) {
                 IntStream.range(0, 10)
                         .forEach(i -> post(i % 2, "ada", "publish/mail/a?order_key=k", "{\"to\": " + i + "}")
                                 .join());

@@ -167,10 +167,18 @@ public final class LeaseOwner {
                 || (isCounted && (status.hasLease() || order.getVerb() == Verb.CLAIM));
     }
 
+    /** Whether a poll acknowledges a job after the end of its lease, while no other worker has the job. */
+    private static boolean isLateAcknowledgement(Job job, LeaseOrder order) {
+        return order.getVerb() == Verb.ACKNOWLEDGE
+                && order.getHolder() == job.lateHolder
+                && job.state() != State.LEASED
+                && !job.status().hasLease();
+    }
+
     private LeaseVerdict report(Job job, LeaseOrder order) {
         JobStatus status = job.status();
         if (order.getHolder() == 0
-                || status.lease().holder() != order.getHolder()
+                || (status.lease().holder() != order.getHolder() && !isLateAcknowledgement(job, order))
                 || status.deliveries() != order.getAttempt()) {
             return LeaseVerdict.LEASE_OVER;
         }

@@ -63,6 +63,9 @@ public final class Job implements Replica {
     /** Null unless it is ordered, open and not failed. */
     KeyQueues.KeyQueue keyQueue;
 
+    /** The holder of the last lease that has ended without a report; 0 for none. */
+    public long lateHolder;
+
     /** Whether it is delayed at the request of its publisher. */
     boolean isScheduled;
     /** Null once the job is closed, because a queue of the standby may still refer to it. */

@@ -84,6 +84,34 @@ class LeaseOwnerTest extends DispatchFixture {
     }
 
     @Test
+    void shouldTakeALateAcknowledgementOfTheHolderOnly() {
+        letLeaseEnd();
+        assertThat(send(
+                        order(job, Verb.ACKNOWLEDGE, 1).setHolder(6),
+                        order(job, Verb.ACKNOWLEDGE, 2),
+                        order(job, Verb.REJECT, 1),
+                        order(job, Verb.EXTEND, 1)))
+                .containsOnly(LEASE_OVER);
+        LeaseOrder.Builder late = order(job, Verb.ACKNOWLEDGE, 1);
+        assertThat(send(late, late)).containsExactly(LEASE_APPLIED, LEASE_APPLIED);
+        assertThat(job.state()).isEqualTo(State.CLOSED);
+    }
+
+    @Test
+    void shouldRefuseALateAcknowledgementWhileAnotherWorkerHasTheJob() {
+        letLeaseEnd();
+        store.detach(job, lease(2, 6));
+        assertThat(send(order(job, Verb.ACKNOWLEDGE, 1))).containsExactly(LEASE_OVER);
+    }
+
+    private void letLeaseEnd() {
+        store.detach(job, lease(1, 5));
+        pass(11 * SECOND);
+        attempts.expire(store.queue(GROUP));
+        assertThat(job.state()).isEqualTo(State.WAITING);
+    }
+
+    @Test
     void shouldTakeAReportAboutAJobThatWasJustAdopted() {
         JobCopy copy = job(GROUP, lease(1, 5));
         store.adopt(copy, true, null);
