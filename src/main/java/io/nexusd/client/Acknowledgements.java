@@ -79,6 +79,11 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     }
 
     @Override
+    public void release(ReceivedMessage message) {
+        report(() -> unsent.addReleased(message.deliveryId()));
+    }
+
+    @Override
     public void extend(ReceivedMessage message, long limitMs) {
         report(() -> unsentWithTimes.add(
                 AckRequest.newBuilder().addExtended(message.deliveryId()).setExtensionMs(limitMs)));
@@ -145,7 +150,7 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
 
     private synchronized List<AckRequest> takeUnsent() {
         List<AckRequest> requests = new ArrayList<>();
-        if (unsent.getDeliveryIdsCount() > 0 || unsent.hasConcurrency()) {
+        if (unsent.getDeliveryIdsCount() > 0 || unsent.getReleasedCount() > 0 || unsent.hasConcurrency()) {
             requests.add(unsent.setSubscriptionId(subscriptionId).build());
         }
         unsentWithTimes.forEach(request ->

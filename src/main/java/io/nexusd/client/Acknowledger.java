@@ -28,6 +28,11 @@ interface Acknowledger {
         reject(message, delayMs, error);
     }
 
+    /** Returns a message as if it had not been delivered. */
+    default void release(ReceivedMessage message) {
+        reject(message, 0, "");
+    }
+
     /** Restarts the time limit of a delivery; 0 stands for the limit of the subscription. */
     void extend(ReceivedMessage message, long limitMs);
 

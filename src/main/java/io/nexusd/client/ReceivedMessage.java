@@ -229,6 +229,17 @@ public final class ReceivedMessage {
         }
     }
 
+    /**
+     * As {@link #reject()}, but the delivery does not count as an attempt, and no backoff applies. It is for a worker that stops, and has
+     * nothing against the message. Its {@link #outcome} is {@code REJECTED}.
+     */
+    public void release() {
+        if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
+            report(Outcome.REJECTED, delivery -> delivery.acknowledger.release(delivery));
+            acknowledger().flush();
+        }
+    }
+
     /** Makes the message a dead letter at once, because no further delivery could succeed; as {@link #acknowledge}. */
     public void giveUp() {
         giveUpWith("");

@@ -8,6 +8,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** The command WORK with real programs. */
 class WorkIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final String UNTIL_GO = "echo started; while [ -d $0 ] && [ ! -e $0/go ]; do sleep 0.1; done";
+
+    /** Notes its own process, a child, and a child that has no parent any more. */
+    private static final String WITH_CHILDREN =
+            "echo $$ >$0/pids; sleep 600 & echo $! >>$0/pids; (sleep 600 & echo $! >>$0/pids); wait";
+
     private static TestDaemon daemon;
     private static NexusdClient client;
 
@@ -32,7 +39,10 @@ class WorkIT {
     @BeforeAll
     static void start() {
         daemon = TestDaemon.onLoopback("work")
-                .environment("NEXUSD_JOBS_GROUPS", "good/good,bad/bad,slow/slow")
+                .environment(
+                        "NEXUSD_JOBS_GROUPS",
+                        "good/good,bad/bad,slow/slow,described/described,interrupted/interrupted,"
+                                + "twice/twice,service/service,killed/killed,hanging/hanging")
                 .start()
                 .awaitReady();
         client = NexusdClient.builder(daemon.address() + ":" + daemon.appPort()).connect();
@@ -61,6 +71,8 @@ class WorkIT {
                 "env",
                 "NEXUSD_ADDRESS=unix:" + directory.resolve("absent") + "," + daemon.address() + ":"
                         + daemon.appPort()));
+        // As under a terminal, it leads a process group and does not ignore SIGINT.
+        command.addAll(List.of("perl", "-e", "setpgrp; $SIG{INT} = 'DEFAULT'; exec @ARGV", "--"));
         command.addAll(Program.ofJar(arguments));
         return new Program(command);
     }
@@ -104,11 +116,148 @@ class WorkIT {
     }
 
     @Test
+    void shouldPassHeadersContentTypeAndTraceContext() {
+        String trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
+        client.publish(Message.of("described", "")
+                .contentType("image/png")
+                .header("tenant-id", "a b")
+                .header("traceparent", trace));
+        client.publish(Message.of("described", "").header("large", "x".repeat(200_000)));
+
+        try (Program worker = worker(
+                "described",
+                "echo \"$NEXUSD_CONTENT_TYPE|$NEXUSD_HEADER_TENANT_ID|$TRACEPARENT|${NEXUSD_HEADERS-unset}\"",
+                "--count",
+                "2")) {
+            assertThat(worker.awaitSuccess())
+                    .contains(
+                            "image/png|a b|" + trace + "|{", "\"tenant-id\":\"a b\"", "|||unset", "exceed 32768 bytes");
+        }
+    }
+
+    @Test
+    void shouldFinishItsRunningJobOnCtrlC() throws IOException {
+        client.publish("interrupted", "");
+
+        try (Program worker = worker("interrupted", UNTIL_GO + "; echo finished", "--max-deliveries", "1")) {
+            worker.awaitLines("started", 1);
+            signalGroup("INT", worker);
+            worker.awaitLines("finishing", 1);
+            Files.createFile(directory.resolve("go"));
+            assertThat(worker.awaitSuccess()).contains("finished");
+        }
+
+        await().atMost(LIMIT).until(() -> jobs("interrupted").isEmpty());
+    }
+
+    @Test
+    void shouldUseNoAttemptAfterASecondCtrlC() {
+        client.publish("twice", "");
+
+        try (Program worker = worker("twice", WITH_CHILDREN, "--max-deliveries", "1")) {
+            List<ProcessHandle> processes = awaitProcesses();
+            signalGroup("INT", worker);
+            worker.awaitLines("finishing", 1);
+            signalGroup("INT", worker);
+            assertThat(worker.awaitExit()).isOne();
+            awaitEnd(processes);
+        }
+
+        assertThatItWaitsWithoutAnAttempt("twice");
+    }
+
+    @Test
+    void shouldUseNoAttemptIfASupervisorStopsTheCommandToo() {
+        client.publish("service", "");
+
+        try (Program worker = worker("service", WITH_CHILDREN, "--max-deliveries", "1")) {
+            List<ProcessHandle> processes = awaitProcesses();
+            worker.signal("TERM");
+            worker.awaitLines("finishing", 1);
+            processes.forEach(ProcessHandle::destroy);
+            worker.awaitSuccess();
+        }
+
+        assertThatItWaitsWithoutAnAttempt("service");
+    }
+
+    @Test
+    void shouldEndTheCommandAndItsChildrenWhenItIsKilled() {
+        client.publish("killed", "");
+
+        try (Program worker = worker("killed", WITH_CHILDREN)) {
+            List<ProcessHandle> processes = awaitProcesses();
+            signalGroup("KILL", worker);
+            awaitEnd(processes);
+        }
+    }
+
+    @Test
+    void shouldEndACommandThatHangsAndFailItsAttempt() {
+        client.publish("hanging", "");
+
+        try (Program worker = worker(
+                "hanging",
+                "trap '' TERM; " + WITH_CHILDREN,
+                "--timeout",
+                "5s",
+                "--max-deliveries",
+                "1",
+                "--count",
+                "1")) {
+            List<ProcessHandle> processes = awaitProcesses();
+            worker.awaitSuccess();
+            awaitEnd(processes);
+        }
+
+        assertThat(jobs("hanging")).singleElement().satisfies(job -> {
+            assertThat(job.getString("state")).isEqualTo("failed");
+            assertThat(job.getString("error")).startsWith("timed out after 5000 ms");
+        });
+    }
+
+    private static List<JsonObject> jobs(String group) {
+        return cli("--json", "JOBS", "LIST", group).ends(0).objects();
+    }
+
+    private static void assertThatItWaitsWithoutAnAttempt(String group) {
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(jobs(group))
+                        .extracting(job -> job.getString("state") + " " + job.getInteger("attempts"))
+                        .containsExactly("waiting 0"));
+    }
+
+    /** Sends a signal as a terminal does. */
+    private static void signalGroup(String name, Program leader) {
+        try (Program kill = new Program(List.of("sh", "-c", "kill -s " + name + " -- -" + leader.pid()))) {
+            kill.awaitSuccess();
+        }
+    }
+
+    private List<ProcessHandle> awaitProcesses() {
+        Path file = directory.resolve("pids");
+        return await()
+                .atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> Files.readAllLines(file), pids -> pids.size() == 3)
+                .stream()
+                .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+                .toList();
+    }
+
+    /** A zombie, which stays where no init process reaps it, has no command. */
+    private static void awaitEnd(List<ProcessHandle> processes) {
+        await().atMost(LIMIT)
+                .until(() -> processes.stream()
+                        .noneMatch(process ->
+                                process.isAlive() && process.info().command().isPresent()));
+    }
+
+    @Test
     void shouldFinishItsRunningJobsOnSigterm() throws IOException {
         IntStream.range(0, 3).forEach(i -> client.publish("slow", ""));
 
-        try (Program worker = worker(
-                "slow", "echo started; while [ -d $0 ] && [ ! -e $0/go ]; do sleep 0.1; done", "--concurrency", "2")) {
+        try (Program worker = worker("slow", UNTIL_GO, "--concurrency", "2")) {
             worker.awaitLines("started", 2);
             worker.signal("TERM");
             await().atMost(LIMIT).until(() -> worker.output().contains("finishing"));

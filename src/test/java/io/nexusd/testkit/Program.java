@@ -64,6 +64,10 @@ public final class Program implements AutoCloseable {
         input.println(line);
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Sends a signal, such as {@code STOP}. */
     public void signal(String name) {
         ShellCommand.run("kill", "-" + name, String.valueOf(process.pid()));

@@ -2,7 +2,6 @@ package io.nexusd.cli.command;
 
 import io.nexusd.cli.CliException;
 import io.nexusd.client.ReceivedMessage;
-import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
 import java.io.File;
 import java.io.IOException;
@@ -11,20 +10,30 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /** The program of {@link Work}, which runs once for each job, without a shell. Thread-safe. */
-final class JobProgram {
+final class JobProgram implements AutoCloseable {
     /** A child of the program may keep its standard error open. */
     private static final long LAST_OUTPUT_MS = 2000;
+
+    /** The time between SIGTERM and SIGKILL for a program that has exceeded its limit. */
+    private static final long GRACE_MS = 5000;
+
+    /** The exit codes after SIGINT and SIGTERM. */
+    private static final Set<Integer> STOP_CODES = Set.of(130, 143);
+
+    /** A signal to all processes of a service may be noticed here later than the end of the program. */
+    private static final long SIGNAL_DELAY_MS = 1000;
 
     /** A run that has not completed its job. */
     static final class Failure extends Exception {
@@ -47,17 +56,25 @@ final class JobProgram {
     }
 
     private final List<String> command;
+    private final long timeoutMs;
     private final PrintStream errors;
-    private final Set<Process> running = ConcurrentHashMap.newKeySet();
+    private final ProcessGroups groups = new ProcessGroups();
+    private final CountDownLatch stopping = new CountDownLatch(1);
+
+    /** Each completes when its program has ended, or is to be killed. */
+    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
+
     private volatile boolean isKilled;
 
     /**
      * Checks the program before any job is taken, because a typing error would use up the attempts of all.
      *
+     * @param timeoutMs the limit of one run; 0 for none
      * @param errors gets a copy of its standard error
      */
-    JobProgram(List<String> command, PrintStream errors) {
+    JobProgram(List<String> command, long timeoutMs, PrintStream errors) {
         this.command = List.copyOf(command);
+        this.timeoutMs = timeoutMs;
         this.errors = errors;
         if (!mayExist(command.get(0))) {
             throw new CliException(
@@ -65,6 +82,7 @@ final class JobProgram {
                     "'" + command.get(0)
                             + "' is no executable file; give its path, or use sh -c for a line of the shell");
         }
+        groups.limitation().ifPresent(text -> errors.println("warning: " + text));
     }
 
     private static boolean mayExist(String program) {
@@ -73,68 +91,107 @@ final class JobProgram {
         if (File.separatorChar != '/' || path == null) {
             return true;
         }
-        return (program.contains("/")
-                        ? Stream.of(Path.of(program))
-                        : Stream.of(path.split(":", -1)).map(directory -> Path.of(directory, program)))
-                .anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file));
+        return ProcessGroups.find(program, program.contains("/") ? "" : path).isPresent();
     }
 
-    /** Runs the program to its end. */
-    void run(ReceivedMessage job) throws Failure, InterruptedException {
-        Process process = start(job);
-        running.add(process);
-        try {
-            if (isKilled) {
-                kill();
-            }
-            AtomicReference<byte[]> tail = new AtomicReference<>(new byte[0]);
-            inBackground(() -> write(job.payload(), process));
-            Thread reader = inBackground(() -> read(process, tail));
-            int exitCode = process.waitFor();
-            reader.join(LAST_OUTPUT_MS);
-            if (exitCode != 0) {
-                // A replacement character is longer than the byte that it stands for, and would push the end out of the
-                // limit.
-                throw new Failure(
-                        "exit code " + exitCode,
-                        new String(tail.get(), StandardCharsets.UTF_8)
-                                .replace((char) 0xFFFD, '?')
-                                .strip());
-            }
-        } finally {
-            running.remove(process);
+    /** Runs the program to its end. Returns false if the program was stopped with the worker, which says nothing about the job. */
+    boolean run(ReceivedMessage job) throws Failure, InterruptedException {
+        if (isKilled) {
+            return false;
         }
+        Process process = start(job);
+        AtomicReference<byte[]> tail = new AtomicReference<>(new byte[0]);
+        Thread reader = inBackground(() -> read(process, tail));
+        boolean isInTime;
+        try {
+            inBackground(() -> write(job.payload(), process));
+            isInTime = awaitEnd(process, timeoutMs == 0 ? Long.MAX_VALUE : timeoutMs);
+            if (!isInTime) {
+                groups.terminate(process);
+                awaitEnd(process, GRACE_MS);
+            }
+            if (!isInTime || process.isAlive()) {
+                groups.kill(process);
+            }
+            process.waitFor();
+        } finally {
+            process.toHandle().destroyForcibly();
+            groups.forget(process);
+        }
+        reader.join(LAST_OUTPUT_MS);
+        // A replacement character is longer than the byte that it stands for, and would push the end out of the limit.
+        String errorOutput = new String(tail.get(), StandardCharsets.UTF_8)
+                .replace((char) 0xFFFD, '?')
+                .strip();
+        if (!isInTime) {
+            String reason = "timed out after " + timeoutMs + " ms";
+            throw new Failure(reason, withEnd(reason, errorOutput));
+        }
+        int exitCode = process.exitValue();
+        if (exitCode != 0 && !wasStopped(exitCode)) {
+            throw new Failure("exit code " + exitCode, errorOutput);
+        }
+        return exitCode == 0;
+    }
+
+    /** Waits until the program has ended or is to be killed; returns false if the time has passed before. */
+    private boolean awaitEnd(Process process, long withinMs) throws InterruptedException {
+        CompletableFuture<?> wait = process.onExit();
+        waits.add(wait);
+        try {
+            if (!isKilled) {
+                wait.get(withinMs, TimeUnit.MILLISECONDS);
+            }
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        } finally {
+            waits.remove(wait);
+        }
+    }
+
+    private boolean wasStopped(int exitCode) throws InterruptedException {
+        return isKilled || (STOP_CODES.contains(exitCode) && stopping.await(SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS));
+    }
+
+    /** A reason, and as much of the end of the error output as the error of a job can hold. */
+    private static String withEnd(String reason, String errorOutput) {
+        String end = errorOutput;
+        while (end.getBytes(StandardCharsets.UTF_8).length > JobStatus.MAX_ERROR_BYTES - reason.length() - 1) {
+            end = end.substring(end.offsetByCodePoints(0, 1));
+        }
+        return (reason + "\n" + end).strip();
     }
 
     private Process start(ReceivedMessage job) throws Failure {
         ProcessBuilder program = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
-        Map.of(
-                        "NEXUSD_TOPIC",
-                        job.topic(),
-                        "NEXUSD_MESSAGE_ID",
-                        job.id(),
-                        "NEXUSD_ATTEMPT",
-                        String.valueOf(job.deliveryCount()),
-                        "NEXUSD_ORDER_KEY",
-                        job.headers().getOrDefault(JobHeaders.ORDER_KEY, ""),
-                        "NEXUSD_DEDUP_ID",
-                        job.headers().getOrDefault(JobHeaders.DEDUP_ID, ""))
-                .forEach((name, value) -> program.environment().put(name, value.replace('\0', ' ')));
+        if (!JobVariables.set(job, program.environment())) {
+            errors.println("warning: the command does not get the headers of job " + job.id() + ", which exceed "
+                    + JobVariables.MAX_HEADER_BYTES + " bytes; put large values into the payload");
+        }
         try {
-            return program.start();
+            return groups.start(program);
         } catch (IOException e) {
             throw new Failure(e.getMessage(), "");
         }
     }
 
-    /** Ends the running programs and their children, whose jobs are about to go to other workers. */
+    /** The worker has been asked to stop. A supervisor may have sent the same signal to the programs. */
+    void onStopping() {
+        stopping.countDown();
+    }
+
+    /** Makes each run kill its program and the children, whose jobs are about to go to other workers. */
     void kill() {
         isKilled = true;
-        for (Process process : running) {
-            List<ProcessHandle> children = process.descendants().toList();
-            process.toHandle().destroyForcibly();
-            children.forEach(ProcessHandle::destroyForcibly);
-        }
+        waits.forEach(wait -> wait.complete(null));
+    }
+
+    @Override
+    public void close() {
+        groups.close();
     }
 
     private static Thread inBackground(Runnable task) {

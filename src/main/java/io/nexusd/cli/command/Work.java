@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.NexusdException;
@@ -36,7 +37,8 @@ final class Work extends Subcommand {
             arity = "1..*",
             paramLabel = "command",
             description =
-                    "The program and its arguments, after --. It gets the variables NEXUSD_TOPIC, NEXUSD_MESSAGE_ID and NEXUSD_ATTEMPT.")
+                    "The program and its arguments, after --. It gets the variables NEXUSD_TOPIC, NEXUSD_MESSAGE_ID, NEXUSD_ATTEMPT,"
+                            + " NEXUSD_CONTENT_TYPE, NEXUSD_HEADERS (JSON), NEXUSD_HEADER_<NAME> and TRACEPARENT.")
     private List<String> command;
 
     @Option(names = "--group", paramLabel = "G", required = true, description = "The group whose jobs it shares.")
@@ -63,24 +65,34 @@ final class Work extends Subcommand {
             description = "Stop after this many runs. Default: no limit.")
     private int count;
 
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = Amounts.Millis.class,
+            description = "End a run and its children after this time, and fail that attempt: " + Amounts.TIME
+                    + " Default: no limit.")
+    private long timeoutMs;
+
     @Override
     void run() {
         check();
         hintAt(List.of(filter));
-        JobProgram program = new JobProgram(command, System.err);
         CommandContext context = context();
-        try {
-            new Run(context, program).work();
-        } finally {
-            context.onInterrupt(null);
-            program.kill();
-            context.closeMessages();
+        try (JobProgram program = new JobProgram(command, timeoutMs, System.err)) {
+            try {
+                new Run(context, program).work();
+            } finally {
+                context.onInterrupt(null);
+                program.kill();
+                context.closeMessages();
+            }
         }
     }
 
     private void check() {
         atLeast("--max-deliveries", maxDeliveries, 0);
         atLeast("--count", count, 0);
+        atLeast("--timeout", timeoutMs, 0);
         if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
             throw new CliException(
                     CliException.USAGE, "--concurrency is " + concurrency + "; it must be 1 to " + MAX_CONCURRENCY);
@@ -116,14 +128,17 @@ final class Work extends Subcommand {
             output().note("ready " + subscription.id());
             EventQueue.End end = events.process(output(), () -> {}, 0);
             subscription.closeAsync().thenRun(events::end);
-            if (end == EventQueue.End.INTERRUPTED) {
-                output().note("finishing the running jobs; another signal kills them");
-            }
-            do {
-                end = events.process(output(), () -> {}, 0);
-            } while (end == EventQueue.End.SATISFIED);
-            if (end == EventQueue.End.INTERRUPTED) {
-                throw new CliException(CliException.FAILED, "the running jobs were killed, and will be retried");
+            boolean isStopping = false;
+            for (; end != EventQueue.End.ENDED_BY_DAEMON; end = events.process(output(), () -> {}, 0)) {
+                if (end == EventQueue.End.INTERRUPTED && isStopping) {
+                    throw new CliException(
+                            CliException.FAILED,
+                            "the running jobs were killed, and wait again without having used an attempt");
+                } else if (end == EventQueue.End.INTERRUPTED) {
+                    isStopping = true;
+                    program.onStopping();
+                    output().note("finishing the running jobs; another signal kills them");
+                }
             }
         }
 
@@ -151,7 +166,9 @@ final class Work extends Subcommand {
                 events.add(() -> true);
             }
             try {
-                program.run(job);
+                if (!program.run(job)) {
+                    job.release();
+                }
             } catch (JobProgram.Failure e) {
                 note("job " + job.id() + " has failed in attempt " + job.deliveryCount() + ": " + e.getMessage());
                 throw e;

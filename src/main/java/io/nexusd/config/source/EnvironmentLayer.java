@@ -35,6 +35,9 @@ public final class EnvironmentLayer {
             "NEXUSD_TOKEN_FILE",
             "NEXUSD_MESSAGE_ID",
             "NEXUSD_ATTEMPT",
+            "NEXUSD_CONTENT_TYPE",
+            "NEXUSD_CORRELATION_ID",
+            "NEXUSD_HEADERS",
             "NEXUSD_ORDER_KEY",
             "NEXUSD_DEDUP_ID",
             "NEXUSD_TOPIC");
@@ -145,6 +148,7 @@ public final class EnvironmentLayer {
                 .filter(name -> name.startsWith(PREFIX)
                         && !known.contains(name)
                         && !NOT_KEYS.contains(name)
+                        && !name.startsWith("NEXUSD_HEADER_")
                         && !SERVICE_LINK_NAME.matcher(name).matches()
                         && !isServiceLink(name));
     }

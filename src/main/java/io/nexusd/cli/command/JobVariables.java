@@ -1,0 +1,56 @@
+package io.nexusd.cli.command;
+
+import io.nexusd.client.ReceivedMessage;
+import io.nexusd.model.JobHeaders;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The environment variables that describe a job to the program of {@link Work}. */
+final class JobVariables {
+    /** Of all headers as JSON. With much more, the operating system would refuse to start the program. */
+    static final int MAX_HEADER_BYTES = 32 * 1024;
+
+    private static final String HEADERS = "NEXUSD_HEADERS";
+    private static final String HEADER_PREFIX = "NEXUSD_HEADER_";
+
+    /** OpenTelemetry reads these headers from variables with their names in capitals. */
+    private static final List<String> TRACE_HEADERS = List.of("traceparent", "tracestate", "baggage");
+
+    private JobVariables() {}
+
+    /** Sets the variables of a job, and removes inherited ones that would pass for them. Returns false if its headers are too large to be set. */
+    static boolean set(ReceivedMessage job, Map<String, String> environment) {
+        environment.keySet().removeIf(name -> name.equals(HEADERS) || name.startsWith(HEADER_PREFIX));
+        Map<String, String> headers = new TreeMap<>(job.headers());
+        Map<String, String> variables = new TreeMap<>(Map.of(
+                "NEXUSD_TOPIC", job.topic(),
+                "NEXUSD_MESSAGE_ID", job.id(),
+                "NEXUSD_ATTEMPT", String.valueOf(job.deliveryCount()),
+                "NEXUSD_CONTENT_TYPE", job.contentType(),
+                "NEXUSD_CORRELATION_ID", job.correlationId(),
+                "NEXUSD_ORDER_KEY", headers.getOrDefault(JobHeaders.ORDER_KEY, ""),
+                "NEXUSD_DEDUP_ID", headers.getOrDefault(JobHeaders.DEDUP_ID, "")));
+        String json = new JsonObject(new TreeMap<String, Object>(headers)).encode();
+        boolean fits = json.getBytes(StandardCharsets.UTF_8).length <= MAX_HEADER_BYTES;
+        if (fits) {
+            variables.put(HEADERS, json);
+            headers.forEach((name, value) -> variables.put(HEADER_PREFIX + variableName(name), value));
+        }
+        for (String name : TRACE_HEADERS) {
+            environment.remove(variableName(name));
+            if (headers.containsKey(name) && headers.get(name).length() <= MAX_HEADER_BYTES) {
+                variables.put(variableName(name), headers.get(name));
+            }
+        }
+        variables.forEach((name, value) -> environment.put(name, value.replace('\0', ' ')));
+        return fits;
+    }
+
+    private static String variableName(String header) {
+        return header.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
+    }
+}
