@@ -52,7 +52,7 @@ mesh:
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   outbound-queue-bytes: 33554432
   # Time limit for the TLS handshake and HTTP preface of a new connection; connections.request-timeout-ms applies too.
-  # Value: an integer from 100 to 3600000.
+  # Value: an integer from 100 to 3600000 or a time such as 30s, 10m or 2h.
   handshake-timeout-ms: 10000
   tls:
     # TLS between nodes: optional accepts connections with and without it and dials with TLS first; required refuses others.
@@ -68,7 +68,7 @@ mesh:
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   outbound-total-bytes: 268435456
   # In a sparse mesh, the time without use after which the link to a member that is no neighbour is closed.
-  # Value: an integer from 100 to 86400000.
+  # Value: an integer from 100 to 86400000 or a time such as 30s, 10m or 2h.
   link-idle-ms: 90000
 
 # The listener for applications.
@@ -106,7 +106,7 @@ app:
   # Value: an integer from 1 to 10000000.
   max-connections-per-address: 1000
   # Time limit for the TLS handshake and HTTP preface of a new connection; connections.request-timeout-ms applies too.
-  # Value: an integer from 100 to 3600000.
+  # Value: an integer from 100 to 3600000 or a time such as 30s, 10m or 2h.
   handshake-timeout-ms: 10000
   # Unix socket for applications on this host, besides the port. They are identified by their user. The caller is unix: followed
   # by the name of the user.
@@ -143,16 +143,16 @@ mqtt:
   # Value: an integer from 1 to 10000000.
   max-connections-per-address: 15000
   # Time limit for the TLS handshake and the CONNECT of a new connection; connections.request-timeout-ms applies too.
-  # Value: an integer from 100 to 3600000.
+  # Value: an integer from 100 to 3600000 or a time such as 30s, 10m or 2h.
   handshake-timeout-ms: 10000
   # Keep-alive of MQTT 5 clients that ask for a longer one, or for none; 0 leaves the choice to them.
-  # Value: an integer from 0 to 65535.
+  # Value: an integer from 0 to 65535 or a time such as 30s, 10m or 2h.
   max-keep-alive-s: 0
   # Number of MQTT sessions, connected or not, from which new ones are refused.
   # Value: an integer from 1 to 10000000.
   max-sessions: 20000
   # Longest time for which the session of a disconnected MQTT client is kept, and that of version 3.1.1.
-  # Value: an integer from 0 to 2147483647.
+  # Value: an integer from 0 to 2147483647 or a time such as 30s, 10m or 2h.
   max-session-expiry-s: 86400
   # Handling of a denied, invalid or too large PUBLISH of version 3 or with QoS 0: disconnect the client, or acknowledge, drop and
   # count the message.
@@ -188,16 +188,16 @@ admin:
 # Connections to any of the listeners above.
 connections:
   # Time without received data after which an HTTP/2 ping is sent on a connection.
-  # Value: an integer from 100 to 86400000.
+  # Value: an integer from 100 to 86400000 or a time such as 30s, 10m or 2h.
   keepalive-interval-ms: 10000
   # Time limit for the response to that ping; then the connection is closed.
-  # Value: an integer from 100 to 86400000.
+  # Value: an integer from 100 to 86400000 or a time such as 30s, 10m or 2h.
   keepalive-timeout-ms: 20000
   # Time limit for the HTTP preface of a new connection, and for each 16 KiB of an incomplete request.
-  # Value: an integer from 100 to 86400000.
+  # Value: an integer from 100 to 86400000 or a time such as 30s, 10m or 2h.
   request-timeout-ms: 30000
   # Time after which a connection without open calls is closed; clients reconnect when they need it.
-  # Value: an integer from 1000 to 2147483647.
+  # Value: an integer from 1000 to 2147483647 or a time such as 30s, 10m or 2h.
   idle-timeout-ms: 3600000
   # Maximum number of connections to one port; further ones are closed at once.
   # Value: an integer from 1 to 10000000.
@@ -273,7 +273,7 @@ auth:
     # Value: at most 1024 characters; empty for none. Not set: none.
     roles:
     # Allowed difference of clocks for the times in tokens.
-    # Value: an integer from 0 to 3600000.
+    # Value: an integer from 0 to 3600000 or a time such as 30s, 10m or 2h.
     leeway-ms: 30000
     # Certificate authorities of the identity provider, in PEM, in place of those of the JVM.
     # Value: the path of a file; empty for none. Not set: none.
@@ -285,7 +285,7 @@ auth:
     # Value: the URL of an HTTP proxy. Not set: none.
     proxy:
     # Interval at which the keys are fetched. A token with an unknown key causes a fetch too.
-    # Value: an integer from 1000 to 86400000.
+    # Value: an integer from 1000 to 86400000 or a time such as 30s, 10m or 2h.
     refresh-ms: 60000
     # Further issuers, each with its own keys, audiences and claims. Its name and a colon precede its principals and roles.
     # Value: a list of at most 32 mappings with name, issuer and audience, and optionally audience-claim, principal, roles, keys,
@@ -316,11 +316,11 @@ discovery:
     # Value: auto, or the name of a network interface (1 to 64 characters without whitespace, '/' or ',').
     interface: auto
   # Interval of beacons and heartbeats; a node that is silent for two intervals is suspected.
-  # Value: an integer from 10 to 3600000.
+  # Value: an integer from 10 to 3600000 or a time such as 30s, 10m or 2h.
   beacon-interval-ms: 1000
   # Time without heartbeats after which a node is removed as dead, in a sparse mesh from its accusation on; greater than the
   # beacon interval.
-  # Value: an integer from 20 to 86400000.
+  # Value: an integer from 20 to 86400000 or a time such as 30s, 10m or 2h.
   peer-timeout-ms: 5000
   # One or two keys for the signatures of beacons, each 32 bytes or more in base64. The first signs, both verify.
   # Value: the path of a file; empty for none. Not set: none.
@@ -340,19 +340,19 @@ peers:
   # Value: host:port, [ipv6]:port or a service such as _mesh._tcp.name, several separated by commas, at most 1000. Not set: none.
   dns:
   # Interval at which the names in peers.dns are resolved.
-  # Value: an integer from 100 to 86400000.
+  # Value: an integer from 100 to 86400000 or a time such as 30s, 10m or 2h.
   dns-refresh-ms: 5000
   # Number of failed dials at the fixed interval before a warning is logged and the interval grows.
   # Value: an integer from 0 to 1000000.
   retry-count: 10
   # Interval of the first retry-count dials of a peer, and of all dials of a member.
-  # Value: an integer from 10 to 3600000.
+  # Value: an integer from 10 to 3600000 or a time such as 30s, 10m or 2h.
   retry-interval-ms: 2000
   # Maximum interval of later dials, which never stop; at least the retry interval.
-  # Value: an integer from 10 to 86400000.
+  # Value: an integer from 10 to 86400000 or a time such as 30s, 10m or 2h.
   retry-max-interval-ms: 60000
   # Time limit for one dial: name resolution, connection and exchange of identities.
-  # Value: an integer from 10 to 600000.
+  # Value: an integer from 10 to 600000 or a time such as 30s, 10m or 2h.
   dial-timeout-ms: 5000
 
 delivery:
@@ -368,20 +368,20 @@ delivery:
   backpressure-policy:
   # Maximum time that a publish waits for a slow receiver; with the policy block, the oldest message is dropped then. Only the
   # policy block also waits for a receiver that makes no progress. With 0, publishes never wait.
-  # Value: an integer from 0 to 3600000.
+  # Value: an integer from 0 to 3600000 or a time such as 30s, 10m or 2h.
   block-timeout-ms: 5000
   # Maximum share of the time for which a slow subscriber delays publishers that have other receivers too. Beyond it the policy
   # applies to its queue. With 0 it never delays them, with 100 without a limit.
   # Value: an integer from 0 to 100.
   slow-subscriber-share: 20
   # Lifetime of messages that do not set one; 0 is unlimited.
-  # Value: an integer from 0 to 315360000000.
+  # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h.
   default-message-ttl-ms: 0
   # Interval at which expired messages are removed from memory; they are never delivered, even before that.
-  # Value: an integer from 10 to 3600000.
+  # Value: an integer from 10 to 3600000 or a time such as 30s, 10m or 2h.
   ttl-reaper-interval-ms: 1000
   # Time limit for delivering queued messages when the daemon stops. With 0 it stops at once.
-  # Value: an integer from 0 to 3600000.
+  # Value: an integer from 0 to 3600000 or a time such as 30s, 10m or 2h.
   drain-timeout-ms: 10000
 
 # Recent messages, kept for subscriptions that resume.
@@ -393,14 +393,14 @@ history:
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: 52428800
   # Time for which a paused subscription can be resumed.
-  # Value: an integer from 0 to 315360000000. Not set: 300000.
+  # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h. Not set: 300000.
   paused-subscription-ttl-ms:
   # Time for which a durable subscription and its messages last without a subscriber. Downtime of its node does not count. If only
   # history.paused-subscription-ttl-ms is set, that applies.
-  # Value: an integer from 0 to 315360000000. Not set: 86400000.
+  # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h. Not set: 86400000.
   durable-subscription-ttl-ms:
   # Time for which a subscription can be resumed after its stream broke.
-  # Value: an integer from 0 to 86400000.
+  # Value: an integer from 0 to 86400000 or a time such as 30s, 10m or 2h.
   linger-ms: 30000
   # Maximum size of the origin log, from which subscribers on any node recover messages. With 0 there is no log.
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
@@ -428,17 +428,17 @@ jobs:
   # Value: an integer from 1 to 2.
   min-copies: 1
   # Time for which a group keeps and collects jobs after its last worker has left.
-  # Value: an integer from 0 to 315360000000. Not set: 345600000.
+  # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h. Not set: 345600000.
   group-linger-ms:
   # Time for which a failed job stays in its group.
-  # Value: an integer from 0 to 315360000000.
+  # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h.
   failed-retention-ms: 1209600000
   # Time after a publish in which another one with its deduplication id is a duplicate. Use one value on all nodes.
-  # Value: an integer from 1 to 31622400000.
+  # Value: an integer from 1 to 31622400000 or a time such as 30s, 10m or 2h.
   dedup-window-ms: 300000
   # After a kill or restart, the time to wait for the nodes whose data directories have a group's deduplication ids and ordered
   # jobs.
-  # Value: an integer from 0 to 315360000000.
+  # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h.
   holder-wait-ms: 600000
   # Groups that collect jobs even without a worker, each as name/filter.
   # Value: a list of groups, each as its name, a slash and a topic filter, such as workers/jobs/#. Not set: none.

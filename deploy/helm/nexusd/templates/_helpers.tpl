@@ -141,9 +141,16 @@ to their cluster id. A chart that is only rendered cannot tell, and finds no lis
 {{- toYaml $config }}
 {{- end }}
 
+{{/* The milliseconds of a time, which is a plain number or has a unit. */}}
+{{- define "nexusd.ms" -}}
+{{- $unit := regexFind "(ms|[smhd])$" (toString .) }}
+{{- $number := toString . | trimSuffix $unit | trim | float64 }}
+{{- mulf $number (get (dict "s" 1000 "m" 60000 "h" 3600000 "d" 86400000) $unit | default 1) | ceil | int64 }}
+{{- end }}
+
 {{/* Refuses a drain timeout that exceeds the grace period, because messages would be lost. */}}
 {{- define "nexusd.validate" -}}
-{{- $drainMs := dig "delivery" "drain-timeout-ms" 10000 .Values.config | int64 }}
+{{- $drainMs := dig "delivery" "drain-timeout-ms" 10000 .Values.config | include "nexusd.ms" | int64 }}
 {{- if le (mul (.Values.terminationGracePeriodSeconds | int64) 1000) $drainMs }}
 {{- fail (printf "terminationGracePeriodSeconds (%d) must be more than config.delivery.drain-timeout-ms (%d ms)" (.Values.terminationGracePeriodSeconds | int64) $drainMs) }}
 {{- end }}

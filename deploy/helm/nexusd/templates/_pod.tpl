@@ -126,7 +126,7 @@
               {{- end }}
               protocol: TCP
             {{- end }}
-          {{- $drainMs := dig "delivery" "drain-timeout-ms" 10000 .Values.config }}
+          {{- $drainMs := dig "delivery" "drain-timeout-ms" 10000 .Values.config | include "nexusd.ms" | int64 }}
           {{- $spareSeconds := div (sub (mul .Values.terminationGracePeriodSeconds 1000) (add1 $drainMs)) 1000 }}
           {{- with min .Values.shutdownDelaySeconds $spareSeconds }}
           lifecycle:

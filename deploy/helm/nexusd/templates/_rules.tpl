@@ -6,14 +6,14 @@ rules. With variables or flags that may override `config`, that Job alone decide
 {{- if not (or .Values.extraArgs (contains "\"NEXUSD_" (toJson .Values.env))) }}
 {{- $config := include "nexusd.config" . | fromYaml }}
 
-{{- $beaconMs := dig "discovery" "beacon-interval-ms" 1000 $config | int64 }}
-{{- $timeoutMs := dig "discovery" "peer-timeout-ms" 5000 $config | int64 }}
+{{- $beaconMs := dig "discovery" "beacon-interval-ms" 1000 $config | include "nexusd.ms" | int64 }}
+{{- $timeoutMs := dig "discovery" "peer-timeout-ms" 5000 $config | include "nexusd.ms" | int64 }}
 {{- if le $timeoutMs $beaconMs }}
 {{- fail (printf "config.discovery.peer-timeout-ms (%d) must be greater than config.discovery.beacon-interval-ms (%d); change one of them" $timeoutMs $beaconMs) }}
 {{- end }}
 
-{{- $firstMs := dig "peers" "retry-interval-ms" 2000 $config | int64 }}
-{{- $longestMs := dig "peers" "retry-max-interval-ms" 60000 $config | int64 }}
+{{- $firstMs := dig "peers" "retry-interval-ms" 2000 $config | include "nexusd.ms" | int64 }}
+{{- $longestMs := dig "peers" "retry-max-interval-ms" 60000 $config | include "nexusd.ms" | int64 }}
 {{- if lt $longestMs $firstMs }}
 {{- fail (printf "config.peers.retry-max-interval-ms (%d) must be at least config.peers.retry-interval-ms (%d); change one of them" $longestMs $firstMs) }}
 {{- end }}

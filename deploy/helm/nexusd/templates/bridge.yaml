@@ -1,5 +1,5 @@
 {{- if .Values.bridge.enabled }}
-{{- $drainMs := dig "bridge" "drain-timeout-ms" 10000 .Values.bridge.config | int64 }}
+{{- $drainMs := dig "bridge" "drain-timeout-ms" 10000 .Values.bridge.config | include "nexusd.ms" | int64 }}
 {{- if le (mul (.Values.terminationGracePeriodSeconds | int64) 1000) $drainMs }}
 {{- fail (printf "terminationGracePeriodSeconds (%d) must be more than bridge.config.bridge.drain-timeout-ms (%d ms)" (.Values.terminationGracePeriodSeconds | int64) $drainMs) }}
 {{- end }}

@@ -1,5 +1,6 @@
 package io.nexusd.bench;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.client.NexusdClient;
@@ -65,8 +66,9 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--size",
             paramLabel = "BYTES",
+            converter = Amounts.Bytes.class,
             defaultValue = "256",
-            description = "Payload size, at least 16. Default: ${DEFAULT-VALUE}.")
+            description = "Payload size, such as 256 or 64K; at least 16. Default: ${DEFAULT-VALUE}.")
     private int payloadBytes;
 
     @Option(
@@ -95,16 +97,20 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--duration",
-            paramLabel = "S",
+            paramLabel = "TIME",
+            converter = Amounts.Seconds.class,
             defaultValue = "10",
-            description = "Duration of the measurement, seconds. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Duration of the measurement: seconds, or a number with ms, s, m or h. Default: ${DEFAULT-VALUE}.")
     private double durationS;
 
     @Option(
             names = "--warm-up",
-            paramLabel = "S",
+            paramLabel = "TIME",
+            converter = Amounts.Seconds.class,
             defaultValue = "3",
-            description = "Duration of the warm-up, which is not measured, seconds. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Duration of the warm-up, which is not measured: seconds, or a number with ms, s, m or h. Default: ${DEFAULT-VALUE}.")
     private double warmUpS;
 
     @Option(
@@ -155,9 +161,11 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Option(
             names = "--timeout",
-            paramLabel = "MS",
+            paramLabel = "TIME",
+            converter = Amounts.IntMillis.class,
             defaultValue = "5000",
-            description = "Time limit of connection attempts and responses, milliseconds. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Time limit of connection attempts and responses: " + Amounts.TIME + " Default: ${DEFAULT-VALUE}.")
     private int timeoutMs;
 
     @Mixin

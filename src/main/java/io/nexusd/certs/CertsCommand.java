@@ -1,5 +1,6 @@
 package io.nexusd.certs;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.security.Pem;
 import io.nexusd.security.Secrets;
 import io.nexusd.telemetry.SafeText;
@@ -96,6 +97,7 @@ public final class CertsCommand {
         @Option(
                 names = "--days",
                 paramLabel = "N",
+                converter = Amounts.Days.class,
                 defaultValue = "365",
                 description = "Validity in days. Default: ${DEFAULT-VALUE}.")
         private int days;
@@ -128,6 +130,7 @@ public final class CertsCommand {
         @Option(
                 names = "--days",
                 paramLabel = "N",
+                converter = Amounts.Days.class,
                 defaultValue = "90",
                 description = "Validity in days, at most that of the CA. Default: ${DEFAULT-VALUE}.")
         private int days;

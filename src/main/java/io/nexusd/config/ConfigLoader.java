@@ -35,8 +35,11 @@ public final class ConfigLoader {
      */
     public static LoadResult parse(String[] args, Map<String, String> environment, Path workingDir) {
         Given given = Flags.parse(args);
+        if (given.switches().contains(Flags.HELP_ALL)) {
+            return new ShowAndExit(OK, Flags.fullHelp(), "");
+        }
         if (given.switches().contains(Flags.HELP)) {
-            return new ShowAndExit(OK, Flags.help(), "");
+            return new ShowAndExit(OK, FlagHelp.summary(), "");
         }
         if (given.switches().contains(Flags.VERSION)) {
             return new ShowAndExit(OK, "nexusd " + Version.current() + "\n", "");
@@ -95,7 +98,9 @@ public final class ConfigLoader {
         problems.forEach(problem -> text.append("  ").append(problem).append('\n'));
         return text.append("The ")
                 .append(program)
-                .append(" was not started. --help explains every flag and key.\n")
+                .append(" was not started. ")
+                .append(program.equals("daemon") ? Flags.HELP_ALL : Flags.HELP)
+                .append(" explains every flag and key.\n")
                 .toString();
     }
 

@@ -4,26 +4,73 @@ import io.nexusd.config.keys.DiscoveryKeys;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.Key;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The texts of {@code --help}. */
+/** The texts of {@code --help} and {@code --help-all}. */
 final class FlagHelp {
-    private static final Map<String, String> HEADINGS = Map.of(
-            "cluster", "Cluster:",
-            "node", "This node:",
-            "mesh", "Listener for other nodes:",
-            "app", "Listener for applications:",
-            "admin", "Probes and metrics:",
-            "discovery", "Discovery by multicast:",
-            "peers", "Configured peers:",
-            "delivery", "Delivery:",
-            "history", "History and resuming:",
-            "log", "Logging:");
+    private static final Map<String, String> HEADINGS = Map.ofEntries(
+            Map.entry("cluster", "Cluster:"),
+            Map.entry("mqtt", "Listener for MQTT clients:"),
+            Map.entry("data", "Storage:"),
+            Map.entry("node", "This node:"),
+            Map.entry("mesh", "Listener for other nodes:"),
+            Map.entry("app", "Listener for applications:"),
+            Map.entry("admin", "Probes and metrics:"),
+            Map.entry("discovery", "Discovery by multicast:"),
+            Map.entry("peers", "Configured peers:"),
+            Map.entry("delivery", "Delivery:"),
+            Map.entry("history", "History and resuming:"),
+            Map.entry("log", "Logging:"));
+
+    /** The commands of the program, each with its purpose. */
+    static final Map<String, String> COMMANDS = commands();
+
+    /** Together with the commands, it fits a terminal of 80 by 24. */
+    private static final String USUAL_FLAGS = """
+            Without a command, it runs the daemon. The usual flags:
+              --config PATH            YAML file with any keys; --check-config validates it
+              --cluster ID             only nodes with the same id connect
+              --peers HOST:PORT,...    other nodes, if multicast is unavailable
+              --advertise ADDRESS      the address that other nodes dial
+              --data-dir DIR           keep jobs, sessions and retained messages on disk
+              --role server|sidecar    a sidecar leaves that state to the servers
+              --app-bind ADDRESS       0.0.0.0 accepts applications from other hosts
+              --app-port PORT          5672; also --mesh-port, --admin-port and --mqtt-port
+            nexusd --help-all lists all flags and keys; nexusd COMMAND --help explains one.
+            """;
 
     private FlagHelp() {}
+
+    private static Map<String, String> commands() {
+        Map<String, String> all = new LinkedHashMap<>();
+        all.put("cli", "publishes, subscribes, runs jobs and inspects a mesh (nexusd-cli)");
+        all.put("demo", "runs a mesh in this process, and kills a node without losing a job");
+        all.put("bench", "measures the throughput and latency of a running daemon");
+        all.put("certs", "creates a certificate authority and certificates");
+        all.put("token", "creates a token or a password for a client");
+        all.put("acl", "checks what access rules allow");
+        all.put("backup", "copies a data directory, also of a running daemon");
+        all.put("restore", "creates a data directory from a backup");
+        all.put("data", "shows what a data directory or a backup contains");
+        return Collections.unmodifiableMap(all);
+    }
+
+    /** Returns the text of {@code --help}. */
+    static String summary() {
+        return "Usage: nexusd [COMMAND] [FLAG]...\n" + commandList() + "\n" + USUAL_FLAGS;
+    }
+
+    static String commandList() {
+        return COMMANDS.entrySet().stream()
+                .map(command -> String.format(Locale.ROOT, "  %-9s %s", command.getKey(), command.getValue()))
+                .collect(Collectors.joining("\n", "", "\n"));
+    }
 
     static String heading(String section) {
         return HEADINGS.getOrDefault(section, section + ":");
@@ -32,6 +79,9 @@ final class FlagHelp {
     static String label(Key<?> key) {
         if (key.type().isList()) {
             return "HOST:PORT,...";
+        }
+        if (Set.of("ms", "s").contains(key.unit())) {
+            return "TIME";
         }
         return key.unit().isEmpty() ? "VALUE" : key.unit().toUpperCase(Locale.ROOT);
     }

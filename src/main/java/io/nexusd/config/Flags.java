@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine;
@@ -27,6 +28,7 @@ final class Flags {
     static final String CONFIG = "--config";
     static final String CHECK_CONFIG = "--check-config";
     static final String HELP = "--help";
+    static final String HELP_ALL = "--help-all";
     static final String VERSION = "--version";
     private static final int HELP_WIDTH = 110;
 
@@ -76,8 +78,8 @@ final class Flags {
         return new Given(values(result), switches(result), problems);
     }
 
-    /** Returns the text of {@code --help}. */
-    static String help() {
+    /** Returns the text of {@code --help-all}. */
+    static String fullHelp() {
         return new CommandLine(spec()).getUsageMessage(CommandLine.Help.Ansi.OFF);
     }
 
@@ -85,10 +87,11 @@ final class Flags {
         CommandSpec spec = CommandSpec.create().name("nexusd");
         spec.usageMessage()
                 .width(HELP_WIDTH)
-                .customSynopsis("nexusd [FLAG]...")
+                .customSynopsis("nexusd [COMMAND] [FLAG]...")
                 .description(
                         "A brokerless publish/subscribe daemon: gRPC for applications, direct links between nodes.%n"
-                                + "Precedence: flag, environment, file, default.%n")
+                                + "%nCommands:%n" + FlagHelp.commandList().replace("\n", "%n")
+                                + "%nWithout a command, it runs the daemon. Precedence: flag, environment, file, default.%n")
                 .footer(FlagHelp.footer());
         spec.addOption(OptionSpec.builder(CONFIG)
                 .arity("1")
@@ -101,7 +104,8 @@ final class Flags {
                 .build());
         spec.addOption(toggle(
                 "Validates the configuration, prints it with the source of each value, and exits.", CHECK_CONFIG));
-        spec.addOption(toggle("Prints this help and exits.", "-h", HELP));
+        spec.addOption(toggle("Prints the commands and the usual flags, and exits.", "-h", HELP));
+        spec.addOption(toggle("Prints all flags and keys, and exits.", HELP_ALL));
         spec.addOption(toggle("Prints the version and exits.", "-V", VERSION));
         flagsBySection().forEach((section, keysByFlag) -> {
             ArgGroupSpec.Builder group =
@@ -170,7 +174,7 @@ final class Flags {
 
     private static Set<String> switches(ParseResult result) {
         Set<String> switches = new LinkedHashSet<>();
-        for (String name : List.of(HELP, VERSION, CHECK_CONFIG)) {
+        for (String name : List.of(HELP, HELP_ALL, VERSION, CHECK_CONFIG)) {
             if (result.hasMatchedOption(name)) {
                 switches.add(name);
             }
@@ -194,6 +198,16 @@ final class Flags {
         return problems;
     }
 
+    /** Says how to set the key that an unknown flag spells, as {@code --jobs-min-copies} does. */
+    private static Optional<String> keyOf(String flag) {
+        return Keys.ALL.stream()
+                .filter(key -> ("--" + key.path().replace('.', '-')).equals(flag.replace('.', '-')))
+                .findFirst()
+                .map(key -> key.flags().isEmpty()
+                        ? "; set " + key.path() + " in the file, or the variable " + key.environmentName()
+                        : "; did you mean '" + key.flags().get(0) + "'?");
+    }
+
     /** Reports unknown flags. A word after an unknown flag is not reported, since it is probably the value. */
     private static List<Problem> unknown(CommandSpec spec, List<String> unmatched) {
         Set<String> known = new TreeSet<>(spec.optionsMap().keySet());
@@ -207,9 +221,17 @@ final class Flags {
                         name,
                         "",
                         "command line",
-                        "is not a flag" + Suggestion.near(name, known) + " (--help lists all)"));
+                        "is not a flag" + keyOf(name).orElseGet(() -> Suggestion.near(name, known))
+                                + " (--help-all lists all)"));
             } else if (!afterFlag) {
-                problems.add(new Problem(word, "", "command line", "is unexpected; the daemon accepts flags only"));
+                problems.add(new Problem(
+                        word,
+                        "",
+                        "command line",
+                        FlagHelp.COMMANDS.containsKey(word)
+                                ? "is a command, which must be the first argument"
+                                : "is neither a command nor a flag"
+                                        + Suggestion.near(word, FlagHelp.COMMANDS.keySet())));
             }
             afterFlag = flag;
         }

@@ -1,8 +1,10 @@
 package io.nexusd.model;
 
+import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,7 +15,8 @@ import java.util.regex.Pattern;
  * @param backoffMs the delay after the first failure, which doubles with each further one
  */
 public record RetryPolicy(String group, int attempts, long backoffMs, long maxBackoffMs) {
-    private static final Pattern OPTION = Pattern.compile("(attempts|backoff-ms|max-backoff-ms)=([0-9]{1,9})");
+    private static final Pattern OPTION = Pattern.compile("(attempts|backoff-ms|max-backoff-ms)=(\\S+)");
+    private static final BigInteger MAX_VALUE = BigInteger.valueOf(999_999_999);
     private static final long DEFAULT_MAX_BACKOFF_MS = 3_600_000;
     private static final int MAX_DOUBLINGS = 30;
 
@@ -26,7 +29,8 @@ public record RetryPolicy(String group, int attempts, long backoffMs, long maxBa
         Map<String, Long> options = new HashMap<>();
         for (int i = 1; i < words.length; i++) {
             Matcher option = OPTION.matcher(words[i]);
-            if (!option.matches() || options.put(option.group(1), Long.valueOf(option.group(2))) != null) {
+            Optional<Long> value = option.matches() ? value(option.group(1), option.group(2)) : Optional.empty();
+            if (value.isEmpty() || options.put(option.group(1), value.get()) != null) {
                 return Optional.empty();
             }
         }
@@ -38,6 +42,13 @@ public record RetryPolicy(String group, int attempts, long backoffMs, long maxBa
                 ? Optional.empty()
                 : Optional.of(new RetryPolicy(
                         words[0], options.getOrDefault("attempts", 0L).intValue(), backoffMs, maxMs));
+    }
+
+    private static Optional<Long> value(String option, String text) {
+        return Durations.in(TimeUnit.MILLISECONDS, text)
+                .filter(value -> text.matches("[0-9]+") || (option.endsWith("-ms") && Durations.hasUnit(text)))
+                .filter(value -> value.signum() >= 0 && value.compareTo(MAX_VALUE) <= 0)
+                .map(BigInteger::longValue);
     }
 
     public String text() {

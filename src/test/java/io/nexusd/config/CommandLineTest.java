@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +28,7 @@ class CommandLineTest {
 
     @Test
     void shouldDescribeEveryFlagAndKeyInHelp() {
-        ShowAndExit help = show(Map.of("APP_PORT", "broken"), "--mesh-port", "broken", "--help");
+        ShowAndExit help = show(Map.of("APP_PORT", "broken"), "--mesh-port", "broken", "--help-all");
         assertThat(help.exitCode()).isZero();
         assertThat(help.stderr()).isEmpty();
         String words = help.stdout().replaceAll("\\s+", " ");
@@ -35,7 +37,29 @@ class CommandLineTest {
             key.flags().forEach(flag -> assertThat(words).containsPattern(flag + "(=|\\[=)"));
         }
         assertThat(words).contains("--config", "--check-config", "--version").doesNotContain("%");
-        assertThat(show(Map.of(), "-h")).isEqualTo(show(Map.of(), "--help"));
+    }
+
+    @Test
+    void shouldFitTheCommandsAndTheUsualFlagsOnAScreen() {
+        ShowAndExit help = show(Map.of(), "--help");
+        List<String> lines = help.stdout().lines().toList();
+        assertThat(lines).hasSizeLessThan(24).allMatch(line -> line.length() < 80);
+        assertThat(lines.subList(1, 10))
+                .map(line -> line.strip().split(" ", 2)[0])
+                .containsExactly("cli", "demo", "bench", "certs", "token", "acl", "backup", "restore", "data");
+        assertThat(Pattern.compile("--[a-z-]+").matcher(help.stdout()).results().map(MatchResult::group))
+                .contains("--help-all", "--data-dir", "--role")
+                .isSubsetOf(Flags.spec().optionsMap().keySet());
+        assertThat(show(Map.of(), "-h")).isEqualTo(help);
+    }
+
+    @Test
+    void shouldNameWhatAWrongWordMayHaveMeant() {
+        assertThat(show(Map.of(), "backups").stderr()).contains("did you mean 'backup'?");
+        assertThat(show(Map.of(), "--name", "a", "demo").stderr()).contains("must be the first argument");
+        assertThat(show(Map.of(), "--node-role", "sidecar").stderr()).contains("did you mean '--role'?");
+        assertThat(show(Map.of(), "--jobs-min-copies", "2").stderr())
+                .contains("set jobs.min-copies in the file, or the variable NEXUSD_JOBS_MIN_COPIES");
     }
 
     @ParameterizedTest

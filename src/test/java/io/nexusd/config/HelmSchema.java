@@ -22,8 +22,9 @@ final class HelmSchema {
     /** Ports that Services and the pod spec refer to, so that 0 is not allowed. */
     private static final Set<String> PORTS = Set.of("mesh.port", "app.port", "admin.port");
 
-    private static final Pattern RANGE = Pattern.compile("an integer from (\\d+) to (\\d+)( or a size .*)?");
+    private static final Pattern RANGE = Pattern.compile("an integer from (\\d+) to (\\d+)(?: or a (size|time) .*)?");
     private static final String SIZE = "^[0-9]+ ?([KMGTkmgt]([Ii]?[Bb]|[Ii])?|[Bb])?$";
+    private static final String TIME = "^[0-9]+([.][0-9]+)? ?(ms|[smhd])?$";
 
     private HelmSchema() {}
 
@@ -94,7 +95,7 @@ final class HelmSchema {
             return range.group(3) == null
                     ? number
                     : number.put("type", new JsonArray().add("integer").add("string"))
-                            .put("pattern", SIZE);
+                            .put("pattern", range.group(3).equals("size") ? SIZE : TIME);
         }
         if (rule.equals("true or false")) {
             return new JsonObject().put("type", "boolean");

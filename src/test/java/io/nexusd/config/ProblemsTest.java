@@ -52,13 +52,14 @@ class ProblemsTest {
                                 + " '+' or leading zero); must be an integer from 0 to 65535")
                 .anyMatch(line ->
                         line.startsWith("nexusd: warning: NEXUSD_FOO_BAR (environment NEXUSD_FOO_BAR): is not the"))
-                .contains("--admin-prot (command line): is not a flag; did you mean '--admin-port'? (--help lists all)")
+                .contains(
+                        "--admin-prot (command line): is not a flag; did you mean '--admin-port'? (--help-all lists all)")
                 .contains(
                         "delivery.block-timeout-ms: '-1' (flag --block-timeout-ms): is out of range; must be an integer from 0 to"
-                                + " 3600000")
+                                + " 3600000 or a time such as 30s, 10m or 2h")
                 .contains(
                         "cluster.id: 'a b' (flag --cluster): is not allowed; must be 1 to 128 visible characters without whitespace")
-                .contains("stray (command line): is unexpected; the daemon accepts flags only");
+                .contains("stray (command line): is neither a command nor a flag");
     }
 
     @ParameterizedTest
@@ -77,7 +78,7 @@ class ProblemsTest {
             --unknown               | --mesh-port=1     | --unknown (command line): is not a flag
             --mesh-port=1           | -x                | -x (command line): is not a flag
             --help=maybe            |                   | --help
-            @file                   |                   | @file (command line): is unexpected
+            @file                   |                   | @file (command line): is neither
             --mesh-port=${env:HOME} |                   | is not a plain integer
             --check-config=x        |                   | --check-config
             """)

@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.cli.render.Output;
@@ -89,8 +90,9 @@ public final class Commands {
 
     @Option(
             names = "--timeout",
-            paramLabel = "MS",
-            description = "Time limit of a connection attempt and of a response, milliseconds. Default: 5000.")
+            paramLabel = "TIME",
+            converter = Amounts.IntMillis.class,
+            description = "Time limit of a connection attempt and of a response: " + Amounts.TIME + " Default: 5000.")
     private Integer timeoutMs;
 
     @Option(names = "--no-connect", description = "Connect only with CONNECT.")

@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.render.Fields;
 import io.nexusd.cli.render.Layout;
 import io.nexusd.proto.admin.GetObjectRequest;
@@ -64,8 +65,9 @@ final class Debug {
     @Command(name = "SLEEP", description = "Requests a delayed response; other requests are not affected.")
     static final class Sleep extends Subcommand {
         @Parameters(
-                paramLabel = "ms",
-                description = "Delay, milliseconds. If it exceeds --timeout the command times out.")
+                paramLabel = "time",
+                converter = Amounts.Millis.class,
+                description = "Delay: " + Amounts.TIME + " If it exceeds --timeout the command times out.")
         private long durationMs;
 
         @Override

@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.client.BeaconListener;
 import io.nexusd.cli.client.BeaconListener.Heard;
@@ -47,8 +48,9 @@ final class Discover extends Subcommand {
 
     @Option(
             names = {"--wait", "--timeout"},
-            paramLabel = "MS",
-            description = "Time to wait for beacons, milliseconds. Default: 2200.")
+            paramLabel = "TIME",
+            converter = Amounts.IntMillis.class,
+            description = "Time to wait for beacons: " + Amounts.TIME + " Default: 2200.")
     private int waitMs = DEFAULT_WAIT_MS;
 
     @Option(

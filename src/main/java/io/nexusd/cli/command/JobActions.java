@@ -2,15 +2,14 @@ package io.nexusd.cli.command;
 
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Text;
+import io.nexusd.model.Durations;
 import io.nexusd.proto.jobs.ActionResult;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
 import io.nexusd.proto.jobs.PauseGroupRequest;
 import io.nexusd.proto.jobs.ResumeGroupRequest;
 import io.nexusd.transport.http.ProtoJson;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -131,10 +130,6 @@ final class JobActions {
     /** Pauses a group. */
     @Command(name = "PAUSE", description = "Gives the workers of a group no further job. Publishes continue.")
     static final class PauseGroup extends Action {
-        private static final Pattern DURATION = Pattern.compile("([1-9][0-9]{0,8})(ms|s|m|h|d)");
-        private static final Map<String, Long> UNIT_MS =
-                Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
-
         @Option(names = "--for", paramLabel = "TIME", description = "Resume after this time, such as 30m.")
         private String duration;
 
@@ -151,14 +146,13 @@ final class JobActions {
         }
 
         private long durationMs() {
-            Matcher parts = DURATION.matcher(duration);
-            if (!parts.matches()) {
-                throw new CliException(
-                        CliException.USAGE,
-                        "--for is '" + Text.safe(duration)
-                                + "'; it must be a positive number with s, m, h or d, such as 30m");
-            }
-            return Long.parseLong(parts.group(1)) * UNIT_MS.get(parts.group(2));
+            return Durations.in(TimeUnit.MILLISECONDS, duration)
+                    .filter(ms -> Durations.hasUnit(duration) && ms.signum() > 0 && ms.bitLength() < Long.SIZE)
+                    .orElseThrow(() -> new CliException(
+                            CliException.USAGE,
+                            "--for is '" + Text.safe(duration)
+                                    + "'; it must be a positive number with s, m, h or d, such as 30m"))
+                    .longValue();
         }
     }
 

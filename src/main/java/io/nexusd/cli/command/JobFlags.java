@@ -1,12 +1,13 @@
 package io.nexusd.cli.command;
 
 import io.nexusd.client.Message;
+import io.nexusd.model.Durations;
 import io.nexusd.model.JobTimes;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -57,28 +58,16 @@ final class JobFlags {
     }
 
     static final class Delay implements ITypeConverter<Duration> {
-        private static final Pattern FORM =
-                Pattern.compile("(\\d{1,12}(?:\\.\\d{1,20})?(?:[eE][+-]?\\d{1,2})?)(ms|[smhd]|)");
+        private static final BigDecimal MAX_MS =
+                BigDecimal.valueOf(Duration.ofDays(366).toMillis());
 
         @Override
         public Duration convert(String text) {
-            Matcher parts = FORM.matcher(text);
-            if (parts.matches()) {
-                TimeUnit unit =
-                        switch (parts.group(2)) {
-                            case "s" -> TimeUnit.SECONDS;
-                            case "m" -> TimeUnit.MINUTES;
-                            case "h" -> TimeUnit.HOURS;
-                            case "d" -> TimeUnit.DAYS;
-                            default -> TimeUnit.MILLISECONDS;
-                        };
-                double delayMs = Math.ceil(Double.parseDouble(parts.group(1)) * unit.toMillis(1));
-                if (delayMs <= Duration.ofDays(366).toMillis()) {
-                    return Duration.ofMillis((long) delayMs);
-                }
-            }
-            throw new TypeConversionException(
-                    "'" + text + "' is not a delay from 0 to 366 days; write it as 1500, 30s, 10m, 2h or 7d");
+            return Durations.millis(text, TimeUnit.MILLISECONDS)
+                    .filter(ms -> ms.signum() >= 0 && ms.compareTo(MAX_MS) <= 0)
+                    .map(ms -> Duration.ofMillis(ms.setScale(0, RoundingMode.UP).longValue()))
+                    .orElseThrow(() -> new TypeConversionException(
+                            "'" + text + "' is not a delay from 0 to 366 days; write it as 1500, 30s, 10m, 2h or 7d"));
         }
     }
 

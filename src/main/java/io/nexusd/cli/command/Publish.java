@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Table;
@@ -50,7 +51,11 @@ final class Publish extends Subcommand {
             description = "Retain the message for later subscribers; an empty payload clears the retained message.")
     private boolean retain;
 
-    @Option(names = "--ttl", paramLabel = "MS", description = "Lifetime, milliseconds. Default: that of the daemon.")
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = Amounts.Millis.class,
+            description = "Lifetime: " + Amounts.TIME + " Default: that of the daemon.")
     private long ttlMs;
 
     @Option(names = "--header", paramLabel = "k=v", description = "A header; can be repeated.")
@@ -70,7 +75,11 @@ final class Publish extends Subcommand {
             description = "Number of times to publish the message. Default: 1.")
     private long count;
 
-    @Option(names = "--interval", paramLabel = "MS", description = "Pause between two messages, milliseconds.")
+    @Option(
+            names = "--interval",
+            paramLabel = "TIME",
+            converter = Amounts.Millis.class,
+            description = "Pause between two messages: " + Amounts.TIME)
     private long intervalMs;
 
     @Option(

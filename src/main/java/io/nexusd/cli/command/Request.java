@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.PayloadText;
 import io.nexusd.cli.render.Text;
@@ -38,9 +39,10 @@ final class Request extends Subcommand {
 
     @Option(
             names = "--timeout",
-            paramLabel = "MS",
+            paramLabel = "TIME",
+            converter = Amounts.Millis.class,
             defaultValue = "5000",
-            description = "Maximum time until the reply, milliseconds. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum time until the reply: " + Amounts.TIME + " Default: ${DEFAULT-VALUE}.")
     private long timeoutMs;
 
     @Option(names = "--raw", description = "Write the unmodified payload only.")

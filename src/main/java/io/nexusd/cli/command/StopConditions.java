@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Text;
 import picocli.CommandLine.Option;
@@ -11,8 +12,9 @@ final class StopConditions {
 
     @Option(
             names = "--timeout",
-            paramLabel = "MS",
-            description = "Stop after this time, milliseconds. If --count was not reached, the exit code is 5.")
+            paramLabel = "TIME",
+            converter = Amounts.Millis.class,
+            description = "Stop after this time: " + Amounts.TIME + " If --count was not reached, the exit code is 5.")
     private long timeoutMs;
 
     private long left;

@@ -1,5 +1,6 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.Amounts;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Table;
@@ -33,7 +34,11 @@ final class Top extends Subcommand {
     /** Each sample takes four requests. */
     private static final int MIN_INTERVAL_MS = 100;
 
-    @Option(names = "--interval", paramLabel = "MS", description = "Refresh interval, milliseconds. Default: 1000.")
+    @Option(
+            names = "--interval",
+            paramLabel = "TIME",
+            converter = Amounts.IntMillis.class,
+            description = "Refresh interval: " + Amounts.TIME + " Default: 1000.")
     private int intervalMs = 1000;
 
     @Option(names = "--count", paramLabel = "N", description = "Stop after this number of refreshes.")

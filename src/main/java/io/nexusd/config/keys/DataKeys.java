@@ -14,6 +14,7 @@ public final class DataKeys {
                     "core.routing, frontend.grpc, launch, mesh.gossip, storage",
                     "Directory in which retained messages, jobs, MQTT sessions and durable subscriptions survive a restart.")
             .defaultIs("none")
+            .flag("--data-dir")
             .explained("Each node needs its own. A change takes effect at the next start.");
 
     static final Key<Long> MAX_BYTES = Key.of(

@@ -65,6 +65,7 @@ public final class Keys {
                     "config, core.routing, frontend.grpc, launch, mesh.dialer, mesh.gossip",
                     "A sidecar runs beside an application; servers keep the state of the mesh, and give sidecars the access rules.")
             .defaultsTo("server")
+            .flag("--role")
             .explained("A change takes effect at the next start.");
     public static final Key<Settings.Placement> NODE_PLACEMENT = Key.of(
                     "node.placement",

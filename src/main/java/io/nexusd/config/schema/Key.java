@@ -4,6 +4,7 @@ import io.nexusd.security.Secrets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A configuration key, from which flags, environment variables, validation and documentation are derived.
@@ -66,9 +67,15 @@ public record Key<T>(
                 path, type, defaultText, defaultNote, flags, List.of(names), effect, detail, unit, components, secret);
     }
 
-    /** Sets the unit. Values in {@code bytes} also accept sizes such as {@code 64K}. */
+    /** Sets the unit. Values in {@code bytes} also accept sizes such as {@code 64K}, and values in {@code ms} or {@code s} times such as {@code 10m}. */
     public Key<T> in(String newUnit) {
-        ValueType<T> unitType = newUnit.equals("bytes") ? ValueTypes.size(type) : type;
+        ValueType<T> unitType =
+                switch (newUnit) {
+                    case "bytes" -> ValueTypes.size(type);
+                    case "ms" -> ValueTypes.time(type, TimeUnit.MILLISECONDS);
+                    case "s" -> ValueTypes.time(type, TimeUnit.SECONDS);
+                    default -> type;
+                };
         return new Key<>(
                 path,
                 unitType,

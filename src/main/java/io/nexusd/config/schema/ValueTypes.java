@@ -1,5 +1,6 @@
 package io.nexusd.config.schema;
 
+import io.nexusd.model.Durations;
 import io.nexusd.model.IpAddress;
 import io.nexusd.model.Sizes;
 import java.net.URI;
@@ -7,6 +8,7 @@ import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -72,6 +74,32 @@ public final class ValueTypes {
             @Override
             public String text(T value) {
                 return bytes.text(value);
+            }
+        };
+    }
+
+    /** An integer in the given unit, or a number with a unit of its own. */
+    static <T> ValueType<T> time(ValueType<T> plain, TimeUnit unit) {
+        return new ValueType<>() {
+            @Override
+            public ParseResult<T> parse(String text) {
+                if (Durations.hasUnit(text)) {
+                    return plain.parse(Durations.in(unit, text).orElseThrow().toString());
+                }
+                return PLAIN_INTEGER.matcher(text).matches()
+                        ? plain.parse(text)
+                        : ParseResult.failed("is not a time (digits only, without sign '+', underscore or leading zero;"
+                                + " or a number with one of the units ms, s, m, h and d)");
+            }
+
+            @Override
+            public String rule() {
+                return plain.rule() + " or a time such as 30s, 10m or 2h";
+            }
+
+            @Override
+            public String text(T value) {
+                return plain.text(value);
             }
         };
     }
