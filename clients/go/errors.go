@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 )
 
@@ -88,17 +89,38 @@ func errorText(err error) string {
 type ending struct {
 	code codes.Code
 	text string
+	// stated is the refusal code in the trailers, if there is one.
+	stated string
+}
+
+// codedError is the status of a call with its refusal code.
+type codedError struct {
+	error
+	code string
+}
+
+func (e codedError) Unwrap() error { return e.error }
+
+func withRefusalCode(err error, trailers metadata.MD) error {
+	if stated := trailers.Get("nexusd-refusal"); err != nil && len(stated) > 0 {
+		return codedError{err, stated[0]}
+	}
+	return err
 }
 
 // endingOf takes errors without a status, such as an unreadable token file, for a daemon that cannot be reached.
 func endingOf(err error) ending {
 	if err == nil || errors.Is(err, io.EOF) {
-		return ending{codes.OK, "the call has ended"}
+		return ending{code: codes.OK, text: "the call has ended"}
+	}
+	var coded codedError
+	if errors.As(err, &coded) {
+		err = coded.error
 	}
 	if known, ok := status.FromError(err); ok {
-		return ending{known.Code(), known.Message()}
+		return ending{known.Code(), known.Message(), coded.code}
 	}
-	return ending{codes.Unavailable, err.Error()}
+	return ending{code: codes.Unavailable, text: err.Error()}
 }
 
 // isPassing reports whether the cause is the connection or the state of the daemon, not the request.
@@ -111,19 +133,37 @@ func (e ending) isPassing() bool {
 	}
 }
 
-func (e ending) isDraining() bool {
-	return e.code == codes.Unavailable && strings.Contains(e.text, "this node is draining")
+// refusalCode returns the code with which a daemon has refused a call, or nothing. Daemons up to 0.5 state none, and
+// their texts stand for it.
+func (e ending) refusalCode() string {
+	switch {
+	case e.stated != "":
+		return e.stated
+	case e.code == codes.InvalidArgument && strings.HasPrefix(e.text, "position"):
+		return "position"
+	case e.code != codes.Unavailable:
+		return ""
+	case strings.Contains(e.text, "this node is draining"):
+		return "draining"
+	case strings.Contains(e.text, "no key of the identity provider"),
+		strings.HasPrefix(e.text, "this sidecar has not yet got the access rules"):
+		return "not-ready"
+	case strings.Contains(e.text, "jobs.min-copies"):
+		return "postponed"
+	default:
+		return ""
+	}
 }
 
-// lacksKey reports whether a daemon has not begun a call, because it cannot judge the token yet.
-func (e ending) lacksKey() bool {
-	return e.code == codes.Unavailable && strings.Contains(e.text, "no key of the identity provider")
-}
+func (e ending) isDraining() bool { return e.refusalCode() == "draining" }
 
-// lacksCopies reports whether a daemon that is in order has refused a job, which no node keeps.
-func (e ending) lacksCopies() bool {
-	return e.code == codes.Unavailable && strings.Contains(e.text, "jobs.min-copies")
-}
+// isPostponed reports whether a daemon that is in order has not published a message, which may be repeated.
+func (e ending) isPostponed() bool { return e.refusalCode() == "postponed" }
+
+func (e ending) isPositionRefused() bool { return e.refusalCode() == "position" }
+
+// isUnprocessed reports whether the daemon states that the unanswered part of a call had no effect.
+func (e ending) isUnprocessed() bool { return e.code == codes.Unavailable && e.refusalCode() != "" }
 
 func (e ending) err() error {
 	if e.code == codes.Unauthenticated || e.code == codes.PermissionDenied {

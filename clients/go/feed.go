@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
@@ -145,7 +144,7 @@ func (f *feed) readAll(ctx context.Context) error {
 			f.connector.retire(l, end)
 		case end.code == codes.OK:
 			return fmt.Errorf("%w: the subscription was removed at the daemon", ErrRefused)
-		case end.code == codes.InvalidArgument && strings.HasPrefix(end.text, "position") && f.position.token != "":
+		case end.isPositionRefused() && f.position.token != "":
 			// It belongs to another mesh. Without it, the daemon reports a gap.
 			f.position.moveTo("")
 		case f.mayPassLater(end):
@@ -169,7 +168,7 @@ func (f *feed) read(ctx context.Context, l *link) ending {
 	defer abort(nil)
 	end := endingOf(f.readStream(ctx, l, abort))
 	if end.code == codes.Canceled && errors.Is(context.Cause(ctx), errReportsBroken) {
-		end = ending{codes.Aborted, errReportsBroken.Error()}
+		end = ending{code: codes.Aborted, text: errReportsBroken.Error()}
 	}
 	if f.inbox.leases != nil {
 		f.inbox.leases.detach(end.isDraining())

@@ -46,7 +46,7 @@ func (s *watchedStream) RecvMsg(response any) error {
 			if errors.Is(context.Cause(s.ctx), errSilentStream) {
 				return errSilentStream
 			}
-			return err
+			return withRefusalCode(err, s.Trailer())
 		}
 		if s.node.Load() == nil {
 			// The headers precede each message, so this neither blocks nor fails.

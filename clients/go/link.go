@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/mem"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -97,7 +98,9 @@ func (l *link) call(ctx context.Context, path string, request any) error {
 
 func (l *link) ask(ctx context.Context, path string, request any) (response encoded, err error) {
 	if ctx, _, err = l.tokens.authorize(ctx); err == nil {
-		err = l.conn.Invoke(ctx, path, request, &response)
+		var trailers metadata.MD
+		err = l.conn.Invoke(ctx, path, request, &response, grpc.Trailer(&trailers))
+		err = withRefusalCode(err, trailers)
 	}
 	return response, err
 }

@@ -96,7 +96,7 @@ func (p *publisher) send(ctx context.Context, stream grpc.ClientStream, token st
 
 func (p *publisher) onEnd(life context.Context, l *link, isServed bool, end ending) {
 	switch {
-	case end.isDraining():
+	case end.isUnprocessed():
 		// The daemon has answered what it accepted.
 		p.outbox.putBack(false)
 	case end.code == codes.ResourceExhausted && p.outbox.isLargeSent():

@@ -92,14 +92,14 @@ func (c *Client) callPublish(ctx context.Context, limit time.Duration, request *
 		data, err := l.ask(ctx, service+"Publish", request)
 		l.release()
 		end, response := endingOf(err), new(pb.PublishResponse)
-		if end.lacksCopies() {
+		if end.isPostponed() {
 			return nil, refusal(end.code, end.text)
 		}
 		if end.code == codes.Unavailable {
 			c.connector.retire(l, end)
 		}
 		switch {
-		case end.isDraining(), end.lacksKey():
+		case end.isUnprocessed():
 			// The daemon has not accepted it.
 		case ctx.Err() != nil && err != nil:
 			return nil, fmt.Errorf("%w: %w before the answer", ErrUnconfirmed, ctx.Err())

@@ -80,7 +80,7 @@ func (l *link) renew(life context.Context, ids []string, token string) ending {
 		err = proto.Unmarshal(data, &response)
 	}
 	if end := endingOf(err); end.code == codes.Unimplemented {
-		return ending{end.code, "the daemon does not renew tokens; upgrade it"}
+		return ending{code: end.code, text: "the daemon does not renew tokens; upgrade it"}
 	} else if err != nil {
 		return end
 	}
@@ -90,7 +90,7 @@ func (l *link) renew(life context.Context, ids []string, token string) ending {
 		}
 	}
 	if len(response.NotRenewed) > 0 {
-		return ending{codes.NotFound, "the daemon has not found them; is the new token for the same principal?"}
+		return ending{code: codes.NotFound, text: "the daemon has not found them; is the new token for the same principal?"}
 	}
 	return endingOf(nil)
 }

@@ -50,13 +50,16 @@ func (r *requests) send(ctx context.Context, m Message) (*Delivery, error) {
 	headers := map[string]string{}
 	maps.Copy(headers, m.Headers)
 	headers[replyToHeader] = r.topic
+	interestTime := replyInterestTime
 	if deadline, ok := ctx.Deadline(); ok {
 		headers[replyDeadlineHeader] = strconv.FormatInt(deadline.UnixMilli(), 10)
+		// A node that has failed confirms nothing.
+		interestTime = min(interestTime, max(time.Millisecond, time.Until(deadline)/4))
 	}
 	m.Headers, m.CorrelationID = headers, rand.Text()
 
 	reply := make(chan *Delivery, 1)
-	replies, err := r.register(m.CorrelationID, reply)
+	replies, err := r.register(m.CorrelationID, reply, interestTime)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +92,7 @@ func awaitReply(ctx context.Context, topic string, replies *feed, reply <-chan *
 	}
 }
 
-func (r *requests) register(id string, reply chan *Delivery) (*Subscription, error) {
+func (r *requests) register(id string, reply chan *Delivery, interestTime time.Duration) (*Subscription, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.isClosed {
@@ -97,7 +100,7 @@ func (r *requests) register(id string, reply chan *Delivery) (*Subscription, err
 	}
 	if r.replies == nil || isClosed(r.replies.feed.ended) {
 		// A lost reply ends its own request.
-		options, err := applyOptions(r.topic, r.client.config.ClientID, []Option{AwaitInterest(replyInterestTime), OnEvent(func(Event) {})})
+		options, err := applyOptions(r.topic, r.client.config.ClientID, []Option{AwaitInterest(interestTime), OnEvent(func(Event) {})})
 		if err != nil {
 			return nil, err
 		}

@@ -73,7 +73,7 @@ const checkOptions = checks.options<ClientOptions>({
   tracing: checks.flag,
 });
 
-/** The longest wait of the first request until all nodes know where its reply goes. */
+/** The longest wait of the first request until all nodes know where its reply goes. It is also at most a quarter of its time limit. */
 const REPLY_INTEREST_MS = 2000;
 
 const NO_OPTIONS: PublishOptions = {};
@@ -146,7 +146,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
       this.#connector,
       this.#publisher,
       // Not among the others, since handlers still make requests while those are closing.
-      (topic) => this.#open([topic], { awaitInterestMs: REPLY_INTEREST_MS }, new Set()),
+      (topic, timeoutMs) => this.#open([topic], { awaitInterestMs: Math.min(REPLY_INTEREST_MS, Math.floor(timeoutMs / 4)) }, new Set()),
       options.replyTopic ?? 'replies',
       this.#timeoutMs,
     );

@@ -73,24 +73,41 @@ export function isPassing(ended: Pick<StatusObject, 'code'>): boolean {
   return PASSING.has(ended.code);
 }
 
-/** Whether the daemon ended a stream of publishes after it had answered everything that it accepted. @internal */
-export function isDraining(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
-  return ended.code === status.UNAVAILABLE && ended.details.includes('draining');
+type Ending = Pick<StatusObject, 'code' | 'details'> & Partial<Pick<StatusObject, 'metadata'>>;
+
+/** Daemons up to 0.5 state no code, and these texts stand for one. */
+const FORMER_TEXTS: readonly (readonly [status, RegExp, string])[] = [
+  [status.UNAVAILABLE, /this node is draining/, 'draining'],
+  [status.UNAVAILABLE, /no key of the identity provider|^this sidecar has not yet got the access rules/, 'not-ready'],
+  [status.UNAVAILABLE, /jobs\.min-copies/, 'postponed'],
+  [status.INVALID_ARGUMENT, /^position/, 'position'],
+];
+
+/** Returns the code with which a daemon has refused a call, if it has. */
+function refusalCode(ended: Ending): string | undefined {
+  const stated = ended.metadata?.get('nexusd-refusal')[0];
+  return stated?.toString() ?? FORMER_TEXTS.find(([code, text]) => code === ended.code && text.test(ended.details))?.[2];
 }
 
-/** Whether a daemon that is in order has refused a job, which no node keeps. @internal */
-export function lacksCopies(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
-  return ended.code === status.UNAVAILABLE && ended.details.includes('jobs.min-copies');
+/** Whether the daemon ended a call after it had answered everything that it accepted. @internal */
+export function isDraining(ended: Ending): boolean {
+  return refusalCode(ended) === 'draining';
 }
 
-/** Whether no daemon has processed a call: it had no connection, HTTP/2 refused its stream, or its token cannot be judged yet. @internal */
-export function isUnprocessed(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
-  return ended.code === status.UNAVAILABLE && /^(No connection established|Stream refused by server)|no key of the identity provider/.test(ended.details);
+/** Whether a daemon that is in order has not published a message, which may be repeated. @internal */
+export function isPostponed(ended: Ending): boolean {
+  return refusalCode(ended) === 'postponed';
+}
+
+/** Whether the unanswered part of a call had no effect: the daemon says so, HTTP/2 refused its stream, or it had no connection. @internal */
+export function isUnprocessed(ended: Ending): boolean {
+  const isUnsent = /^(No connection established|Stream refused by server)/.test(ended.details);
+  return ended.code === status.UNAVAILABLE && (isUnsent || refusalCode(ended) !== undefined);
 }
 
 /** Whether the daemon cannot resume a subscription from the position that it was given. @internal */
-export function isPositionRefused(ended: Pick<StatusObject, 'code' | 'details'>): boolean {
-  return ended.code === status.INVALID_ARGUMENT && ended.details.startsWith('position');
+export function isPositionRefused(ended: Ending): boolean {
+  return refusalCode(ended) === 'position';
 }
 
 /** Returns the text of whatever an application has thrown. @internal */

@@ -3,7 +3,7 @@ import type { StatusObject } from '@grpc/grpc-js';
 import * as checks from './checks.js';
 import type { Connector } from './connector.js';
 import { type Element, Encoder, joined } from './encoder.js';
-import { NexusdError, isDraining, isPassing, isUnprocessed, lacksCopies, textOf } from './errors.js';
+import { NexusdError, isPassing, isPostponed, isUnprocessed, textOf } from './errors.js';
 import { exceptHeartbeats } from './heartbeats.js';
 import { guard } from './job-guard.js';
 import type { Link } from './link.js';
@@ -192,7 +192,7 @@ export class Publisher {
     } catch (error) {
       if (this.#awaiting.delete(publish)) {
         const ended = error as StatusObject;
-        if (lacksCopies(ended)) {
+        if (isPostponed(ended)) {
           this.#settle(publish, NexusdError.ofRefusal(ended.code, ended.details));
         } else if (typeof ended.code === 'number') {
           this.#onUnanswered(link, [publish], ended, !isPassing(ended));
@@ -292,7 +292,7 @@ export class Publisher {
     const reason = NexusdError.ofStatus(ended);
     if (isRefused) {
       this.#giveUp(unanswered, reason);
-    } else if (isDraining(ended) || isUnprocessed(ended)) {
+    } else if (isUnprocessed(ended)) {
       // The daemon has answered what it accepted.
       this.#outbox.putBack(unanswered);
     } else {

@@ -52,7 +52,7 @@ export class Requests {
   constructor(
     private readonly connector: Connector,
     private readonly publisher: Publisher,
-    private readonly subscribe: (topic: string) => Promise<Subscription>,
+    private readonly subscribe: (topic: string, timeoutMs: number) => Promise<Subscription>,
     replyTopic: string,
     private readonly timeoutMs: number,
   ) {
@@ -88,7 +88,7 @@ export class Requests {
       } else if (this.#inbox !== undefined) {
         this.#publish(call);
       } else if (!this.#isListening) {
-        void this.#listen();
+        void this.#listen(timeoutMs);
       }
     });
   }
@@ -99,11 +99,11 @@ export class Requests {
     await this.#inbox?.closeBy(deadlineMs);
   }
 
-  async #listen(): Promise<void> {
+  async #listen(timeoutMs: number): Promise<void> {
     this.#isListening = true;
     let reason = new NexusdError('UNAVAILABLE', 'the daemon has removed the subscription for replies');
     try {
-      this.#inbox = await this.subscribe(this.#topic);
+      this.#inbox = await this.subscribe(this.#topic, timeoutMs);
       // A request whose reply is missing ends with NO_REPLY.
       this.#inbox.on('gap', () => {});
       this.#calls.forEach((call) => this.#publish(call));

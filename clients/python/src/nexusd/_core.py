@@ -154,9 +154,11 @@ class Core:
             raise fresh(self.outbox.refusal)
         _host.prepare()
 
-    def _subscribe_to_replies(self, topic: str) -> Consumer:
+    def _subscribe_to_replies(self, topic: str, timeout_s: float) -> Consumer:
+        # A node that has failed confirms nothing.
+        interest_s = min(_REPLY_INTEREST_S, timeout_s / 4)
         # Not among the others, since handlers still make requests while those are closing.
-        options: SubscribeOptions = {"await_interest": _REPLY_INTEREST_S, "on_event": lambda _: None}
+        options: SubscribeOptions = {"await_interest": interest_s, "on_event": lambda _: None}
         replies = Consumer(self._connector, subscribe_request(topic, options, self._client_id), options, self._forget)
         replies.reports_discards = False
         return replies

@@ -131,8 +131,7 @@ class Feed:
                 raise status.error()
 
     def _is_position_refused(self, status: Status) -> bool:
-        is_invalid = status.code is StatusCode.INVALID_ARGUMENT
-        return is_invalid and status.text.startswith("position") and bool(self._position.token)
+        return status.refusal_code == "position" and bool(self._position.token)
 
     def _may_pass_later(self, status: Status) -> bool:
         """A subscription that has begun waits for limits, and for a token that file and daemon get at other times."""

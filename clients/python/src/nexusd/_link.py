@@ -1,5 +1,6 @@
 """One connection to a daemon, and the ways in which its calls end."""
 
+import re
 import threading
 import weakref
 from collections.abc import Iterator
@@ -51,17 +52,29 @@ _IDLE_WAIT_S = 5.0
 # gRPC raises ValueError for a call on a closed channel, and so do credentials that cannot be read.
 CALL_ERRORS = (grpc.RpcError, ValueError)
 
+# Daemons up to 0.5 state no refusal code, and these texts stand for one.
+_FORMER_TEXTS = (
+    (StatusCode.UNAVAILABLE, "this node is draining", "draining"),
+    (StatusCode.UNAVAILABLE, "no key of the identity provider", "not-ready"),
+    (StatusCode.UNAVAILABLE, "^this sidecar has not yet got the access rules", "not-ready"),
+    (StatusCode.UNAVAILABLE, r"jobs\.min-copies", "postponed"),
+    (StatusCode.INVALID_ARGUMENT, "^position", "position"),
+)
+
 
 class Status(NamedTuple):
     """The end of a call."""
 
     code: StatusCode
     text: str = ""
+    stated: str = ""
+    """The refusal code in the trailers."""
 
     @staticmethod
     def of(error: Exception) -> "Status":
         if isinstance(error, grpc.Call):
-            return Status(error.code(), error.details() or "")
+            stated = (str(value) for key, value in error.trailing_metadata() or () if key == "nexusd-refusal")
+            return Status(error.code(), error.details() or "", next(stated, ""))
         return Status(StatusCode.UNAVAILABLE, str(error))
 
     @property
@@ -70,18 +83,24 @@ class Status(NamedTuple):
         return self.code in _PASSING
 
     @property
+    def refusal_code(self) -> str:
+        """The code with which a daemon has refused the call; empty for none."""
+        former = (name for code, text, name in _FORMER_TEXTS if code is self.code and re.search(text, self.text))
+        return self.stated or next(former, "")
+
+    @property
     def is_draining(self) -> bool:
-        return self.code is StatusCode.UNAVAILABLE and "draining" in self.text
+        return self.refusal_code == "draining"
 
     @property
-    def lacks_copies(self) -> bool:
-        """Whether a daemon that is in order has refused a job, which no node keeps."""
-        return self.code is StatusCode.UNAVAILABLE and "jobs.min-copies" in self.text
+    def is_postponed(self) -> bool:
+        """Whether a daemon that is in order has not published a message, which may be repeated."""
+        return self.refusal_code == "postponed"
 
     @property
-    def lacks_key(self) -> bool:
-        """Whether a daemon has not begun the call, because it cannot judge the token yet."""
-        return self.code is StatusCode.UNAVAILABLE and "no key of the identity provider" in self.text
+    def is_unprocessed(self) -> bool:
+        """Whether the daemon states that the unanswered part of the call had no effect."""
+        return self.code is StatusCode.UNAVAILABLE and bool(self.refusal_code)
 
     def error(self) -> NexusdError:
         if self.code in (StatusCode.UNAUTHENTICATED, StatusCode.PERMISSION_DENIED):

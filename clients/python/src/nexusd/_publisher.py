@@ -114,7 +114,7 @@ class Publisher:
 
     def _on_end(self, link: Link, call: _Call, status: Status) -> None:
         outbox = self.outbox
-        if status.is_draining:
+        if status.is_unprocessed:
             # The daemon has answered what it accepted.
             outbox.put_back(may_be_published=False)
         elif status.code is StatusCode.RESOURCE_EXHAUSTED and outbox.is_large_sent():

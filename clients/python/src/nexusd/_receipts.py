@@ -56,12 +56,12 @@ class AwaitedPublish:
                     return
                 except CALL_ERRORS as error:
                     status = Status.of(error)
-                    if status.lacks_copies:
+                    if status.is_postponed:
                         self._outcome = TemporaryRefusalError(status.text)
                         return
                     if status.code is StatusCode.UNAVAILABLE:
                         self._connector.retire(link, status)
-                    if not (status.is_draining or status.lacks_key):
+                    if not status.is_unprocessed:
                         unanswered = UnconfirmedError(f"{status}; the message may have been published")
                         self._outcome = unanswered if status.is_passing else status.error()
                         return

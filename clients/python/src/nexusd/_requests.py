@@ -47,7 +47,7 @@ class Requests:
     """The requests of a client. All replies come to one topic, to which the first request subscribes."""
 
     def __init__(
-        self, connector: Connector, outbox: Outbox, reply_topic: str, subscribe: Callable[[str], Consumer]
+        self, connector: Connector, outbox: Outbox, reply_topic: str, subscribe: Callable[[str, float], Consumer]
     ) -> None:
         self._connector = connector
         self._outbox = outbox
@@ -78,7 +78,7 @@ class Requests:
         )
         element = encode(topic, payload, addressed, self._outbox.resends)
         try:
-            replies = self._register(call_id, call)
+            replies = self._register(call_id, call, timeout_s)
             if not (yield from replies.feed.begun.wait(deadline)):
                 raise self._unsent(timeout_s)
             if not replies.feed.id:
@@ -104,12 +104,12 @@ class Requests:
             replies.begin_closing(deadline)
             replies.await_closed(deadline)
 
-    def _register(self, call_id: str, call: _Call) -> Consumer:
+    def _register(self, call_id: str, call: _Call, timeout_s: float) -> Consumer:
         with self._lock:
             if self._is_closed:
                 raise ClosedError("the client is closed")
             if self._replies is None:
-                replies = self._replies = self._subscribe(self._topic)
+                replies = self._replies = self._subscribe(self._topic, timeout_s)
                 start_thread("replies", lambda: self._listen(replies))
             self._calls[call_id] = call
             return self._replies

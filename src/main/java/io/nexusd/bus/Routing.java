@@ -136,7 +136,11 @@ public final class Routing {
             /** A second node, or the mesh, is missing. */
             UNAVAILABLE,
             /** It requires a job, and no group of workers wants it. */
-            NO_GROUP
+            NO_GROUP,
+            /** The rules of a server deny it, which this sidecar did not have yet. */
+            DENIED,
+            /** The other nodes refuse this one, so it would reach none of their subscribers. */
+            SHUT_OUT
         }
     }
 

@@ -1,6 +1,7 @@
 package io.nexusd.client;
 
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.JobClaim;
 import io.nexusd.transport.grpc.ClientCall;
@@ -8,6 +9,7 @@ import io.nexusd.transport.grpc.GrpcFrames;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -199,7 +201,7 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     }
 
     @Override
-    public void onEnd(GrpcStatus status, String text) {
+    public void onEnd(GrpcStatus status, String text, Optional<RefusalCode> code) {
         boolean broken = stopReports();
         loop.exitGuard().remove(this);
         ended.complete(null);

@@ -2,9 +2,9 @@ package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.GrpcFrames;
-import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -166,12 +166,12 @@ final class BatchPublisher implements Link.CallHandler {
                     receipts.complete(publish, response);
                     wake();
                 },
-                (status, text) -> {
+                (status, text, code) -> {
                     calls--;
-                    if (Failures.lacksCopies(status, text)) {
+                    if (code.equals(Optional.of(RefusalCode.POSTPONED))) {
                         receipts.fail(publish, NexusdException.postponed(text));
                     } else {
-                        settle(List.of(OutgoingBatch.of(publish)), status, text);
+                        settle(List.of(OutgoingBatch.of(publish)), status, text, code);
                     }
                     wake();
                 });
@@ -217,7 +217,7 @@ final class BatchPublisher implements Link.CallHandler {
     }
 
     @Override
-    public void onEnd(GrpcStatus status, String text) {
+    public void onEnd(GrpcStatus status, String text, Optional<RefusalCode> code) {
         opening = false;
         stream = null;
         List<OutgoingBatch> sent = List.copyOf(unanswered);
@@ -225,18 +225,15 @@ final class BatchPublisher implements Link.CallHandler {
         unansweredMessages = 0;
         unansweredBytes = 0;
         // Whatever ends a stream that was served, its unanswered messages may be published.
-        settle(sent, served ? GrpcStatus.UNAVAILABLE : status, text);
+        settle(sent, served ? GrpcStatus.UNAVAILABLE : status, text, code);
         wake();
     }
 
     /** Fails messages whose call has ended without a response, or sends them again. */
-    private void settle(List<OutgoingBatch> sent, GrpcStatus status, String text) {
+    private void settle(List<OutgoingBatch> sent, GrpcStatus status, String text, Optional<RefusalCode> code) {
         if (status == GrpcStatus.UNAVAILABLE) {
-            // A stopping daemon answers everything that it has accepted before it ends the call.
-            boolean refused = text.equals(StatusTexts.DRAINING)
-                    || text.equals(Link.UNPROCESSED)
-                    || text.contains(StatusTexts.NO_KEY);
-            if (refused || resends) {
+            // With a code, the daemon has answered everything that it has accepted.
+            if (code.isPresent() || resends) {
                 outbox.putBack(sent);
             } else {
                 failBatches(

@@ -1,8 +1,10 @@
 package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.Optional;
 
 /** The translation of gRPC statuses. */
 final class Failures {
@@ -31,9 +33,24 @@ final class Failures {
                 : new NexusdException(Reason.REJECTED, JobOptions.explain(text));
     }
 
-    /** Whether a daemon that is in order has refused a job, which no node keeps. */
-    static boolean lacksCopies(GrpcStatus status, String text) {
-        return status == GrpcStatus.UNAVAILABLE && text.contains(StatusTexts.MIN_COPIES);
+    /** The code of a status. Daemons up to 0.5 state none, and their texts stand for it. */
+    static Optional<RefusalCode> codeOf(GrpcStatus status, String text, Optional<RefusalCode> stated) {
+        if (stated.isPresent()) {
+            return stated;
+        }
+        if (status == GrpcStatus.INVALID_ARGUMENT && text.startsWith("position")) {
+            return Optional.of(RefusalCode.POSITION);
+        }
+        if (status != GrpcStatus.UNAVAILABLE) {
+            return Optional.empty();
+        }
+        if (text.equals(StatusTexts.DRAINING)) {
+            return Optional.of(RefusalCode.DRAINING);
+        }
+        if (text.contains(StatusTexts.NO_KEY) || text.startsWith(StatusTexts.NO_RULES)) {
+            return Optional.of(RefusalCode.NOT_READY);
+        }
+        return text.contains(StatusTexts.MIN_COPIES) ? Optional.of(RefusalCode.POSTPONED) : Optional.empty();
     }
 
     /** Whether a subscription that ends with this status may succeed later without a change. */

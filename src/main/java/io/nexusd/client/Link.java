@@ -1,6 +1,7 @@
 package io.nexusd.client;
 
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.model.DaemonAddress;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.transport.connect.ConnectionActivity;
@@ -27,7 +28,7 @@ final class Link {
     static final long MIN_USEFUL_MS = 1000;
 
     /** The text of a call that can be repeated, because HTTP/2 has stated that it had no effect. */
-    static final String UNPROCESSED = "the daemon has closed the connection without processing the call";
+    private static final String UNPROCESSED = "the daemon has closed the connection without processing the call";
 
     private static final int MAX_MESSAGE_BYTES = 512 * 1024 * 1024;
     private static final int MAX_SILENT_CHECKS = 3;
@@ -41,7 +42,7 @@ final class Link {
         void onMessages(List<MessageSlice> messages);
 
         /** The call has ended, or could not be opened. Called exactly once. */
-        void onEnd(GrpcStatus status, String text);
+        void onEnd(GrpcStatus status, String text, Optional<RefusalCode> code);
     }
 
     /** The receiver of what concerns the connection as a whole. */
@@ -148,7 +149,7 @@ final class Link {
     /** Opens a call of the SidecarService. */
     void open(String method, CallHandler handler) {
         if (closed) {
-            handler.onEnd(GrpcStatus.UNAVAILABLE, reason);
+            handler.onEnd(GrpcStatus.UNAVAILABLE, reason, Optional.empty());
             return;
         }
         calls.put(handler, Optional.empty());
@@ -164,7 +165,17 @@ final class Link {
 
     /** Makes a unary call with an encoded request. */
     void call(String method, Buffer frame, Consumer<MessageSlice> onResponse, CallFailure onFailure) {
+        call(method, frame, onResponse, (status, text, code) -> onFailure.accept(status, text));
+    }
+
+    /** As above, for a caller that acts on the code of a refusal. */
+    void call(String method, Buffer frame, Consumer<MessageSlice> onResponse, CodedFailure onFailure) {
         open(method, new UnaryCall(frame, onResponse, onFailure));
+    }
+
+    /** The receiver of the failure of a call, with its code. */
+    interface CodedFailure {
+        void accept(GrpcStatus status, String text, Optional<RefusalCode> code);
     }
 
     /** The receiver of the failure of a call. */
@@ -259,25 +270,32 @@ final class Link {
             heard = true;
             handler.onMessages(messages);
         });
-        call.onEnd((status, text) -> ended(
-                handler,
-                status,
-                status == GrpcStatus.UNAVAILABLE && call.streamId() > lastStreamId ? UNPROCESSED : text));
+        call.onEnd((status, text) -> {
+            if (status == GrpcStatus.UNAVAILABLE && call.streamId() > lastStreamId) {
+                ended(handler, status, UNPROCESSED, Optional.of(RefusalCode.NOT_READY));
+            } else {
+                ended(handler, status, text, Failures.codeOf(status, text, call.refusalCode()));
+            }
+        });
         if (!call.isOver()) {
             handler.onOpen(call);
         }
     }
 
     private void ended(CallHandler handler, GrpcStatus status, String text) {
+        ended(handler, status, text, Optional.empty());
+    }
+
+    private void ended(CallHandler handler, GrpcStatus status, String text, Optional<RefusalCode> code) {
         if (calls.remove(handler) == null) {
             return;
         }
-        boolean isLost = status == GrpcStatus.UNAVAILABLE && !Failures.lacksCopies(status, text);
+        boolean isLost = status == GrpcStatus.UNAVAILABLE && !code.equals(Optional.of(RefusalCode.POSTPONED));
         String why = isLost && !refusal.isEmpty() ? refusal : text;
         if (isLost && !closed) {
             owner.onRefused(this, why);
         }
-        handler.onEnd(status, why);
+        handler.onEnd(status, why, code);
         closeIfLeft();
     }
 
@@ -291,10 +309,10 @@ final class Link {
     private static final class UnaryCall implements CallHandler {
         private final Buffer frame;
         private final Consumer<MessageSlice> onResponse;
-        private final CallFailure onFailure;
+        private final CodedFailure onFailure;
         private boolean answered;
 
-        UnaryCall(Buffer frame, Consumer<MessageSlice> onResponse, CallFailure onFailure) {
+        UnaryCall(Buffer frame, Consumer<MessageSlice> onResponse, CodedFailure onFailure) {
             this.frame = frame;
             this.onResponse = onResponse;
             this.onFailure = onFailure;
@@ -315,12 +333,13 @@ final class Link {
         }
 
         @Override
-        public void onEnd(GrpcStatus status, String text) {
+        public void onEnd(GrpcStatus status, String text, Optional<RefusalCode> code) {
             if (!answered) {
                 answered = true;
                 onFailure.accept(
                         status == GrpcStatus.OK ? GrpcStatus.INTERNAL : status,
-                        status == GrpcStatus.OK ? "the call ended without a response" : text);
+                        status == GrpcStatus.OK ? "the call ended without a response" : text,
+                        code);
             }
         }
     }

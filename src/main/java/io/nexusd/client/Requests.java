@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
-    private static final Duration INTEREST_LIMIT = Duration.ofSeconds(2);
+    private static final int INTEREST_LIMIT_MS = 2000;
 
     private final NexusdClient client;
     private final ClientLoop loop;
@@ -56,7 +56,8 @@ final class Requests {
         });
         loop.run(() ->
                 loop.runUnlessDone(result, timeoutMs, () -> reply.completeExceptionally(timedOut(topic, timeoutMs))));
-        inbox().thenCompose(subscribed -> {
+        inbox(timeoutMs)
+                .thenCompose(subscribed -> {
                     Message message = unsent.getAndSet(null);
                     return message == null
                             ? CompletableFuture.completedFuture(null)
@@ -92,18 +93,21 @@ final class Requests {
                         Reason.UNAVAILABLE, text + "; no connection to " + state.daemon() + ": " + state.reason());
     }
 
-    private CompletionStage<Subscription> inbox() {
+    /** A member that has failed confirms nothing, so the wait for all members takes only a part of the time of the request. */
+    private CompletionStage<Subscription> inbox(int timeoutMs) {
         CompletableFuture<Subscription> known = subscription.get();
         if (known != null && !known.isCompletedExceptionally()) {
             return known;
         }
         CompletableFuture<Subscription> fresh = new CompletableFuture<>();
         if (!subscription.compareAndSet(known, fresh)) {
-            return inbox();
+            return inbox(timeoutMs);
         }
         // On the event loop: the executor of the application may be busy with a handler that waits for a reply.
         own.subscribe(
-                        Subscribe.to(inbox).awaitInterest(INTEREST_LIMIT).onEvent(this::onEvent),
+                        Subscribe.to(inbox)
+                                .awaitInterest(Duration.ofMillis(Math.min(INTEREST_LIMIT_MS, timeoutMs / 4)))
+                                .onEvent(this::onEvent),
                         this::onReply,
                         Runnable::run,
                         TraceContext.NONE)

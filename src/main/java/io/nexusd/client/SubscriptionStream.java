@@ -3,6 +3,7 @@ package io.nexusd.client;
 import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.client.ReceivedMessage.Kind;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.sidecar.BackpressureWarning;
 import io.nexusd.proto.sidecar.MessageEvent;
@@ -10,10 +11,10 @@ import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.proto.sidecar.UnsubscribeRequest;
 import io.nexusd.transport.grpc.ClientCall;
 import io.nexusd.transport.grpc.GrpcFrames;
-import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -398,9 +399,9 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     }
 
     @Override
-    public void onEnd(GrpcStatus status, String text) {
+    public void onEnd(GrpcStatus status, String text, Optional<RefusalCode> code) {
         call = null;
-        worker.interrupted(text.equals(StatusTexts.DRAINING));
+        worker.interrupted(code.equals(Optional.of(RefusalCode.DRAINING)));
         if (closed) {
             reportDiscarded();
             if (needsStream() && Failures.reasonOf(status) == Reason.UNAVAILABLE) {
@@ -412,9 +413,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             backlog.whenEmpty(this::endByApplication);
             return;
         }
-        if (status == GrpcStatus.INVALID_ARGUMENT
-                && text.startsWith("position")
-                && !inMesh.token().isEmpty()) {
+        if (code.equals(Optional.of(RefusalCode.POSITION)) && !inMesh.token().isEmpty()) {
             // It belongs to another mesh. Without it, the daemon reports a gap.
             inMesh.moveTo("");
             connections.whenConnected(this::open);

@@ -9,15 +9,23 @@ public final class GrpcStatusException extends RuntimeException {
 
     private final GrpcStatus status;
     private final boolean isOverQuota;
+    /** Null for none. */
+    private final RefusalCode code;
 
     public GrpcStatusException(GrpcStatus status, String message) {
-        this(status, message, false);
+        this(status, message, false, null);
     }
 
-    private GrpcStatusException(GrpcStatus status, String message, boolean isOverQuota) {
+    /** A refusal on which clients act. */
+    public GrpcStatusException(GrpcStatus status, String message, RefusalCode code) {
+        this(status, message, false, code);
+    }
+
+    private GrpcStatusException(GrpcStatus status, String message, boolean isOverQuota, RefusalCode code) {
         super(message, null, false, false);
         this.status = status;
         this.isOverQuota = isOverQuota;
+        this.code = code;
     }
 
     public static GrpcStatusException invalid(String message) {
@@ -33,12 +41,16 @@ public final class GrpcStatusException extends RuntimeException {
 
     /** The status of a caller who has reached a limit of the access rules. */
     public static GrpcStatusException overQuota(String message) {
-        return new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, message, true);
+        return new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, message, true, null);
     }
 
     /** Whether the caller has reached a limit, so that the same request may succeed later. */
     public boolean isOverQuota() {
         return isOverQuota;
+    }
+
+    public Optional<RefusalCode> code() {
+        return Optional.ofNullable(code);
     }
 
     public GrpcStatus status() {

@@ -2,10 +2,12 @@ package io.nexusd.frontend;
 
 import io.nexusd.bus.Routing;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.proto.sidecar.NodeReceipt;
 import io.nexusd.proto.sidecar.ReceiptOutcome;
 import io.nexusd.proto.sidecar.WaitFor;
+import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 
@@ -27,6 +29,22 @@ public final class PublishRules {
             case TOO_LARGE -> new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, refusal.text());
             case DENIED -> new GrpcStatusException(GrpcStatus.PERMISSION_DENIED, refusal.text());
             case LIMITED -> GrpcStatusException.overQuota(refusal.text());
+        };
+    }
+
+    /** The status of a message that the router has refused. */
+    public static GrpcStatusException status(Routing.Refused refused) {
+        String text = refused.reason();
+        return switch (refused.cause()) {
+            case NO_ROOM -> new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, text);
+            case NO_GROUP -> new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, text);
+            case DENIED -> new GrpcStatusException(GrpcStatus.PERMISSION_DENIED, text);
+            case SHUT_OUT -> new GrpcStatusException(GrpcStatus.UNAVAILABLE, text, RefusalCode.POSTPONED);
+            // The refusals that do not name this key may have left a job or a retained message behind.
+            case UNAVAILABLE ->
+                text.contains(StatusTexts.MIN_COPIES)
+                        ? new GrpcStatusException(GrpcStatus.UNAVAILABLE, text, RefusalCode.POSTPONED)
+                        : new GrpcStatusException(GrpcStatus.UNAVAILABLE, text);
         };
     }
 

@@ -1,6 +1,7 @@
 package io.nexusd.frontend;
 
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.transport.grpc.StatusTexts;
@@ -15,13 +16,15 @@ public final class SessionStatus {
     public static GrpcStatusException of(SessionException refusal) {
         GrpcStatus status =
                 switch (refusal.reason()) {
-                    case INVALID -> GrpcStatus.INVALID_ARGUMENT;
+                    case INVALID, INVALID_POSITION -> GrpcStatus.INVALID_ARGUMENT;
                     case NOT_FOUND -> GrpcStatus.NOT_FOUND;
                     case LIMIT -> GrpcStatus.RESOURCE_EXHAUSTED;
                     case FAILED_PRECONDITION -> GrpcStatus.FAILED_PRECONDITION;
                     case DENIED -> GrpcStatus.PERMISSION_DENIED;
                 };
-        return new GrpcStatusException(status, refusal.getMessage());
+        return refusal.reason() == SessionException.Reason.INVALID_POSITION
+                ? new GrpcStatusException(status, refusal.getMessage(), RefusalCode.POSITION)
+                : new GrpcStatusException(status, refusal.getMessage());
     }
 
     /** The status with which the stream of a subscriber ends; empty for an end without an error. */
@@ -30,7 +33,7 @@ public final class SessionStatus {
             case UNSUBSCRIBED -> Optional.empty();
             case RESUMED_ELSEWHERE -> status(GrpcStatus.ABORTED, "subscription resumed on another stream");
             case NOT_READY -> status(GrpcStatus.UNAVAILABLE, StatusTexts.NOT_READY);
-            case DRAINING -> status(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
+            case DRAINING -> Optional.of(StatusTexts.draining());
             case NOT_FOUND -> status(GrpcStatus.NOT_FOUND, detail);
             case TAKEN_OVER -> status(GrpcStatus.FAILED_PRECONDITION, detail);
             case LIMIT -> status(GrpcStatus.RESOURCE_EXHAUSTED, detail);

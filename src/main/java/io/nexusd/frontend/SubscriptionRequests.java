@@ -107,7 +107,7 @@ public final class SubscriptionRequests {
                                 && last.getValue() >= 0);
         if (!isValid || (text.isEmpty() && !later.isEmpty())) {
             throw new SessionException(
-                    SessionException.Reason.INVALID,
+                    SessionException.Reason.INVALID_POSITION,
                     "position: last_sequence_per_source has " + later.size()
                             + " entries; it needs a position, and takes source_node_id and"
                             + " source_sequence of received messages, at most " + Position.MAX_ORIGINS
@@ -118,7 +118,7 @@ public final class SubscriptionRequests {
                     ? Optional.empty()
                     : Optional.of(Position.parse(text).after(later).limitedTo(Position.MAX_ORIGINS));
         } catch (IllegalArgumentException e) {
-            throw new SessionException(SessionException.Reason.INVALID, e.getMessage());
+            throw new SessionException(SessionException.Reason.INVALID_POSITION, e.getMessage());
         }
     }
 

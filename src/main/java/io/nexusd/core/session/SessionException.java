@@ -10,6 +10,8 @@ public final class SessionException extends RuntimeException {
     public enum Reason {
         /** The request breaks a rule. */
         INVALID,
+        /** The subscription can be resumed, but not from the stated position. */
+        INVALID_POSITION,
         /** No subscription of this caller has the id. */
         NOT_FOUND,
         /** The request exceeds a limit of the node. */

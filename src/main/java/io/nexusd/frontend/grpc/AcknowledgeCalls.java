@@ -1,5 +1,6 @@
 package io.nexusd.frontend.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.security.Caller;
@@ -11,7 +12,6 @@ import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.vertx.core.Future;
-import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,8 +39,8 @@ final class AcknowledgeCalls {
     }
 
     /** Ends the open streams. */
-    void endAll(GrpcStatus status, String text) {
-        List.copyOf(streams).forEach(call -> call.end(status, text));
+    void endAll(GrpcStatusException reason) {
+        List.copyOf(streams).forEach(call -> call.end(reason));
     }
 
     private Future<AckResponse> acknowledge(Caller caller, AckRequest request) {

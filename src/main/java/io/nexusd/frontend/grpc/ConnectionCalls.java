@@ -17,7 +17,6 @@ import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.nexusd.transport.grpc.StatusTexts;
-import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.health.v1.HealthProto;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -75,7 +74,7 @@ public final class ConnectionCalls {
 
     /** Ends the open publishing calls as soon as their requests are answered. */
     public void releasePublishers() {
-        List.copyOf(publishCalls).forEach(call -> call.drain(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING));
+        List.copyOf(publishCalls).forEach(call -> call.drain(StatusTexts.draining()));
     }
 
     /** The number of calls with accepted messages that are not routed. */

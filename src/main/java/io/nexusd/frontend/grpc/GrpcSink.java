@@ -110,9 +110,7 @@ final class GrpcSink implements SubscriberSink {
 
     @Override
     public Future<Void> end(EndReason reason, String detail) {
-        SessionStatus.of(reason, detail)
-                .ifPresentOrElse(
-                        status -> call.end(status.status(), status.getMessage()), () -> call.end(GrpcStatus.OK, ""));
+        SessionStatus.of(reason, detail).ifPresentOrElse(call::end, () -> call.end(GrpcStatus.OK, ""));
         return call.flushed();
     }
 

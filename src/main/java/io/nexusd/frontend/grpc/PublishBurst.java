@@ -15,7 +15,6 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.telemetry.Spans;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.grpc.common.GrpcStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -239,14 +238,9 @@ final class PublishBurst implements Publisher.Accepted {
             Result result = result(first + refused.index());
             result.messageId = "";
             result.error = refused.reason().getBytes(StandardCharsets.UTF_8);
-            GrpcStatus status =
-                    switch (refused.cause()) {
-                        case NO_ROOM -> GrpcStatus.RESOURCE_EXHAUSTED;
-                        case UNAVAILABLE -> GrpcStatus.UNAVAILABLE;
-                        case NO_GROUP -> GrpcStatus.FAILED_PRECONDITION;
-                    };
-            result.errorCode = status.code;
-            routerRefusal = routerRefusal.or(() -> Optional.of(new GrpcStatusException(status, refused.reason())));
+            GrpcStatusException status = PublishRules.status(refused);
+            result.errorCode = status.status().code;
+            routerRefusal = routerRefusal.or(() -> Optional.of(status));
         }
         for (Routing.Repeat repeat : published.repeats()) {
             result(first + repeat.index()).repeat(repeat);

@@ -75,7 +75,7 @@ final class PublishCall {
         call.onHalfClose(this::onHalfClose);
         call.onWritable(this::respond);
         call.onRenewed(renewed -> this.caller = renewed);
-        call.onExpired(reason -> drain(reason.status(), reason.getMessage()));
+        call.onExpired(this::drain);
     }
 
     private void onMessages(List<MessageSlice> messages) {
@@ -158,9 +158,7 @@ final class PublishCall {
         burst.settle();
         if (shape == Shape.UNARY && burst.routerRefusal().isPresent()) {
             burst.endSpans();
-            call.end(
-                    burst.routerRefusal().get().status(),
-                    burst.routerRefusal().get().getMessage());
+            call.end(burst.routerRefusal().get());
             return;
         }
         unsettledMessages -= burst.size();
@@ -200,13 +198,13 @@ final class PublishCall {
     }
 
     /** Stops reading, and ends the call with the status after the responses to all requests. */
-    void drain(GrpcStatus status, String text) {
+    void drain(GrpcStatusException reason) {
         if (unanswered.isEmpty()) {
-            call.end(status, text);
+            call.end(reason);
         } else {
             paused = true;
             call.pause();
-            draining = Optional.of(new GrpcStatusException(status, text));
+            draining = Optional.of(reason);
         }
     }
 
@@ -215,7 +213,7 @@ final class PublishCall {
             return;
         }
         if (draining.isPresent() && shape != Shape.UNARY) {
-            call.end(draining.get().status(), draining.get().getMessage());
+            call.end(draining.get());
         } else if (halfClosed) {
             call.end(GrpcStatus.OK, "");
         }

@@ -91,7 +91,7 @@ public final class SessionCalls {
 
     /** Ends the streams of acknowledgements and health, at the end of a drain. */
     public void endStreams() {
-        acknowledgements.endAll(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
+        acknowledgements.endAll(StatusTexts.draining());
         health.endAll(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
     }
 }

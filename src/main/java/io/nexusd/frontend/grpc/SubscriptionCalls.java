@@ -13,7 +13,6 @@ import io.nexusd.security.Caller;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.core.Future;
-import io.vertx.grpc.common.GrpcStatus;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The calls of the SidecarService that concern subscriptions. Translates requests and refusals; the rest is up to {@link Sessions}. */
@@ -48,12 +47,12 @@ final class SubscriptionCalls {
         released.onComplete(done -> {
             try {
                 if (sessions.isDraining()) {
-                    call.end(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
+                    call.end(StatusTexts.draining());
                 } else if (!isClosed.get() && !call.isOver()) {
                     sessions.resume(caller, options, sink(call));
                 }
             } catch (SessionException e) {
-                call.end(SessionStatus.of(e).status(), e.getMessage());
+                call.end(SessionStatus.of(e));
             }
         });
     }

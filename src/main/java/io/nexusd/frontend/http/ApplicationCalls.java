@@ -73,9 +73,9 @@ public final class ApplicationCalls {
 
     /** A full backlog is 503 too, which invites a retry; RESOURCE_EXHAUSTED would be 413. */
     private static <T> Future<T> refuse(Routing.Refused refused) {
-        return refused.cause() == Routing.Refused.Cause.NO_GROUP
-                ? Future.failedFuture(new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, refused.reason()))
-                : unavailable(refused.reason());
+        return refused.cause() == Routing.Refused.Cause.NO_ROOM
+                ? unavailable(refused.reason())
+                : Future.failedFuture(PublishRules.status(refused));
     }
 
     private static <T> Future<T> unavailable(String text) {

@@ -122,7 +122,7 @@ public final class CallDispatcher {
             return;
         }
         if (draining && method.service().endsWithDrain()) {
-            call(head, method).end(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING);
+            call(head, method).end(StatusTexts.draining());
         } else {
             serve(caller, request, head, method);
         }

@@ -2,6 +2,7 @@ package io.nexusd.transport.grpc;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.model.Endpoint;
 import io.nexusd.transport.connect.Connector;
 import io.nexusd.transport.http2.ConnectionWrites;
@@ -16,6 +17,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +39,7 @@ public final class ClientCall {
     private Runnable earlyEnd;
 
     private HttpClientResponse response;
+    private Optional<RefusalCode> refusalCode = Optional.empty();
     private boolean over;
     private boolean paused;
     private int silentChecks;
@@ -174,6 +177,11 @@ public final class ClientCall {
         return node == null ? "" : node;
     }
 
+    /** The code with which the server has ended the call; empty before the end, and if it has stated none. */
+    public Optional<RefusalCode> refusalCode() {
+        return refusalCode;
+    }
+
     /** Counts a periodic check, if the call is being read and expects heartbeats. */
     public void countCheck() {
         boolean expects = hasHeartbeats && !paused && (response == null || !node().isEmpty());
@@ -212,10 +220,13 @@ public final class ClientCall {
         response.endHandler(v -> {
             String status = response.trailers().get("grpc-status");
             String text = response.trailers().get("grpc-message");
+            String code = response.trailers().get(RefusalCode.TRAILER);
             if (status == null) {
+                code = response.getHeader(RefusalCode.TRAILER);
                 status = response.getHeader("grpc-status");
                 text = response.getHeader("grpc-message");
             }
+            refusalCode = RefusalCode.parse(code);
             ended(statusOf(status), text == null ? "" : GrpcFrames.decodeText(text));
         });
     }

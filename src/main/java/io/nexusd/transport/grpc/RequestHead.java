@@ -2,6 +2,7 @@ package io.nexusd.transport.grpc;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.codec.RefusalStatus;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.SafeText;
@@ -142,6 +143,9 @@ public final class RequestHead implements Admission.Refuser {
     @Override
     public void refuse(Refusal refusal) {
         GrpcStatusException status = RefusalStatus.of(refusal);
+        if (refusal.kind() == Refusal.Kind.UNAVAILABLE) {
+            request.response().putHeader(RefusalCode.TRAILER, RefusalCode.NOT_READY.text());
+        }
         refuse(status.status(), status.getMessage());
     }
 

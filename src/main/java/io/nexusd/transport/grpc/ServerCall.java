@@ -2,6 +2,7 @@ package io.nexusd.transport.grpc;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.security.Caller;
 import io.nexusd.transport.http2.DirectWrites;
 import io.nexusd.transport.http2.GuardedConnections;
@@ -347,6 +348,16 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
         }
     }
 
+    /** As {@link #end(GrpcStatus, String)}, and states the code of the refusal. */
+    public void end(GrpcStatusException refusal) {
+        if (!ended && !closed) {
+            refusal.code()
+                    .ifPresent(code -> (response.headWritten() ? response.trailers() : response.headers())
+                            .set(RefusalCode.TRAILER, code.text()));
+            end(refusal.status(), refusal.getMessage());
+        }
+    }
+
     /** Ends the call with its last frames and OK, in fewer HTTP/2 frames than a write and an end. */
     public void endWith(Buffer frames) {
         if (ended || closed) {
@@ -516,8 +527,7 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
         try {
             action.run();
         } catch (RuntimeException e) {
-            GrpcStatusException failure = statusOf(request, e);
-            end(failure.status(), failure.getMessage());
+            end(statusOf(request, e));
         }
     }
 

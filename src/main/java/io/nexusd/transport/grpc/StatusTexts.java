@@ -1,5 +1,9 @@
 package io.nexusd.transport.grpc;
 
+import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.RefusalCode;
+import io.vertx.grpc.common.GrpcStatus;
+
 /** The texts of refusals that several frontends share. */
 public final class StatusTexts {
     /** A component did not reply to a query. */
@@ -8,11 +12,19 @@ public final class StatusTexts {
     /** The node no longer accepts calls. */
     public static final String DRAINING = "this node is draining; connect to another one or try again";
 
-    /** A part of each refusal of a job with too few copies. By it, clients tell that UNAVAILABLE from a lost connection. */
+    /** A part of each refusal of a job with too few copies. Clients up to 0.5 know no {@link RefusalCode}, and look for it. */
     public static final String MIN_COPIES = "jobs.min-copies";
 
-    /** A part of the refusal of a token that cannot be judged yet. By it, clients know that the call had no effect. */
+    /** A part of the refusal of a token that cannot be judged yet. Clients up to 0.5 look for it too. */
     public static final String NO_KEY = "no key of the identity provider";
 
+    /** The beginning of the refusal of a sidecar without rules, for which release 0.5 states no code. */
+    public static final String NO_RULES = "this sidecar has not yet got the access rules";
+
     private StatusTexts() {}
+
+    /** The status of a call that a draining node has not begun, or of which it has answered all that it accepted. */
+    public static GrpcStatusException draining() {
+        return new GrpcStatusException(GrpcStatus.UNAVAILABLE, DRAINING, RefusalCode.DRAINING);
+    }
 }

@@ -3,6 +3,7 @@ package io.nexusd.client.scenario;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
+import io.nexusd.codec.RefusalCode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.proto.sidecar.Gap;
@@ -14,7 +15,6 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
-import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,8 +24,8 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Gives answers for which a real mesh needs a fault. It confirms jobs with two copies, and refuses those on {@code lonely}. A subscription gets
@@ -48,7 +48,7 @@ final class ScriptedDaemon implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx();
     private final AtomicInteger refusals = new AtomicInteger();
     private final List<String> errors = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean lacksKeys = new AtomicBoolean();
+    private final AtomicReference<Refusal> nextRefusal = new AtomicReference<>();
     private final int port = vertx.createHttpServer()
             .requestHandler(this::serve)
             .listen(0, "127.0.0.1")
@@ -71,9 +71,12 @@ final class ScriptedDaemon implements AutoCloseable {
         return errors;
     }
 
-    /** Refuses the next publishing call like a node that has no keys of its provider. */
-    void lackKeysOnce() {
-        lacksKeys.set(true);
+    /** The text of UNAVAILABLE, and its code; empty for none, as from a released daemon. */
+    record Refusal(String text, String code) {}
+
+    /** Refuses the next publishing call before it begins. */
+    void refuseOnce(Refusal refusal) {
+        nextRefusal.set(refusal);
     }
 
     int refusals() {
@@ -87,8 +90,12 @@ final class ScriptedDaemon implements AutoCloseable {
 
     private void serve(HttpServerRequest call) {
         call.response().putHeader("content-type", "application/grpc");
-        if (call.path().contains("/Publish") && lacksKeys.getAndSet(false)) {
-            end(call.response(), GrpcStatus.UNAVAILABLE.code, "this node has " + StatusTexts.NO_KEY);
+        Refusal refusal = call.path().contains("/Publish") ? nextRefusal.getAndSet(null) : null;
+        if (refusal != null) {
+            if (!refusal.code().isEmpty()) {
+                call.response().putTrailer(RefusalCode.TRAILER, refusal.code());
+            }
+            end(call.response(), GrpcStatus.UNAVAILABLE.code, refusal.text());
             return;
         }
         RecordParser frames = RecordParser.newFixed(PREFIX_BYTES, call);

@@ -11,6 +11,7 @@ import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import io.nexusd.transport.grpc.StatusTexts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -171,13 +172,21 @@ class SingleDaemonIT {
     }
 
     @Test
-    void shouldPublishOnceTheDaemonHasTheKeysOfItsProvider() {
+    void shouldSendAgainWhatADaemonHasNotBegun() {
+        List<ScriptedDaemon.Refusal> refusals = List.of(
+                new ScriptedDaemon.Refusal("this node has " + StatusTexts.NO_KEY, ""),
+                new ScriptedDaemon.Refusal(StatusTexts.NO_RULES + " from a server", ""),
+                new ScriptedDaemon.Refusal("any text, even jobs.min-copies", "not-ready"),
+                new ScriptedDaemon.Refusal("any text", "of-a-later-release"));
         try (ScriptedDaemon scripted = new ScriptedDaemon()) {
             for (Application application : applications) {
                 for (String how : List.of("job", "job awaits=1")) {
-                    scripted.lackKeysOnce();
-                    assertThat(outcomeOf(application, how + " topic=copied at=" + scripted.address()))
-                            .endsWith("copies 2");
+                    for (ScriptedDaemon.Refusal refusal : refusals) {
+                        scripted.refuseOnce(refusal);
+                        assertThat(outcomeOf(application, how + " topic=copied at=" + scripted.address()))
+                                .as("%s", refusal)
+                                .endsWith("copies 2");
+                    }
                 }
             }
         }

@@ -75,8 +75,10 @@ final class SubscriptionRules {
         if (resume.position()
                 .filter(position -> position.cluster() != clusterId.hashCode())
                 .isPresent()) {
-            throw invalid("position was not made in the cluster '" + clusterId
-                    + "' of this node; connect to its own cluster, or resume without it");
+            throw new SessionException(
+                    Reason.INVALID_POSITION,
+                    "position was not made in the cluster '" + clusterId
+                            + "' of this node; connect to its own cluster, or resume without it");
         }
     }
 
