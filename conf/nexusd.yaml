@@ -63,6 +63,10 @@ mesh:
     # Value: a list of DNS names such as *.mesh.example and URIs such as spiffe://example/node/*. Not set: any certificate of
     # tls.ca.
     peers:
+    # Further names that may join the mesh, as sidecars with only the rights that the access rules give to their name. Example:
+    # spiffe://example/ns/*/sa/*. A name that mesh.tls.peers has without a * remains that of a node.
+    # Value: a list of DNS names such as *.mesh.example and URIs such as spiffe://example/node/*. Not set: none.
+    sidecars:
   # Maximum size of the queues of all peers together; the largest ones are full first. At least 1.5 times
   # mesh.outbound-queue-bytes applies, and at most half of the memory limit.
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).

@@ -262,7 +262,10 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap"
           description: "Lower history.max-bytes, retained.max-bytes and the queue limits, or increase the heap."
       - alert: NexusdCertificateExpires
-        expr: (nexusd_tls_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 86400
+        # A week before the end, unless a sixth of the lifetime is left.
+        expr: >-
+          (nexusd_tls_certificate_expiry_timestamp_seconds > 0) - time() < 7 * 86400
+          unless nexusd_tls_certificate_expiry_timestamp_seconds - time() > nexusd_tls_certificate_lifetime_seconds / 6
         labels:
           severity: warning
         annotations:

@@ -13,6 +13,7 @@ import io.nexusd.proto.jobs.WorkerTerms;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The subscriptions of applications, the messages that a resumed one has missed, and the interest of this node and its peers. */
 public final class Interests {
@@ -53,6 +54,10 @@ public final class Interests {
     /** Requests the revision of the interest of this node, which may not be announced yet. */
     @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Query<Void, InterestRevision> INTEREST_REVISION = new Query<>("interests.revision");
+
+    /** Requests the restricted sidecars that may publish on no topic of a subscription, which therefore need not wait for them. */
+    @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
+    public static final Query<Membership.AwaitInterest, Barred> BARRED = new Query<>("interests.barred");
 
     /** The router has applied an interest for which a peer waits. Dialer confirms it over a link that is up, gossip by rumour. */
     @Flow(
@@ -227,4 +232,11 @@ public final class Interests {
 
     /** Whether the subscription with this handle may resume from the history. */
     public record HistoryUse(long handle, boolean isNeeded) {}
+
+    /** The members from which a subscription can get no message. */
+    public record Barred(Set<NodeId> members) {
+        public Barred {
+            members = Set.copyOf(members);
+        }
+    }
 }

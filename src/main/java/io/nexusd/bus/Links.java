@@ -1,6 +1,7 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
+import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.MESH_DIALER;
 import static io.nexusd.bus.Component.MESH_DISCOVERY;
 import static io.nexusd.bus.Component.MESH_GOSSIP;
@@ -52,6 +53,12 @@ public final class Links {
     /** What the configuration says about other nodes. Sent before the first round of dials ends, and at each change. */
     @Flow(from = MESH_DIALER, to = CORE_ROUTING)
     public static final Address<Prospect> PROSPECT = new Address<>("links.prospect");
+
+    /** This node is cut off from its mesh, for another reason than before, or no longer. */
+    @Flow(
+            from = MESH_DIALER,
+            to = {CORE_ROUTING, FRONTEND_ADMIN})
+    public static final Address<Isolation> ISOLATION = new Address<>("links.isolation");
 
     /** The host of an endpoint has answered that nothing listens there. */
     @Flow(from = MESH_DIALER, to = CORE_ROUTING)
@@ -306,5 +313,26 @@ public final class Links {
         POSSIBLE,
         /** Its list or DNS names other nodes, or DNS has not answered. */
         NAMED
+    }
+
+    /** Why a node is cut off from its mesh, as a sentence for operators and applications. */
+    public record Isolation(Kind kind, String reason) {
+        public static final Isolation NONE = new Isolation(Kind.NONE, "");
+
+        /** The degrees of isolation. */
+        public enum Kind {
+            NONE,
+            /** A sidecar has no server. It still exchanges messages with other sidecars. */
+            NO_SERVER,
+            /** A sidecar has no member, and a configured peer refuses its link. */
+            REFUSED,
+            /** No node can accept the certificate of this one. */
+            INVALID_CERTIFICATE
+        }
+
+        /** Whether waiting does not help, so that a confirmed message would reach no other node. */
+        public boolean isShutOut() {
+            return kind == Kind.REFUSED || kind == Kind.INVALID_CERTIFICATE;
+        }
     }
 }

@@ -110,8 +110,12 @@ public final class Membership {
     /** The revision of the interest of a member that this node holds. */
     public record InterestAwaited(NodeId id, long revision) {}
 
-    /** The longest time to wait, in milliseconds. */
-    public record AwaitInterest(int withinMs) {}
+    /** The longest time to wait, in milliseconds, and the filters of the subscription. */
+    public record AwaitInterest(int withinMs, List<String> filters) {
+        public AwaitInterest {
+            filters = List.copyOf(filters);
+        }
+    }
 
     /**
      * The members that know a subscription of this node.

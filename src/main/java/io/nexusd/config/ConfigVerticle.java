@@ -15,6 +15,7 @@ import io.nexusd.config.schema.SafeValue;
 import io.nexusd.config.security.CertificateExpiry;
 import io.nexusd.config.security.Providers;
 import io.nexusd.config.security.Revocations;
+import io.nexusd.config.security.SecurityLoader;
 import io.nexusd.config.source.ConfigStores;
 import io.nexusd.config.source.Problem;
 import io.nexusd.config.source.Snapshot;
@@ -54,7 +55,6 @@ public final class ConfigVerticle extends VerticleBase {
     /** A file of credentials that is missing for this time is deleted, and not just being replaced. */
     private static final long MISSING_MS = 5000;
 
-    private static final long HOUR_MS = 3_600_000;
     private static final long MINUTE_MS = 60_000;
 
     private final Bus bus;
@@ -139,8 +139,10 @@ public final class ConfigVerticle extends VerticleBase {
                 this::onChange);
         publishHash();
         checkSecurity();
-        vertx.setPeriodic(HOUR_MS, timer -> checkSecurity());
-        vertx.setPeriodic(MINUTE_MS, timer -> retry());
+        vertx.setPeriodic(MINUTE_MS, timer -> {
+            expiry.check(current.security(), Instant.now());
+            retry();
+        });
         return Future.succeededFuture();
     }
 
@@ -151,6 +153,12 @@ public final class ConfigVerticle extends VerticleBase {
                     LOG.info(
                             "access rules of the servers applied rules={}",
                             rules.map(AccessRules::size).map(String::valueOf).orElse("none"));
+                    if (policy.isCredentialRequired()
+                            && !SecurityLoader.hasCredentials(current.settings(), security.tls())) {
+                        LOG.warn(
+                                "the servers require credentials (auth.required) and this sidecar accepts none, so it refuses its"
+                                        + " application; give it a sidecar certificate, or set auth.tokens");
+                    }
                     countRules();
                     publishChange(current.settings());
                 })

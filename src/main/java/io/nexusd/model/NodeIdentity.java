@@ -122,7 +122,12 @@ public record NodeIdentity(
 
     /** Whether it has a sidecar certificate, so that it is trusted no more than its application. */
     public boolean isRestricted() {
-        return SidecarNames.isOfSidecar(certificateName);
+        return SidecarNames.isRestricted(certificateName);
+    }
+
+    /** The name in its certificate, as access rules spell it. */
+    public String principal() {
+        return SidecarNames.principal(certificateName);
     }
 
     /** Whether it states that it is a server. A node up to release 0.4 may be either. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The effective configuration as a tree of values, one record per section. Key `a.b-c` is `a().bC()`. */
 public record Settings(
@@ -92,10 +93,19 @@ public record Settings(
      * Section {@code mesh.tls}.
      *
      * @param peers patterns of the names of nodes; empty for any certificate of {@code tls.ca}
+     * @param sidecars patterns of further names, whose holders are restricted sidecars
      */
-    public record MeshTls(TlsMode mode, List<String> peers) {
+    public record MeshTls(TlsMode mode, List<String> peers, List<String> sidecars) {
         public MeshTls {
             peers = List.copyOf(peers);
+            sidecars = List.copyOf(sidecars);
+        }
+
+        /** The patterns of all names that may join the mesh; empty for any. */
+        public List<String> admitted() {
+            return peers.isEmpty()
+                    ? peers
+                    : Stream.concat(peers.stream(), sidecars.stream()).toList();
         }
     }
 

@@ -63,14 +63,23 @@ record AccessRule(
         if (topics.stream().noneMatch(filter -> filter.contains(PRINCIPAL))) {
             return this;
         }
-        boolean isLevel = !principal.isEmpty()
-                && principal.chars().noneMatch(c -> "/+#$".indexOf(c) >= 0 || Character.isISOControl(c));
+        boolean isLevel = isLevel(principal);
         List<String> own = topics.stream()
                 .flatMap(filter -> isLevel || !filter.contains(PRINCIPAL)
                         ? Stream.of(filter.replace(PRINCIPAL, principal))
                         : withoutLevel(filter, principal))
                 .toList();
         return new AccessRule(place, callers, allowing, actions, own, groups);
+    }
+
+    /** Whether it allows a topic with {@value #PRINCIPAL} that this principal cannot fill. */
+    boolean allowsInVain(String principal) {
+        return allowing && !isLevel(principal) && topics.stream().anyMatch(filter -> filter.contains(PRINCIPAL));
+    }
+
+    private static boolean isLevel(String principal) {
+        return !principal.isEmpty()
+                && principal.chars().noneMatch(c -> "/+#$".indexOf(c) >= 0 || Character.isISOControl(c));
     }
 
     private Stream<String> withoutLevel(String filter, String principal) {

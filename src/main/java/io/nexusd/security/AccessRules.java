@@ -82,6 +82,15 @@ public final class AccessRules {
                 limit == null ? null : limit.of(caller));
     }
 
+    /** The places of the rules whose topics with {@code {principal}} allow this caller nothing. */
+    List<String> allowingInVain(Caller caller) {
+        Set<String> callerRoles = rolesOf(caller);
+        return rules.stream()
+                .filter(rule -> rule.appliesTo(caller, callerRoles) && rule.allowsInVain(caller.principal()))
+                .map(AccessRule::place)
+                .toList();
+    }
+
     /** Returns a limit of a caller; empty if it has none. */
     public Optional<Quota.Limit> limitOf(Caller caller, Quota quota) {
         Optional<Quota.Limit> own =

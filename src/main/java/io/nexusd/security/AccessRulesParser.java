@@ -98,6 +98,11 @@ final class AccessRulesParser {
         List<AccessRule> anonymous =
                 rules.stream().filter(rule -> rule.appliesTo(nobody, Set.of())).toList();
         for (int i = 0; i < rules.size(); i++) {
+            for (CallerPattern who : rules.get(i).callers()) {
+                for (CallerPattern caller : who.isRole() ? roles.getOrDefault(who.role(), List.of()) : List.of(who)) {
+                    warn(nodes.get(i), caller.text(), RuleWarnings.ofCallerIn(rules.get(i), caller.text()));
+                }
+            }
             if (RuleWarnings.sparesAnonymous(rules.get(i), anonymous)) {
                 warn(
                         nodes.get(i),

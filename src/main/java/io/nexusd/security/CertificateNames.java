@@ -70,6 +70,14 @@ public final class CertificateNames {
                         : matches(pattern, ".", alternativeNames(certificate, DNS), true));
     }
 
+    /** Whether a URI or a DNS name matches one of the patterns. */
+    static boolean matches(String name, Collection<String> patterns) {
+        boolean isUri = name.contains("://");
+        return patterns.stream()
+                .filter(pattern -> pattern.contains("://") == isUri)
+                .anyMatch(pattern -> matches(pattern, isUri ? "/" : ".", List.of(name), !isUri));
+    }
+
     /** Returns the SHA-256 of a certificate, in lower-case hexadecimal digits. */
     public static String fingerprint(X509Certificate certificate) {
         try {

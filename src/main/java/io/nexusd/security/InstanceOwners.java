@@ -4,6 +4,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
+import io.nexusd.model.SidecarNames;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
@@ -33,13 +34,14 @@ public final class InstanceOwners {
     }
 
     /** As {@link #claim(NodeId, Optional)}, and also holds a sidecar to the identity that its certificate allows. */
-    public Optional<String> admit(NodeIdentity stated, Optional<X509Certificate> certificate) {
-        return SidecarCertificates.problemWith(stated, certificate).or(() -> claim(stated.id(), certificate));
+    public Optional<String> admit(
+            NodeIdentity stated, Optional<X509Certificate> certificate, DeclaredSidecars sidecars) {
+        return SidecarCertificates.problemWith(stated, certificate, sidecars).or(() -> claim(stated.id(), certificate));
     }
 
     /** Records the owner that a new member states, unless its id has one. In a sparse mesh, its first link may come much later. */
     public void onMember(NodeIdentity member) {
-        String name = member.certificateName();
+        String name = member.principal();
         if (!name.isEmpty()
                 && name.length() <= MAX_STATED_LENGTH
                 && name.chars().noneMatch(Character::isISOControl)) {
@@ -51,7 +53,9 @@ public final class InstanceOwners {
     public static String ownName(TlsSettings tls) {
         return tls.node()
                 .filter(any -> tls.mesh() != Settings.TlsMode.OFF)
-                .map(identity -> nameOf(identity.certificate()))
+                .map(identity -> SidecarCertificates.ownPrincipal(tls)
+                        .map(SidecarNames::stated)
+                        .orElseGet(() -> nameOf(identity.certificate())))
                 .filter(name -> name.length() <= MAX_STATED_LENGTH)
                 .orElse("");
     }

@@ -1,5 +1,6 @@
 package io.nexusd.security;
 
+import io.nexusd.model.SidecarNames;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
@@ -57,12 +58,29 @@ final class RuleWarnings {
             return Optional.of(
                     "is a group of Kubernetes, which tokens do not state; write system:serviceaccount:NAMESPACE:*");
         }
+        if (text.startsWith("spiffe://nexusd.local/") && text.split("/").length < 6) {
+            return Optional.of(
+                    "matches no certificate of nexusd certs, whose names have three parts, such as spiffe://nexusd.local/*/sidecar/shop");
+        }
         if (text.startsWith("CN=") || text.startsWith("/CN=")) {
             return Optional.of("does not match a certificate; write its common name alone");
         }
         return !isQuoted && text.contains(" ")
                 ? Optional.of("is one name; separate several by commas, or put this one in quotes")
                 : ofName(text);
+    }
+
+    /** The warning about one caller of a rule, which is named in the rule itself or in one of its roles. */
+    static Optional<String> ofCallerIn(AccessRule rule, String caller) {
+        if (caller.contains("/") && rule.allowsInVain(caller)) {
+            return Optional.of(
+                    "has a '/', so topics with {principal} allow it nothing; write its topic, such as replies/shop/#");
+        }
+        boolean administers =
+                rule.actions().contains(Action.ADMIN) || rule.actions().contains(Action.WATCH);
+        return rule.allowing() && administers && SidecarNames.isOfSidecar(caller)
+                ? Optional.of("is a sidecar, which can neither administer nor watch; call a server with a token")
+                : Optional.empty();
     }
 
     static Optional<String> ofName(String text) {

@@ -20,16 +20,16 @@ public final class SidecarCertificates {
     private SidecarCertificates() {}
 
     /** The principal of a sidecar certificate; empty for any other certificate. */
-    public static Optional<String> principal(X509Certificate certificate) {
+    public static Optional<String> principal(X509Certificate certificate, DeclaredSidecars sidecars) {
         return Stream.concat(
                         CertificateNames.principal(certificate).stream(), CertificateNames.all(certificate).stream())
-                .filter(SidecarNames::isOfSidecar)
+                .filter(sidecars::includes)
                 .findFirst();
     }
 
     /** The principal of this node; empty unless it has a sidecar certificate. */
     public static Optional<String> ownPrincipal(TlsSettings tls) {
-        return tls.node().flatMap(own -> principal(own.certificate()));
+        return tls.node().flatMap(own -> principal(own.certificate(), tls.sidecars()));
     }
 
     public static NodeId newId(String principal) {
@@ -43,19 +43,23 @@ public final class SidecarCertificates {
     }
 
     /** Returns the reason why the holder of a certificate may not state an identity; empty if it may. */
-    public static Optional<String> problemWith(NodeIdentity stated, Optional<X509Certificate> certificate) {
+    public static Optional<String> problemWith(
+            NodeIdentity stated, Optional<X509Certificate> certificate, DeclaredSidecars sidecars) {
+        // A sidecar may declare its name before the other nodes do.
         return certificate
-                .flatMap(SidecarCertificates::principal)
+                .flatMap(proven -> principal(proven, sidecars)
+                        .or(() -> CertificateNames.principal(proven).filter(name -> stated.isRestricted())))
                 .filter(principal -> !fits(stated, principal))
                 .map(principal -> "'" + principal
                         + "' is the certificate of a sidecar, but its node states another role, name or instance id;"
-                        + " start that node with this certificate and node.role: sidecar");
+                        + " start that node with this certificate and node.role: sidecar"
+                        + (SidecarNames.isOfSidecar(principal) ? "" : ", and with its name in mesh.tls.sidecars"));
     }
 
     /** Whether an identity is one that a sidecar with this principal may state. */
     public static boolean fits(NodeIdentity stated, String principal) {
         return stated.isSidecar()
-                && stated.certificateName().equals(principal)
+                && stated.certificateName().equals(SidecarNames.stated(principal))
                 && stated.has(Capability.REPLAY)
                 && stated.has(Capability.GOSSIP)
                 && stated.has(Capability.JOBS)

@@ -3,6 +3,7 @@ package io.nexusd.security;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -32,6 +33,13 @@ public final class SidecarRights {
     /** It names no single certificate, so that a renewal ends no call. */
     static Caller callerOf(String principal) {
         return new Caller(principal, Caller.Proof.CERTIFICATE, "", true);
+    }
+
+    /** The places of the rules that seem to allow a sidecar topics of its own name, and do not. */
+    public static List<String> rulesWithoutEffect(String principal, Access access) {
+        return access.meshRules()
+                .map(rules -> rules.allowingInVain(callerOf(principal)))
+                .orElse(List.of());
     }
 
     public String principal() {
@@ -88,8 +96,22 @@ public final class SidecarRights {
         return mayRead(topic) || (isCleared && mayRetain(topic));
     }
 
+    /** Whether it may publish on any topic of a valid filter or shared filter. In doubt, it may. */
+    public boolean mayPublishWithin(String interest) {
+        String filter = SharedFilter.filterOf(interest);
+        return rights.isEmpty()
+                || filter.startsWith("$")
+                || rights.get().topics(Action.PUBLISH).stream()
+                        .anyMatch(pattern -> FilterRelations.overlap(pattern, filter));
+    }
+
     /** Whether it may have published a message with a valid topic. */
     public boolean admitsPublishing(Envelope message) {
+        return denialOfPublishing(message).isEmpty();
+    }
+
+    /** Returns the reason why it may not have published a message with a valid topic, and audits that; empty if it may. */
+    public Optional<String> denialOfPublishing(Envelope message) {
         String topic = message.topic();
         int slot = topic.hashCode() & (CACHED_TOPICS - 1);
         if (message.retain() || !topic.equals(publishable[slot])) {
@@ -97,15 +119,18 @@ public final class SidecarRights {
                     ? Optional.of(SidecarAccess.NO_RULES)
                     : rights.flatMap(its -> Access.publishing(caller, its, topic, message.retain()));
             if (refusal.isPresent()) {
-                return refuse(refusal.get());
+                return refusal.map(this::audited);
             }
             publishable[slot] = topic;
         }
-        return message.headers().isEmpty()
-                || rights.isEmpty()
-                || Access.requesting(caller, rights.get(), message.headers())
-                        .map(this::refuse)
-                        .orElse(true);
+        return message.headers().isEmpty() || rights.isEmpty()
+                ? Optional.empty()
+                : Access.requesting(caller, rights.get(), message.headers()).map(this::audited);
+    }
+
+    private String audited(Refusal refusal) {
+        refuse(refusal);
+        return refusal.text();
     }
 
     /** Audits something that no access rule can allow a sidecar, and returns false. */

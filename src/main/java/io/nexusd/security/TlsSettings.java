@@ -33,6 +33,7 @@ public record TlsSettings(
         Set<String> denied,
         List<String> peers,
         Set<List<String>> peerLimits,
+        DeclaredSidecars sidecars,
         TlsVersion minVersion,
         TlsEngine engine) {
     /** No TLS. */
@@ -47,6 +48,7 @@ public record TlsSettings(
             Set.of(),
             List.of(),
             Set.of(),
+            DeclaredSidecars.NONE,
             TlsVersion.TLS_1_2,
             TlsEngine.AUTO);
 
@@ -70,6 +72,7 @@ public record TlsSettings(
                 fingerprints,
                 peers,
                 peerLimits,
+                sidecars,
                 minVersion,
                 engine);
     }

@@ -216,6 +216,11 @@ public enum MeterId {
             Kind.GAUGE,
             "End of the validity of the certificate that expires first, in seconds since 1970, by use",
             "use"),
+    TLS_CERTIFICATE_LIFETIME(
+            "nexusd.tls.certificate.lifetime.seconds",
+            Kind.GAUGE,
+            "Whole time of validity of the certificate that expires first, by use",
+            "use"),
     MESH_CONFIG_DIFFERS(
             "nexusd.mesh.config.differs",
             Kind.GAUGE,

@@ -5,12 +5,21 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** The meters of TLS, authentication and access rules. Thread-safe. */
 public final class SecurityMeters {
+    /** A sidecar without a server dials several times within this time. */
+    private static final long RECENT_NS = 15_000_000_000L;
+
+    private static final int MAX_REASON_CHARS = 500;
+
+    private record RefusedNode(String text, long atNs) {}
+
     private final MeterRegistry registry;
+    private volatile Optional<RefusedNode> refusedNode = Optional.empty();
     private final Map<String, Counter> exceededByQuota = new ConcurrentHashMap<>();
 
     SecurityMeters(MeterRegistry registry) {
@@ -47,6 +56,20 @@ public final class SecurityMeters {
         MeterId.AUTHENTICATIONS
                 .counter(registry, lower(by), successful ? "success" : "failure")
                 .increment();
+    }
+
+    /** Notes a link that this node has refused. The refused node is no member, so only this one can report it. */
+    public void nodeRefused(String host, String reason) {
+        refusedNode = Optional.of(new RefusedNode(
+                host + ": " + SafeText.escaped(reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS))),
+                System.nanoTime()));
+    }
+
+    /** The host and the reason of the last refused link, if that was recent. */
+    public Optional<String> recentlyRefusedNode() {
+        return refusedNode
+                .filter(last -> System.nanoTime() - last.atNs() < RECENT_NS)
+                .map(RefusedNode::text);
     }
 
     /** Counts an action that the access rules denied. */

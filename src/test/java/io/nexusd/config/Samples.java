@@ -40,6 +40,7 @@ final class Samples {
             Map.entry("delivery.backpressure-policy", new String[] {"block", "drop-newest"}),
             Map.entry("delivery.slow-subscriber-share", new String[] {"30", "100"}),
             Map.entry("mesh.tls.mode", new String[] {"optional", "required"}),
+            Map.entry("mesh.tls.sidecars", new String[] {"spiffe://a/ns/*/sa/*", "*.c.example"}),
             Map.entry("mesh.tls.peers", new String[] {"*.a.example,spiffe://a/node/*", "*.b.example"}),
             Map.entry("app.http.enabled", new String[] {"false", "false"}),
             Map.entry("app.http.host-names", new String[] {"a.example,b.example", "c.example"}),

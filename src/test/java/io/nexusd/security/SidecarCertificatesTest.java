@@ -34,15 +34,16 @@ class SidecarCertificatesTest {
                 .findFirst();
         NodeId id = SidecarCertificates.newId(SHOP);
 
-        assertThat(new InstanceOwners().admit(stating(id, SHOP, Role.SIDECAR), certificate))
+        assertThat(new InstanceOwners().admit(stating(id, SHOP, Role.SIDECAR), certificate, DeclaredSidecars.NONE))
                 .isEmpty();
         assertThat(List.of(
                         stating(id, SHOP, Role.SERVER),
                         stating(id, "", Role.SIDECAR),
                         stating(NodeId.random(), SHOP, Role.SIDECAR),
                         stating(SidecarCertificates.newId(SHOP + "2"), SHOP, Role.SIDECAR)))
-                .allMatch(stated ->
-                        new InstanceOwners().admit(stated, certificate).isPresent());
+                .allMatch(stated -> new InstanceOwners()
+                        .admit(stated, certificate, DeclaredSidecars.NONE)
+                        .isPresent());
     }
 
     @ParameterizedTest

@@ -62,6 +62,14 @@ final class SecuredMesh {
         return certify(node, authority.node("n" + node, List.of(), ALWAYS));
     }
 
+    SimNode certifySidecar(int node, String team, Instant until) {
+        return certify(node, authority.sidecar(team, List.of(), new Validity(ALWAYS.notBefore(), until)));
+    }
+
+    SimNode certifyByAnotherAuthority(int node, String team) {
+        return certify(node, CertificateAuthority.create("default", ALWAYS).sidecar(team, List.of(), ALWAYS));
+    }
+
     SimNode certifySidecar(int node, String team) {
         return certify(node, authority.sidecar(team, List.of(), ALWAYS));
     }

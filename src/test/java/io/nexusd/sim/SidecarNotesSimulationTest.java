@@ -133,6 +133,8 @@ class SidecarNotesSimulationTest {
                 server.id(),
                 "PRINCIPAL",
                 PRINCIPAL,
+                "DENIAL",
+                "'" + PRINCIPAL + "' may not publish on 'payroll/a'; ask who keeps the ACL of this node",
                 "OWNER",
                 Sha256.hex(PRINCIPAL).substring(0, 32),
                 "OURS",

@@ -111,7 +111,7 @@ class SidecarRightsSimulationTest {
         shop.publish("payroll/news", "false");
         assertThatThrownBy(() ->
                         shop.publish(GrpcClient.message("payroll/news", "false").setRetain(true)))
-                .hasMessageContaining("no server has stored");
+                .hasMessageContaining("may no longer set or clear");
         sim.run(ofSeconds(15));
 
         assertThat(reader.payloads()).containsOnly("false");
@@ -322,8 +322,7 @@ class SidecarRightsSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"node.role=server", "node.placement=equal", "mesh.tls.mode=optional", "jobs.groups=g/payroll/#"})
+    @ValueSource(strings = {"node.role=server", "node.placement=equal", "mesh.tls.mode=off", "jobs.groups=g/payroll/#"})
     void shouldNotStartWithASettingThatContradictsTheCertificate(String setting, @TempDir Path directory) {
         String[] parts = setting.split("=", 2);
         SimNode sidecar = new SecuredMesh(directory, 1, "shop").sim.node(1).set(parts[0], parts[1]);

@@ -39,6 +39,15 @@ public final class SecurityKeys {
             .defaultIs("any certificate of tls.ca")
             .explained("Examples: *.mesh.example, spiffe://example/node/*.");
 
+    public static final Key<List<String>> MESH_TLS_SIDECARS = Key.of(
+                    "mesh.tls.sidecars",
+                    ValueTypes.certificateNames(),
+                    "config",
+                    "Further names that may join the mesh, as sidecars with only the rights that the access rules give to their name.")
+            .defaultIs("none")
+            .explained(
+                    "Example: spiffe://example/ns/*/sa/*. A name that mesh.tls.peers has without a * remains that of a node.");
+
     static final Key<Integer> APP_MAX_CONNECTIONS = Key.of(
                     "app.max-connections",
                     integer(1, MANY),

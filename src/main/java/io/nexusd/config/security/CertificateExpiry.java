@@ -19,24 +19,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The validity of the certificates in force. Shows it as metrics, and logs a warning 30, 7 and 1 days before the end, and hourly in the last
- * day. Lives on the event loop of its owner.
+ * The validity of the certificates in force. Shows it as metrics, and logs a warning in each of three stages before the end, and hourly in
+ * the last one. Lives on the event loop of its owner.
  */
 public final class CertificateExpiry {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
-    private static final List<Long> WARNING_DAYS = List.of(1L, 7L, 30L);
+
+    /** A stage begins when less than one of so many parts of the lifetime is left, and less than the longest time. */
+    private record Stage(int parts, Duration longest) {}
+
+    /** The last one first. Issuers renew a certificate when a third or a half of its lifetime is left, which is before all of them. */
+    private static final List<Stage> STAGES = List.of(
+            new Stage(24, Duration.ofDays(1)), new Stage(12, Duration.ofDays(7)), new Stage(4, Duration.ofDays(30)));
 
     private final MeterRegistry registry;
     /** By use, seconds since 1970; read by metrics scrapes on other threads. */
     private final Map<String, AtomicLong> endByUse = new ConcurrentHashMap<>();
-    /** By use, the certificate and the number of days of the last warning. */
+
+    private final Map<String, AtomicLong> lifetimeByUse = new ConcurrentHashMap<>();
+    /** By use, the certificate and the stage of the last warning. */
     private final Map<String, String> warned = new TreeMap<>();
 
     public CertificateExpiry(MeterRegistry registry) {
         this.registry = registry;
     }
 
-    /** Checks the certificates. To be called after each change and once an hour. */
+    /** Checks the certificates. To be called after each change and once a minute. */
     public void check(SecuritySettings security, Instant now) {
         Map<String, List<X509Certificate>> byUse = Map.of(
                 "own", certificates(security.tls().node()),
@@ -56,21 +64,19 @@ public final class CertificateExpiry {
 
     private void check(String use, X509Certificate first, Instant now) {
         Instant end = first.getNotAfter().toInstant();
-        endByUse.computeIfAbsent(use, name -> {
-                    AtomicLong seconds = new AtomicLong();
-                    MeterId.TLS_CERTIFICATE_EXPIRY.gauge(registry, seconds, name);
-                    return seconds;
-                })
-                .set(end.getEpochSecond());
+        Duration lifetime = Duration.between(first.getNotBefore().toInstant(), end);
+        gauge(endByUse, MeterId.TLS_CERTIFICATE_EXPIRY, use).set(end.getEpochSecond());
+        gauge(lifetimeByUse, MeterId.TLS_CERTIFICATE_LIFETIME, use).set(lifetime.toSeconds());
         Duration left = Duration.between(now, end);
-        Optional<Long> threshold = WARNING_DAYS.stream()
-                .filter(days -> left.compareTo(Duration.ofDays(days)) < 0)
+        Optional<Stage> stage = STAGES.stream()
+                .filter(one -> left.compareTo(one.longest()) < 0 && left.compareTo(lifetime.dividedBy(one.parts())) < 0)
                 .findFirst();
-        if (threshold.isEmpty()) {
+        if (stage.isEmpty()) {
             return;
         }
-        // In the last day, there is a warning every hour.
-        String warning = end + " " + (threshold.get() == 1 ? now.truncatedTo(ChronoUnit.HOURS) : threshold.get());
+        // In the last stage, there is a warning every hour.
+        String warning =
+                end + " " + (stage.get().equals(STAGES.get(0)) ? now.truncatedTo(ChronoUnit.HOURS) : stage.get());
         if (!warning.equals(warned.put(use, warning))) {
             LOG.warn(
                     "certificate {} use={} subject=\"{}\" end={}",
@@ -81,7 +87,18 @@ public final class CertificateExpiry {
         }
     }
 
+    private AtomicLong gauge(Map<String, AtomicLong> byUse, MeterId id, String use) {
+        return byUse.computeIfAbsent(use, name -> {
+            AtomicLong seconds = new AtomicLong();
+            id.gauge(registry, seconds, name);
+            return seconds;
+        });
+    }
+
     private static String shown(Duration left) {
+        if (left.toHours() == 0) {
+            return left.toMinutes() + " minutes";
+        }
         return left.toDays() > 0 ? left.toDays() + " days" : left.toHours() + " hours";
     }
 }

@@ -147,7 +147,7 @@ public record Revocations(
         Set<String> allDenied = new HashSet<>(before.denied());
         allDenied.addAll(denied);
         Set<List<String>> peerLimits = new HashSet<>(before.peerLimits());
-        List<String> peers = wanted.mesh().tls().peers();
+        List<String> peers = wanted.mesh().tls().admitted();
         if (!peers.isEmpty() && !peers.equals(before.peers())) {
             peerLimits.add(peers);
         }
@@ -162,6 +162,7 @@ public record Revocations(
                 allDenied,
                 before.peers(),
                 peerLimits,
+                before.sidecars(),
                 Collections.max(List.of(before.minVersion(), wanted.tls().minVersion())),
                 before.engine());
     }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Loads the files of certificates, keys, tokens and access rules, and checks them together with the keys that concern them. All problems are
@@ -94,19 +95,10 @@ public final class SecurityLoader {
             warnOfUnknownRoles(parsed.unlistedRoles(), tokens, settings);
             return parsed.rules();
         });
-        boolean isTlsOn = tls.app() != TlsMode.OFF || tls.admin() != TlsMode.OFF;
         if (settings.auth().required() && tokens.filter(TokenFile::isEmpty).isPresent()) {
             warning(SecurityKeys.AUTH_TOKENS, "has no token, so none is accepted; 'nexusd token new' makes one");
         }
-        boolean hasCredentials = isSet(SecurityKeys.AUTH_TOKENS)
-                || isSet(SecurityKeys.AUTH_PASSWORDS)
-                || isSet(SecurityKeys.JWT_KEYS)
-                || jwt.isPresent()
-                || !settings.auth().jwt().issuers().isEmpty()
-                || isSet(SecurityKeys.APP_TLS_CLIENT_CA) && isTlsOn
-                || isSet(SecurityKeys.APP_SOCKET)
-                || SidecarCertificates.ownPrincipal(tls).isPresent();
-        if (settings.auth().required() && !hasCredentials) {
+        if (settings.auth().required() && !hasCredentials(settings, tls)) {
             problem(
                     SecurityKeys.AUTH_REQUIRED,
                     "leaves no way to authenticate; set auth.tokens, auth.passwords, auth.jwt.keys, app.socket, or"
@@ -123,6 +115,22 @@ public final class SecurityLoader {
                 rules,
                 settings.admin().auth(),
                 settings.admin().remote());
+    }
+
+    /** Whether the settings give callers a way to authenticate. */
+    public static boolean hasCredentials(Settings settings, TlsSettings tls) {
+        Settings.Auth auth = settings.auth();
+        boolean isTlsOn = tls.app() != TlsMode.OFF || tls.admin() != TlsMode.OFF;
+        return Stream.of(
+                                auth.tokens(),
+                                auth.passwords(),
+                                auth.jwt().keys(),
+                                auth.jwt().issuer(),
+                                settings.app().socket())
+                        .anyMatch(value -> !value.isEmpty())
+                || !auth.jwt().issuers().isEmpty()
+                || (isTlsOn && !settings.app().tls().clientCa().isEmpty())
+                || SidecarCertificates.ownPrincipal(tls).isPresent();
     }
 
     private Optional<PasswordFile> passwords() {
@@ -184,7 +192,9 @@ public final class SecurityLoader {
 
     /** Warns if the applications are limited, but any program could connect as a node and see all their messages. */
     private void warnOfOpenMesh(Settings settings, TlsSettings tls) {
-        if ((settings.auth().required() || isSet(SecurityKeys.ACL_FILE)) && tls.mesh() != TlsMode.REQUIRED) {
+        boolean hasRules = isSet(SecurityKeys.ACL_FILE)
+                || SidecarCertificates.ownPrincipal(tls).isPresent();
+        if ((settings.auth().required() || hasRules) && tls.mesh() != TlsMode.REQUIRED) {
             warnings.add(entry(
                     SecurityKeys.MESH_TLS_MODE,
                     "lets every program that reaches the mesh port read and publish all messages, whatever auth.required"

@@ -24,8 +24,8 @@ final class SidecarKeys {
         if (settings.node().placement() != Settings.Placement.RANKED) {
             files.problem(Keys.NODE_PLACEMENT, "must be ranked" + REASON);
         }
-        if (tls.mesh() != Settings.TlsMode.REQUIRED) {
-            files.problem(SecurityKeys.MESH_TLS_MODE, "must be required" + REASON);
+        if (tls.mesh() == Settings.TlsMode.OFF) {
+            files.problem(SecurityKeys.MESH_TLS_MODE, "must be required or optional" + REASON);
         }
         if (!settings.jobs().groups().isEmpty()) {
             files.problem(JobKeys.GROUPS, "must be empty" + REASON + "; declare groups on the servers");

@@ -7,6 +7,7 @@ import io.nexusd.model.Settings.TlsMode;
 import io.nexusd.model.TlsEngine;
 import io.nexusd.security.CertificateChains;
 import io.nexusd.security.CertificateNames;
+import io.nexusd.security.DeclaredSidecars;
 import io.nexusd.security.Identity;
 import io.nexusd.security.KeyKinds;
 import io.nexusd.security.Pem;
@@ -70,8 +71,9 @@ final class TlsLoader {
                 nodes,
                 clients,
                 denied(),
-                settings.mesh().tls().peers(),
+                settings.mesh().tls().admitted(),
                 Set.of(),
+                DeclaredSidecars.of(settings.mesh().tls()),
                 settings.tls().minVersion(),
                 settings.tls().engine());
     }
@@ -91,7 +93,7 @@ final class TlsLoader {
                     SecurityKeys.TLS_CERT,
                     "is not signed by an authority of tls.ca, so nodes with the same tls.ca refuse it; append its intermediate authorities, or correct tls.ca");
         }
-        List<String> peers = settings.mesh().tls().peers();
+        List<String> peers = settings.mesh().tls().admitted();
         if (!peers.isEmpty() && !CertificateNames.matches(own.certificate(), peers)) {
             files.warning(
                     SecurityKeys.TLS_CERT,

@@ -221,9 +221,13 @@ public final class NoteExchange {
 
     private void receive(Notes.Encoded received) {
         try {
+            NodeId from = received.peer();
             NoteRules.parse(received.note())
-                    .flatMap(note -> gate.from(received.peer(), received.sidecar(), note))
-                    .ifPresent(note -> peers.receive(received.peer(), note, this::onNote));
+                    .ifPresent(note -> gate.from(from, received.sidecar(), note)
+                            .ifPresentOrElse(
+                                    allowed -> peers.receive(from, allowed, this::onNote),
+                                    () -> gate.answerToRefused(from, note)
+                                            .ifPresent(answer -> peers.send(from, answer))));
         } catch (NoteRules.Invalid e) {
             if (log.tryAcquire()) {
                 LOG.warn(

@@ -31,6 +31,7 @@ final class RetainedCommits {
         private final List<Change> versions = new ArrayList<>();
         private final Promise<Void> stored = Promise.promise();
         private final Set<NodeId> refusers = new HashSet<>(0);
+        private final Set<String> denied = new HashSet<>(0);
         private String refusal = "";
         /** Null while none is asked. */
         private NodeId keeper;
@@ -85,9 +86,18 @@ final class RetainedCommits {
         if (request == null || !from.equals(request.keeper)) {
             return;
         }
-        if (answer.getRefusal().isEmpty()) {
-            requests.remove(answer.getSerial()).stored.complete();
-        } else {
+        Set<String> denied = Set.copyOf(answer.getDeniedTopicsList());
+        if (request.versions.removeIf(change -> denied.contains(change.getTopic()))) {
+            request.denied.addAll(denied);
+            request.keeper = null;
+        }
+        if (answer.getRefusal().isEmpty() || request.versions.isEmpty()) {
+            requests.remove(answer.getSerial())
+                    .stored
+                    .complete(
+                            null,
+                            request.denied.isEmpty() ? null : new RetainedPublishes.DeniedException(request.denied));
+        } else if (request.keeper != null) {
             request.keeper = null;
             request.refusers.add(from);
             request.refusal =

@@ -4,6 +4,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The storage of retained publishes, as far as routing depends on it. */
 public interface RetainedPublishes {
@@ -27,6 +28,22 @@ public interface RetainedPublishes {
 
         NoServerException(String message) {
             super(message, null, false, false);
+        }
+    }
+
+    /** A server denies the messages of some topics, and has stored the others. */
+    final class DeniedException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final transient Set<String> topics;
+
+        DeniedException(Set<String> topics) {
+            super(null, null, false, false);
+            this.topics = Set.copyOf(topics);
+        }
+
+        public boolean denies(String topic) {
+            return topics.contains(topic);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.nexusd.core.routing;
 
+import io.nexusd.bus.Links.Isolation;
 import io.nexusd.bus.Routing.Assignment;
 import io.nexusd.bus.Routing.Delivery;
 import io.nexusd.bus.Routing.Incoming;
@@ -55,6 +56,9 @@ final class Dispatch {
     private final RetainedPublishes retained;
     private final Listener listener;
 
+    /** Why the other nodes refuse this one; empty unless they do. */
+    private Optional<String> shutOut = Optional.empty();
+
     Dispatch(
             RouteTable routes,
             History history,
@@ -72,6 +76,12 @@ final class Dispatch {
         this.listener = listener;
     }
 
+    void onIsolation(Isolation isolation) {
+        shutOut = isolation.isShutOut()
+                ? Optional.of("the message is not published: " + isolation.reason())
+                : Optional.empty();
+    }
+
     /**
      * Routes accepted publishes of this node to local subscriptions and to peers.
      *
@@ -79,6 +89,12 @@ final class Dispatch {
      */
     DispatchBatch publishes(List<Envelope> accepted, long nowNs, Spans.Maker spans) {
         DispatchBatch batch = new DispatchBatch(accepted.size());
+        if (shutOut.isPresent()) {
+            for (int i = 0; i < accepted.size(); i++) {
+                batch.refuse(new Refused(i, shutOut.get(), Refused.Cause.SHUT_OUT));
+            }
+            return batch;
+        }
         boolean refusesAll = backlogs.refusesAll();
         IntFunction<String> topics = i -> accepted.get(i).topic();
         for (int i = 0; i < accepted.size(); i++) {
@@ -98,7 +114,7 @@ final class Dispatch {
                 int index = i;
                 refusal = retained.refusal(envelope).map(reason -> new Refused(index, reason, Refused.Cause.NO_ROOM));
                 if (refusal.isEmpty()) {
-                    batch.addRetained(i);
+                    batch.addRetained(i, envelope.topic());
                 }
             }
             if (refusal.isPresent()) {

@@ -49,7 +49,7 @@ final class DispatchBatch implements JobBatch {
 
     private final List<OverflowCount> ofDispatch = new ArrayList<>(0);
     private final List<Routing.Refused> refused = new ArrayList<>(0);
-    private final List<Integer> retainedIndexes = new ArrayList<>(0);
+    private final Map<Integer, String> retainedTopicsByIndex = new LinkedHashMap<>(0);
     private final List<Routing.Missed> missed = new ArrayList<>(0);
     private final List<Routing.Repeat> repeats = new ArrayList<>(0);
     /** By index, the publishes whose jobs are decided later. Null while there is none. */
@@ -183,18 +183,26 @@ final class DispatchBatch implements JobBatch {
         jobIndexes.clear();
     }
 
-    void addRetained(int index) {
-        retainedIndexes.add(index);
+    void addRetained(int index, String topic) {
+        retainedTopicsByIndex.put(index, topic);
     }
 
     boolean hasRetained() {
-        return !retainedIndexes.isEmpty();
+        return !retainedTopicsByIndex.isEmpty();
     }
 
     /** Refuses the retained publishes, which are routed but not on disk. */
     Void failRetained(Throwable failure) {
+        if (failure instanceof RetainedPublishes.DeniedException denied) {
+            fail(
+                    retainedTopicsByIndex.keySet().stream()
+                            .filter(index -> denied.denies(retainedTopicsByIndex.get(index))),
+                    "this sidecar may no longer set or clear the retained message of this topic; ask who keeps the ACL of the servers",
+                    Routing.Refused.Cause.DENIED);
+            return null;
+        }
         fail(
-                retainedIndexes.stream(),
+                retainedTopicsByIndex.keySet().stream(),
                 failure.getMessage(),
                 failure instanceof RetainedPublishes.NoServerException
                         ? Routing.Refused.Cause.UNAVAILABLE

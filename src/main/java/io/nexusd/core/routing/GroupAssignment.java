@@ -101,6 +101,18 @@ public final class GroupAssignment {
         return next;
     }
 
+    /** The next node with members that meets a condition, if there is one. Advances the turn past it. */
+    Optional<NodeId> assignNode(String sharedFilter, Predicate<NodeId> condition) {
+        Holders holders = holdersBySharedFilter.get(sharedFilter);
+        for (int i = 0; holders != null && i < holders.nodes.size(); i++) {
+            Optional<NodeId> next = assignNode(sharedFilter).filter(condition);
+            if (next.isPresent()) {
+                return next;
+            }
+        }
+        return Optional.empty();
+    }
+
     /** The next member on this node, without advancing the turn. */
     Optional<Long> nextMember(String sharedFilter) {
         Holders holders = holdersBySharedFilter.get(sharedFilter);

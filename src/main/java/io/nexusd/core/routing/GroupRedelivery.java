@@ -13,6 +13,7 @@ import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Assigns messages of groups to another member when the assigned one is no longer available or has not processed them, on this node before
@@ -26,6 +27,7 @@ final class GroupRedelivery {
     private final RouteTable routes;
     private final History history;
     private final UnassignedMessages unassigned;
+    private final BiPredicate<NodeId, Envelope> accepts;
 
     /** The decisions for a list of messages. */
     static final class Decisions {
@@ -58,8 +60,16 @@ final class GroupRedelivery {
      *
      * @param limit the largest number of messages that wait for a member
      * @param byteLimit the largest number of their bytes
+     * @param accepts whether another node would accept a message from this one
      */
-    GroupRedelivery(NodeId self, RouteTable routes, History history, int limit, long byteLimit) {
+    GroupRedelivery(
+            NodeId self,
+            RouteTable routes,
+            History history,
+            int limit,
+            long byteLimit,
+            BiPredicate<NodeId, Envelope> accepts) {
+        this.accepts = accepts;
         unassigned = new UnassignedMessages(limit, byteLimit);
         this.self = self;
         this.routes = routes;
@@ -121,8 +131,9 @@ final class GroupRedelivery {
         }
         String sharedFilter = message.sharedFilter();
         Optional<Long> member = routes.groups().assignMemberExcept(sharedFilter, message.triedMember());
-        Optional<NodeId> node =
-                member.isPresent() ? Optional.empty() : routes.groups().assignNode(sharedFilter);
+        Optional<NodeId> node = member.isPresent()
+                ? Optional.empty()
+                : routes.groups().assignNode(sharedFilter, id -> accepts.test(id, message.envelope()));
         if (member.isEmpty() && node.isEmpty()) {
             member = routes.groups().assignMember(sharedFilter);
         }

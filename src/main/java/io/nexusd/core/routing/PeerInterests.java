@@ -17,6 +17,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.telemetry.Meters;
+import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -92,6 +93,9 @@ final class PeerInterests {
             routes.removePeer(down.id());
             memory.set(routes.peerInterestBytes());
         });
+        bus.answer(
+                Interests.BARRED,
+                wait -> Future.succeededFuture(new Interests.Barred(notes.gate().barredFrom(wait.filters()))));
         bus.on(Gossip.NEIGHBOURS, routes::setNeighbours);
         bus.on(Membership.PEER_INTEREST, changed -> {
             if (notes.gate().isRestricted(changed.id())) {

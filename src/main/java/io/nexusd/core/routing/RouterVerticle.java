@@ -4,6 +4,7 @@ import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Lifecycle;
+import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retirement;
@@ -190,7 +191,8 @@ public final class RouterVerticle extends VerticleBase {
                         routes,
                         history,
                         settings.delivery().subscriberQueueLimit(),
-                        waitingBytes(settings.delivery().subscriberQueueBytes())),
+                        waitingBytes(settings.delivery().subscriberQueueBytes()),
+                        sidecars::acceptsReturned),
                 bus,
                 forwarder,
                 confirmations);
@@ -241,6 +243,7 @@ public final class RouterVerticle extends VerticleBase {
         bus.answer(Routing.PUBLISH_CONFIRMED, publish -> gate.pass(() -> onPublishConfirmed(publish)));
         V1Messages v1 = new V1Messages(topic -> routes.responsibilities(topic, self));
         bus.answer(Routing.PEER_MESSAGES, messages -> onPeerMessages(v1.translate(messages)));
+        bus.on(Links.ISOLATION, dispatch::onIsolation);
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
         bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replay(replays, wanted)));
     }

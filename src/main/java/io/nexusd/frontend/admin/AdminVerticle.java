@@ -7,6 +7,7 @@ import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
+import io.nexusd.bus.Links;
 import io.nexusd.frontend.admin.console.ConsoleFrontend;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.OwnSummary;
@@ -111,6 +112,11 @@ public final class AdminVerticle extends VerticleBase {
         bus.on(Lifecycle.DRAINING, draining -> {
             readiness.draining();
             console.endStreams(StatusTexts.DRAINING);
+            publishReadiness();
+        });
+        bus.on(Links.ISOLATION, isolation -> {
+            readiness.isolated(isolation);
+            summary.isolated(isolation.reason());
             publishReadiness();
         });
         bus.on(Lifecycle.LEAVING, () -> hasLeft = true);

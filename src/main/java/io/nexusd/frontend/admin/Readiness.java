@@ -1,6 +1,7 @@
 package io.nexusd.frontend.admin;
 
 import io.nexusd.bus.Lifecycle.ListenerRole;
+import io.nexusd.bus.Links.Isolation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -14,6 +15,7 @@ final class Readiness {
     private boolean firstRoundDone;
     private boolean draining;
     private boolean awaitsRules;
+    private Isolation isolation = Isolation.NONE;
     private List<String> stuckLoops = List.of();
 
     void bound(ListenerRole listener) {
@@ -30,6 +32,10 @@ final class Readiness {
 
     void awaitsRules(boolean awaits) {
         awaitsRules = awaits;
+    }
+
+    void isolated(Isolation now) {
+        isolation = now;
     }
 
     void draining() {
@@ -56,6 +62,10 @@ final class Readiness {
         }
         if (awaitsRules) {
             reasons.add("no server has sent the access rules");
+        }
+        // A sidecar that its servers refuse stays ready, so that its application starts and reports the reason.
+        if (isolation.kind() == Isolation.Kind.INVALID_CERTIFICATE) {
+            reasons.add(isolation.reason());
         }
         if (draining) {
             reasons.add("draining");

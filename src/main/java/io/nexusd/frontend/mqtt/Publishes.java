@@ -274,10 +274,10 @@ final class Publishes {
 
     private void answer(Burst sent, Routing.Published published) {
         Map<Integer, String> originals = originals(published);
-        Map<Integer, String> full = new HashMap<>();
-        published.refused().forEach(one -> full.put(one.index(), one.reason()));
+        Map<Integer, Routing.Refused> full = new HashMap<>();
+        published.refused().forEach(one -> full.put(one.index(), one));
         for (Answer answer : sent.answers) {
-            String problem = full.remove(answer.index());
+            Routing.Refused problem = full.remove(answer.index());
             if (problem != null && answer.qos() == 2) {
                 session.unreleased().remove(answer.packetId());
                 unreleased = Math.max(0, unreleased - 1);
@@ -287,7 +287,7 @@ final class Publishes {
             }
             unacknowledged -= answer.qos() == 1 ? 1 : 0;
             if (problem != null) {
-                reply(answer, Reason.QUOTA_EXCEEDED, problem);
+                reply(answer, reasonOf(problem), problem.reason());
             } else if (originals.containsKey(answer.index())) {
                 connection.writer().duplicate(answer.type(), answer.packetId(), originals.get(answer.index()));
             } else {
@@ -312,8 +312,12 @@ final class Publishes {
                 && sent.messages.get(refused.index()).retain()) {
             session.warn("a message is not stored: " + refused.reason());
         } else {
-            connection.fail(Reason.QUOTA_EXCEEDED, refused.reason());
+            connection.fail(reasonOf(refused), refused.reason());
         }
+    }
+
+    private static Reason reasonOf(Routing.Refused refused) {
+        return refused.cause() == Routing.Refused.Cause.DENIED ? Reason.NOT_AUTHORIZED : Reason.QUOTA_EXCEEDED;
     }
 
     /** By the index of each duplicate, the id of the first publish. */

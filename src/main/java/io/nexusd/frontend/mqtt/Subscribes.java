@@ -52,9 +52,11 @@ final class Subscribes {
         List<Integer> codes = new ArrayList<>();
         List<Filter> retainedOf = new ArrayList<>();
         List<String> problems = new ArrayList<>();
+        List<String> added = new ArrayList<>();
         for (MqttTopicSubscription one : wanted) {
             try {
                 add(one, identifier, retainedOf);
+                added.add(one.topicFilter());
                 codes.add(one.qualityOfService().value());
             } catch (Violation refused) {
                 codes.add(refused.reason().code);
@@ -68,8 +70,8 @@ final class Subscribes {
         int packetId = packet.variableHeader().messageId();
         session.filters()
                 .apply(retainedOf)
-                .compose(applied ->
-                        node.bus().request(Membership.AWAIT_INTEREST, new Membership.AwaitInterest(AWAIT_INTEREST_MS)))
+                .compose(applied -> node.bus()
+                        .request(Membership.AWAIT_INTEREST, new Membership.AwaitInterest(AWAIT_INTEREST_MS, added)))
                 .onFailure(e -> connection.fail(Reason.BUSY, "the node is starting or stopping; connect again"))
                 .onSuccess(informed -> {
                     connection.awaitCommit();

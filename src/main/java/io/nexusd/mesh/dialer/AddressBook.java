@@ -78,8 +78,13 @@ final class AddressBook {
 
     /** Makes every waiting endpoint due, but no sooner than this time after its last attempt began. */
     void hurry(long spacingMs, long nowMonoMs) {
+        hurry(any -> true, spacingMs, nowMonoMs);
+    }
+
+    /** As above, for some of the endpoints. */
+    void hurry(Predicate<Candidate> which, long spacingMs, long nowMonoMs) {
         candidates.values().stream()
-                .filter(candidate -> !candidate.isSelf())
+                .filter(candidate -> !candidate.isSelf() && which.test(candidate))
                 .forEach(candidate ->
                         candidate.limitWait(Math.max(nowMonoMs, candidate.attemptStartedMonoMs() + spacingMs)));
     }

@@ -14,6 +14,7 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.RateLimitedLog;
+import io.nexusd.transport.tls.TlsFailures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
@@ -34,6 +35,9 @@ import org.slf4j.event.Level;
 final class DialScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(DialScheduler.class);
     private static final long NO_TIMER = -1;
+
+    /** The longest time between two dials of a sidecar without a server. A server that starts knows no sidecar, and dials none. */
+    static final int SERVER_SEARCH_MS = 2_000;
     /** The least time between two looks at endpoints that wait for their turn. */
     private static final long RATION_POLL_MS = 250;
 
@@ -52,6 +56,7 @@ final class DialScheduler {
     private final Channels channels;
     private final InitialDialRound initialRound;
     private final LinkPlan plan;
+    private final MeshContact contact;
     private final SeedRation ration = new SeedRation(new SplittableRandom());
     private final Consumer<Link> beforeUse;
     private final RateLimitedLog unverifiedLog;
@@ -75,8 +80,10 @@ final class DialScheduler {
             Channels channels,
             InitialDialRound initialRound,
             LinkPlan plan,
+            MeshContact contact,
             Consumer<Link> beforeUse) {
         this.plan = plan;
+        this.contact = contact;
         this.beforeUse = beforeUse;
         this.vertx = vertx;
         this.bus = bus;
@@ -144,6 +151,10 @@ final class DialScheduler {
             return;
         }
         long nowMonoMs = MonotonicClock.nowMs();
+        ration.setUrgent(contact.lacksServer());
+        if (contact.lacksServer()) {
+            book.hurry(Candidate::isConfigured, SERVER_SEARCH_MS, nowMonoMs);
+        }
         book.takeDue(this::isServed, (due, open) -> ration.choose(due, open, plan, nowMonoMs), nowMonoMs)
                 .forEach(this::dial);
         long leastMs = ration.isRationing() ? RATION_POLL_MS : 1;
@@ -246,6 +257,7 @@ final class DialScheduler {
     private void onReached(Candidate candidate, Optional<NodeId> expected, LocalHeartbeat sent, Link link) {
         NodeId id = link.peer().id();
         long nowMonoMs = MonotonicClock.nowMs();
+        contact.onReached(candidate.endpoint());
         expected.filter(node -> !node.equals(id)).ifPresent(node -> {
             book.reachedWrongNode(candidate, node, nowMonoMs);
             bus.publish(Links.WRONG_ADDRESS, new Links.WrongAddress(node, candidate.endpoint(), link.peer()));
@@ -299,6 +311,12 @@ final class DialScheduler {
 
     private void onFailed(Candidate candidate, Throwable e) {
         Settings.Peers peers = settings.get().peers();
+        if (candidate.isConfigured()) {
+            contact.onFailed(
+                    candidate.endpoint(),
+                    String.valueOf(e.getMessage()),
+                    e instanceof PeerConnector.OtherClusterException || TlsFailures.isRefusal(e));
+        }
         if (e instanceof PeerConnector.OtherClusterException) {
             if (book.refused(candidate, e.getMessage(), MonotonicClock.nowMs()) && mayLog(candidate)) {
                 LOG.warn("other cluster endpoint={}: {}", candidate.endpoint(), e.getMessage());
@@ -320,7 +338,9 @@ final class DialScheduler {
                 LOG.warn(
                         "dial failed {} times, will retry with waits of up to {} ms endpoint={} error={}",
                         peers.retryCount(),
-                        peers.retryMaxIntervalMs(),
+                        contact.lacksServer() && candidate.isConfigured()
+                                ? SERVER_SEARCH_MS
+                                : peers.retryMaxIntervalMs(),
                         candidate.endpoint(),
                         e.getMessage());
             case FORGOTTEN ->

@@ -26,6 +26,7 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
+import io.nexusd.security.InstanceOwners;
 import io.nexusd.security.SecuritySettings;
 import io.nexusd.security.SidecarRights;
 import io.nexusd.security.TlsSettings;
@@ -33,6 +34,7 @@ import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -71,6 +73,10 @@ public final class DialerVerticle extends VerticleBase {
     private final DepartingPeers<Link> departing = new DepartingPeers<>();
 
     private final LinkPlan plan = new LinkPlan();
+    private final MeshContact contact;
+    private final SidecarWarnings sidecarWarnings = new SidecarWarnings();
+    private Links.Isolation isolation = Links.Isolation.NONE;
+    private long searchedMonoMs = MonotonicClock.nowMs();
     private MemberLinks memberLinks;
     private Channels channels;
     private LinkSupervisor supervisor;
@@ -95,6 +101,10 @@ public final class DialerVerticle extends VerticleBase {
         this.settings = settings;
         this.self = self;
         this.meters = meters;
+        contact = new MeshContact(
+                settings.node().role() == Settings.Role.SIDECAR
+                        && settings.node().placement() == Settings.Placement.RANKED,
+                tls);
         Settings.Peers peers = settings.peers();
         this.book = new AddressBook(backoff(peers), peers.retryMaxIntervalMs());
         this.initialRound = new InitialDialRound(() -> {
@@ -124,6 +134,7 @@ public final class DialerVerticle extends VerticleBase {
                 channels,
                 initialRound,
                 plan,
+                contact,
                 link -> memberLinks.onLinked(link));
         memberLinks = new MemberLinks(vertx, bus, plan, channels, scheduler, () -> settings);
         channels.setDemand(memberLinks);
@@ -176,6 +187,7 @@ public final class DialerVerticle extends VerticleBase {
         bus.on(Interests.INTEREST_APPLIED, this::onInterestApplied);
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
             access = changed.security().access();
+            sidecarWarnings.onRules(access).forEach(LOG::warn);
             apply(changed.after(), changed.security().tls());
         });
         bus.on(Lifecycle.DRAINING, draining -> {
@@ -260,7 +272,7 @@ public final class DialerVerticle extends VerticleBase {
                         new AnswerRights(
                                 link.peer().id(),
                                 new SidecarRights(
-                                        link.peer().certificateName(),
+                                        link.peer().principal(),
                                         link.dialed().host(),
                                         access,
                                         (caller, refusal) -> {})),
@@ -340,6 +352,7 @@ public final class DialerVerticle extends VerticleBase {
         connector.apply(changed, changedTls);
         if (!changedTls.equals(tls)) {
             tls = changedTls;
+            contact.apply(tls);
             supervisor.applyTls();
         }
         if (!peers.equals(before.peers())) {
@@ -372,10 +385,38 @@ public final class DialerVerticle extends VerticleBase {
         supervisor.onLocalHeartbeat(local, memberLinks::mayRest);
         policyFeed.ifPresent(PolicyFeed::tick);
         memberLinks.tick();
+        checkContact();
         publishProspect();
         if (before == null) {
             scheduler.dialDue();
         }
+    }
+
+    private void checkContact() {
+        long nowMonoMs = MonotonicClock.nowMs();
+        if (contact.lacksServer() && !stopping && nowMonoMs - searchedMonoMs >= DialScheduler.SERVER_SEARCH_MS) {
+            searchedMonoMs = nowMonoMs;
+            contact.retain(book.configured());
+            if (!settings.peers().dns().isEmpty()) {
+                configured.refreshDns();
+            }
+            scheduler.dialDue();
+        }
+        publishIsolation();
+    }
+
+    private void publishIsolation() {
+        Links.Isolation now = contact.isolation(Instant.ofEpochMilli(System.currentTimeMillis()));
+        if (now.equals(isolation) || isDraining) {
+            return;
+        }
+        if (now.isShutOut() && now.kind() != isolation.kind()) {
+            LOG.warn("publishes are refused: {}", now.reason());
+        } else if (isolation.isShutOut() && !now.isShutOut()) {
+            LOG.info("publishes are accepted again");
+        }
+        isolation = now;
+        bus.publish(Links.ISOLATION, now);
     }
 
     private void onBeacon(BeaconReceived beacon) {
@@ -468,6 +509,11 @@ public final class DialerVerticle extends VerticleBase {
         NodeId id = peer.id();
         boolean isVouchedFor = plan.isVouchedFor(id);
         plan.onUp(peer);
+        if (settings.node().role() == Settings.Role.SERVER) {
+            sidecarWarnings.onMember(peer, InstanceOwners.ownName(tls), access).forEach(LOG::warn);
+        }
+        contact.onUp(peer);
+        publishIsolation();
         connector.owners().onMember(peer);
         if (plan.isSparse()) {
             enter(id);
@@ -489,6 +535,7 @@ public final class DialerVerticle extends VerticleBase {
     private void onPeerDown(PeerDown down) {
         NodeId id = down.id();
         supervisor.forget(id);
+        contact.onDown(id);
         boolean mayDrain = down.reason() == RemovalReason.LEFT || down.reason() == RemovalReason.DISMISSED;
         if (mayDrain && !stopping) {
             // The peer still accepts the messages in its queue. It gets no new ones.

@@ -10,6 +10,7 @@ import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.TlsMode;
+import io.nexusd.security.SidecarCertificates;
 import io.nexusd.security.TlsSettings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -109,8 +110,14 @@ final class LinkSupervisor {
     }
 
     private boolean closeIfRefused(Link link) {
-        Optional<String> refusal =
-                link.client().flatMap(client -> connector.connections().problemWith(client.opened()));
+        Optional<String> refusal = link.client()
+                .flatMap(client -> connector
+                        .connections()
+                        .problemWith(client.opened())
+                        .or(() -> SidecarCertificates.problemWith(
+                                link.peer(),
+                                client.certificate(),
+                                connector.connections().tls().sidecars())));
         refusal.ifPresent(problem -> {
             channels.unlink(link.peer().id());
             handler.onClosed(link.peer().id(), problem);

@@ -87,6 +87,11 @@ final class MeshConnections {
         return until != null && until > MonotonicClock.nowMs();
     }
 
+    /** The peer requires TLS by now. Returns whether the next connection to it uses TLS, unlike the last. */
+    boolean forgetPlain(Endpoint endpoint) {
+        return plainPeers.remove(endpoint) != null;
+    }
+
     Future<Opened> connect(Endpoint endpoint) {
         TlsMode mode = tls.mesh();
         if (mode == TlsMode.OFF || mode == TlsMode.OPTIONAL && isKnownPlain(endpoint)) {

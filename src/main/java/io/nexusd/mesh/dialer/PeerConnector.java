@@ -14,6 +14,7 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.connect.ConnectionActivity;
 import io.nexusd.transport.connect.SilenceLimit;
 import io.nexusd.transport.connect.SilenceWatch;
+import io.nexusd.transport.tls.TlsFailures;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLException;
 
 /**
  * Opens links: resolves an endpoint, connects, and exchanges identities. Each attempt is independent of earlier ones. Runs on dialer's event loop.
@@ -159,8 +161,16 @@ final class PeerConnector {
                         .map(link -> sameCluster(link, own))
                         .map(this::ofOwner)
                         .onFailure(e -> opened.connection().close())
-                        .recover(e ->
-                                Future.failedFuture(isRefusal(e) ? new OtherClusterException(e.getMessage()) : e)));
+                        .recover(e -> {
+                            if (!TlsFailures.isPlaintextRefused(e)) {
+                                return Future.failedFuture(
+                                        isRefusal(e) ? new OtherClusterException(e.getMessage()) : e);
+                            }
+                            return connections.forgetPlain(address)
+                                    ? reach(address, reached, own, expected)
+                                    : Future.failedFuture(new SSLException(
+                                            "that node requires TLS; set mesh.tls.mode and a certificate here"));
+                        }));
     }
 
     /** A peer of protocol version 1 gets no calls that it does not know. */
@@ -219,7 +229,8 @@ final class PeerConnector {
 
     private Link ofOwner(Link link) {
         link.client()
-                .flatMap(client -> owners.admit(link.peer(), client.certificate()))
+                .flatMap(client -> owners.admit(
+                        link.peer(), client.certificate(), connections.tls().sidecars()))
                 .ifPresent(problem -> {
                     throw new IllegalStateException(problem);
                 });

@@ -26,6 +26,7 @@ final class SeedRation {
     private long pausedUntilMs = Long.MIN_VALUE;
     private long nextProbeMs = Long.MIN_VALUE;
     private boolean isRationing;
+    private boolean isUrgent;
 
     SeedRation(RandomGenerator random) {
         this.random = random;
@@ -34,6 +35,11 @@ final class SeedRation {
     /** Whether the last choice was made among too many. */
     boolean isRationing() {
         return isRationing;
+    }
+
+    /** A sidecar without a server cannot leave the search to the other members of a sparse mesh, since it relays no news. */
+    void setUrgent(boolean urgent) {
+        isUrgent = urgent;
     }
 
     /** Another node of this cluster has answered. */
@@ -61,7 +67,8 @@ final class SeedRation {
                 seeds.add(candidate);
             }
         }
-        long count = Math.min(room, plan.isSparse() ? probes(seeds.size(), plan, nowMs) : attempts(open, nowMs));
+        long count = Math.min(
+                room, plan.isSparse() && !isUrgent ? probes(seeds.size(), plan, nowMs) : attempts(open, nowMs));
         for (; count > 0 && !seeds.isEmpty(); count--) {
             Candidate seed = leastTried(seeds);
             seeds.remove(seed);

@@ -5,6 +5,7 @@ import io.nexusd.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The newest revision of this node's interest that each member has confirmed. Decides which members know a subscription. Not
@@ -37,11 +38,18 @@ final class AppliedRevisions {
         byMember.replaceAll((member, known) -> 0L);
     }
 
-    /** The members, and those that have confirmed this revision or a later one. */
-    InformedMembers informed(long revision) {
-        long informed =
-                byMember.values().stream().filter(known -> known >= revision).count();
+    /** The members, and those that have confirmed this revision or a later one, or need not. */
+    InformedMembers informed(long revision, Set<NodeId> excused) {
+        long informed = byMember.entrySet().stream()
+                .filter(member -> member.getValue() >= revision || excused.contains(member.getKey()))
+                .count();
         return new InformedMembers(byMember.size(), (int) informed);
+    }
+
+    /** Whether every member has confirmed this revision or a later one, or need not. */
+    boolean isConfirmed(long revision, Set<NodeId> excused) {
+        return byMember.entrySet().stream()
+                .allMatch(member -> member.getValue() >= revision || excused.contains(member.getKey()));
     }
 
     /** The members that have not confirmed this revision. */

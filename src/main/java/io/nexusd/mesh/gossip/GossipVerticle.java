@@ -311,7 +311,7 @@ public final class GossipVerticle extends VerticleBase {
         }
         apply(node.onHeartbeat(received, MonotonicClock.nowMs(), System.currentTimeMillis()));
         onConfigStated(heartbeat.id(), received.configHash());
-        boolean isRestricted = SidecarNames.isOfSidecar(certificateName);
+        boolean isRestricted = SidecarNames.isRestricted(certificateName);
         boolean isOfRestricted = members.isRestricted(heartbeat.id());
         if (heartbeat.retainedHash() != retainedHash
                 && !(isRestricted && isOfRestricted)
@@ -457,7 +457,7 @@ public final class GossipVerticle extends VerticleBase {
 
     private void onPublished(MembershipEvent event) {
         if (event instanceof Joined joined) {
-            waits.onJoined(joined.peer().id());
+            waits.onJoined(joined.peer());
         } else if (event instanceof Removed removed) {
             ownHost.onRemoved(removed.peer().id());
             waits.onRemoved(removed.peer().id());

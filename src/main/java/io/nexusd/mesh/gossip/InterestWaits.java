@@ -6,12 +6,15 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.AwaitInterest;
 import io.nexusd.bus.Membership.InformedMembers;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -28,10 +31,14 @@ final class InterestWaits implements Confirmations.Waits {
     /** One subscription, with the first revision of the interest that contains it. */
     private static final class Wait {
         final long revision;
+        /** The members that may publish nothing for it. They count as informed. */
+        final Set<NodeId> barred;
+
         final Promise<InformedMembers> reply = Promise.promise();
         long timer;
 
-        Wait(long revision) {
+        Wait(long revision, Set<NodeId> barred) {
+            this.barred = barred;
             this.revision = revision;
         }
     }
@@ -41,6 +48,7 @@ final class InterestWaits implements Confirmations.Waits {
     private final Runnable publishHeartbeat;
     private final LongConsumer askByRumour;
     private final AppliedRevisions applied = new AppliedRevisions();
+    private final Set<NodeId> restricted = new HashSet<>();
     /** In the order of their revisions, because the revision of the interest only grows. */
     private final Deque<Wait> waits = new ArrayDeque<>();
     /** The revision in the heartbeats of this node. */
@@ -55,17 +63,20 @@ final class InterestWaits implements Confirmations.Waits {
 
     /** Completes when every member knows the subscriptions that the router has now, or the time has expired. */
     Future<InformedMembers> await(AwaitInterest request) {
-        return bus.request(Interests.INTEREST_REVISION)
-                .compose(interest -> await(interest.revision(), request.withinMs()));
+        Future<Set<NodeId>> barred = restricted.isEmpty()
+                ? Future.succeededFuture(Set.of())
+                : bus.request(Interests.BARRED, request).map(Interests.Barred::members);
+        return barred.compose(members -> bus.request(Interests.INTEREST_REVISION)
+                .compose(interest -> await(new Wait(interest.revision(), members), request.withinMs())));
     }
 
-    private Future<InformedMembers> await(long revision, int withinMs) {
-        if (applied.confirmedByAll() >= revision || waits.size() >= MAX_WAITS) {
-            return Future.succeededFuture(applied.informed(revision));
+    private Future<InformedMembers> await(Wait wait, int withinMs) {
+        long revision = wait.revision;
+        if (applied.isConfirmed(revision, wait.barred) || waits.size() >= MAX_WAITS) {
+            return Future.succeededFuture(applied.informed(revision, wait.barred));
         }
         // While others wait, the members are sending confirmations already.
         boolean isFirst = waits.isEmpty();
-        Wait wait = new Wait(revision);
         waits.add(wait);
         long sinceNs = System.nanoTime() - BEGIN_NS;
         wait.timer = vertx.setTimer(withinMs, timer -> {
@@ -102,12 +113,16 @@ final class InterestWaits implements Confirmations.Waits {
         }
     }
 
-    void onJoined(NodeId id) {
-        applied.joined(id);
+    void onJoined(NodeIdentity member) {
+        if (member.isRestricted()) {
+            restricted.add(member.id());
+        }
+        applied.joined(member.id());
         askAgain();
     }
 
     void onRemoved(NodeId id) {
+        restricted.remove(id);
         applied.removed(id);
         answerInformed();
     }
@@ -141,10 +156,19 @@ final class InterestWaits implements Confirmations.Waits {
             vertx.cancelTimer(wait.timer);
             answer(wait);
         }
+        if (!restricted.isEmpty()) {
+            for (Wait wait : List.copyOf(waits)) {
+                if (!wait.barred.isEmpty() && applied.isConfirmed(wait.revision, wait.barred)) {
+                    waits.remove(wait);
+                    vertx.cancelTimer(wait.timer);
+                    answer(wait);
+                }
+            }
+        }
     }
 
     private void answer(Wait wait) {
-        wait.reply.complete(applied.informed(wait.revision));
+        wait.reply.complete(applied.informed(wait.revision, wait.barred));
         if (waits.isEmpty()) {
             applied.forgetAll();
         }

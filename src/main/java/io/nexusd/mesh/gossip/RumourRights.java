@@ -15,7 +15,7 @@ final class RumourRights {
             case ALIVE ->
                 rumour.getAlive().getIdentity().getInstanceUuid().equals(id)
                         && SidecarCertificates.fits(
-                                MemberCodec.identity(rumour.getAlive().getIdentity()), sidecar.certificateName());
+                                MemberCodec.identity(rumour.getAlive().getIdentity()), sidecar.principal());
             case LEFT -> rumour.getLeft().getInstanceUuid().equals(id);
             case INTEREST_CHANGE -> rumour.getInterestChange().getInstanceUuid().equals(id);
             case INTEREST_OFFER -> rumour.getInterestOffer().getInstanceUuid().equals(id);

@@ -1,9 +1,9 @@
 package io.nexusd.mesh.link;
 
-import io.nexusd.model.SidecarNames;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
+import io.nexusd.security.DeclaredSidecars;
 import io.nexusd.security.SidecarRights;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.nexusd.transport.grpc.GrpcMethod.CallHandler;
@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The methods of the MeshService that a restricted sidecar may call. One without an entry is refused. */
-record CallRights(Supplier<Access> access, Audit audit) {
+record CallRights(Supplier<Access> access, Supplier<DeclaredSidecars> sidecars, Audit audit) {
     enum Rule {
         ALLOWED,
         /** The handler applies the rights of the caller. */
@@ -36,7 +36,7 @@ record CallRights(Supplier<Access> access, Audit audit) {
     /** The rights of a caller; empty unless it is a restricted sidecar. */
     Optional<SidecarRights> of(Caller caller) {
         return Optional.of(caller.principal())
-                .filter(SidecarNames::isOfSidecar)
+                .filter(name -> !caller.isAnonymous() && sidecars.get().includes(name))
                 .map(principal -> new SidecarRights(principal, caller.address(), access.get(), audit::refused));
     }
 

@@ -30,8 +30,10 @@ import io.nexusd.proto.mesh.LinkNote;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
+import io.nexusd.security.DeclaredSidecars;
 import io.nexusd.security.InstanceOwners;
 import io.nexusd.security.ServerPolicy;
+import io.nexusd.security.SidecarCertificates;
 import io.nexusd.security.SidecarRights;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.SafeText;
@@ -46,6 +48,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -77,6 +80,7 @@ final class InboundLink {
             InstanceOwners owners,
             Audit audit,
             Supplier<Access> access,
+            Supplier<DeclaredSidecars> sidecars,
             Supplier<LocalHeartbeat> localHeartbeat,
             LongSupplier maxEventBytes,
             Map<NodeId, InboundFlowControl> holding) {}
@@ -265,10 +269,15 @@ final class InboundLink {
     }
 
     private void verify(NodeIdentity stated) {
-        shared.owners().admit(stated, PeerCertificates.of(call.connection())).ifPresent(problem -> {
-            shared.audit().refusedNode(fromIp, problem);
-            throw new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, problem);
-        });
+        shared.owners()
+                .admit(
+                        stated,
+                        PeerCertificates.of(call.connection()),
+                        shared.sidecars().get())
+                .ifPresent(problem -> {
+                    shared.audit().refusedNode(fromIp, problem);
+                    throw new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, problem);
+                });
     }
 
     /** Applies the present access rules to a restricted peer, and sends them from a server to a sidecar. */
@@ -276,10 +285,17 @@ final class InboundLink {
         if (peer == null) {
             return;
         }
+        // Its name may have been declared to be that of a sidecar since the hello.
+        Optional<String> problem = SidecarCertificates.problemWith(
+                peer, PeerCertificates.of(call.connection()), shared.sidecars().get());
+        if (problem.isPresent()) {
+            end(GrpcStatus.FAILED_PRECONDITION, problem.get());
+            return;
+        }
         Access access = shared.access().get();
         if (peer.isRestricted()) {
             restricted = new MessageRights(
-                    peer.id(), new SidecarRights(peer.certificateName(), fromIp, access, shared.audit()::refused));
+                    peer.id(), new SidecarRights(peer.principal(), fromIp, access, shared.audit()::refused));
         }
         if (peer.isSidecar()
                 && peer.has(Capability.SIDECAR_RIGHTS)
@@ -368,7 +384,7 @@ final class InboundLink {
                     new Notes.Encoded(
                             peer.id(),
                             Bytes.wrap(note.getNote().toByteArray()),
-                            restricted == null ? "" : peer.certificateName()),
+                            restricted == null ? "" : peer.principal()),
                     routed -> onNoteRouted(sequence, bytes));
         }
         reportActivity();

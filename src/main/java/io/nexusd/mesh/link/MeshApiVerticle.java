@@ -25,6 +25,7 @@ import io.nexusd.proto.survey.SurveyWire;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Caller;
+import io.nexusd.security.DeclaredSidecars;
 import io.nexusd.security.InstanceOwners;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.grpc.CallDispatcher;
@@ -108,7 +109,7 @@ public final class MeshApiVerticle extends VerticleBase {
         this.settings = settings;
         this.v1Calls = new V1Calls(bus, meters, this::maxEventBytes);
         Audit audit = new Audit(meters.security());
-        this.rights = new CallRights(() -> this.access, audit);
+        this.rights = new CallRights(() -> this.access, this::sidecars, audit);
         this.queryCalls = new MeshQueryCalls(bus, rights);
         List<GrpcMethod> methods = methods();
         this.rpcs = new RpcMeters(
@@ -124,6 +125,7 @@ public final class MeshApiVerticle extends VerticleBase {
                 new InstanceOwners(),
                 audit,
                 () -> this.access,
+                this::sidecars,
                 () -> heartbeat,
                 this::maxEventBytes,
                 new HashMap<>());
@@ -240,6 +242,10 @@ public final class MeshApiVerticle extends VerticleBase {
         return isV2 || rights.of(caller).isPresent() ? own : own.compose(state -> v1Calls.adapt(state, request));
     }
 
+    private DeclaredSidecars sidecars() {
+        return DeclaredSidecars.of(settings.mesh().tls());
+    }
+
     private long maxEventBytes() {
         return EventSize.limit(settings.app().maxPayloadBytes());
     }
@@ -286,6 +292,9 @@ public final class MeshApiVerticle extends VerticleBase {
     /** Logs refused links, once for each source and reason, because nodes dial repeatedly. */
     private void logRefusal(GrpcStatus status, String text, String fromIp) {
         boolean refused = status == GrpcStatus.INVALID_ARGUMENT || status == GrpcStatus.FAILED_PRECONDITION;
+        if (status == GrpcStatus.FAILED_PRECONDITION) {
+            shared.meters().security().nodeRefused(fromIp, text);
+        }
         if (refused && loggedRefusals.size() < MAX_REFUSAL_LOGS && loggedRefusals.add(fromIp + text)) {
             LOG.warn("link refused from={} status={}: {}", fromIp, status.name(), text);
         }

@@ -29,6 +29,7 @@ import io.vertx.core.datagram.DatagramSocketOptions;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.TcpConfig;
 import io.vertx.core.spi.transport.Transport;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.EnumMap;
 import java.util.Map;
@@ -176,6 +177,16 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
     /** A listening socket is closed. */
     void closed(ConnectionAcceptor acceptor) {
         acceptors.remove(acceptor);
+    }
+
+    /** As {@link #closed(Channel, Closed, String)}, for a connection that the settings of TLS do not allow. */
+    void refused(Channel channel, ListenerRole role, Closed reason, String text) {
+        if (role == ListenerRole.MESH
+                && reason != Closed.UNFINISHED
+                && channel.remoteAddress() instanceof InetSocketAddress from) {
+            securityMeters().nodeRefused(from.getHostString(), text);
+        }
+        closed(channel, reason, text);
     }
 
     /** Counts a connection that this side closes, and logs it at a limited rate for each reason. */

@@ -52,8 +52,9 @@ final class TlsConnection extends ChannelInboundHandlerAdapter {
                         .of(acceptor.role())
                         .fallback()
                         .ifPresent(jdk -> jdk.onFailure(ctx.channel(), handshake.cause(), shared.handshakes()));
-                shared.closed(
+                shared.refused(
                         ctx.channel(),
+                        acceptor.role(),
                         TlsFailures.isAbandoned(handshake.cause()) ? Closed.UNFINISHED : Closed.UNTRUSTED,
                         "TLS handshake failed: " + SafeText.excerpt(TlsFailures.text(handshake.cause())));
             }

@@ -47,7 +47,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
             ctx.fireChannelRead(message);
             ctx.pipeline().remove(this);
         } else if (tls.mode() == TlsMode.REQUIRED && role != ListenerRole.ADMIN && role != ListenerRole.MQTT) {
-            shared.closed(ctx.channel(), Closed.PLAINTEXT, PlaintextRefusal.REASON);
+            shared.refused(ctx.channel(), role, Closed.PLAINTEXT, PlaintextRefusal.REASON);
             ctx.pipeline().addAfter(ctx.name(), null, new PlaintextRefusal());
             ctx.fireChannelRead(message);
             ctx.pipeline().remove(this);

@@ -110,7 +110,7 @@ final class PeerTrust extends X509ExtendedTrustManager implements ResumableX509E
 
     /** Names tell nodes from applications. Without patterns for them, the nearer authority does. */
     private void checkNode(List<X509Certificate> chain) throws CertificateException {
-        if (SidecarCertificates.principal(chain.get(0))
+        if (SidecarCertificates.principal(chain.get(0), settings.sidecars())
                 .filter(name -> !CertificateNames.principal(chain.get(0)).equals(Optional.of(name)))
                 .isPresent()) {
             throw new CertificateException("the name of a sidecar must be the only URI of its certificate");

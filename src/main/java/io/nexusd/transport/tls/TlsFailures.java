@@ -2,6 +2,7 @@ package io.nexusd.transport.tls;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import io.nexusd.security.Identity;
+import io.nexusd.transport.http2.PlaintextRefusal;
 import io.vertx.core.http.HttpClosedException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -20,6 +21,8 @@ public final class TlsFailures {
     private static final Pattern NO_COMMON_ALGORITHM =
             Pattern.compile("HANDSHAKE_FAILURE|ALERT_INTERNAL_ERROR|PEER_DID_NOT_RETURN_A_CERTIFICATE");
 
+    private static final Pattern REFUSAL = Pattern.compile("fatal alert|_ALERT_");
+
     private TlsFailures() {}
 
     /** Whether the server did not understand the TLS handshake: it answered in another protocol, closed the connection or was silent. */
@@ -36,6 +39,21 @@ public final class TlsFailures {
                     || text.contains("handshake timed out")
                     || (cause instanceof IOException && text.contains("reset"));
         });
+    }
+
+    /** Whether a call without TLS has failed because its server requires TLS. The HTTP client reports that only as text. */
+    public static boolean isPlaintextRefused(Throwable failure) {
+        return String.valueOf(failure.getMessage())
+                .contains("GOAWAY error code = " + PlaintextRefusal.INADEQUATE_SECURITY + ")");
+    }
+
+    /** Whether one side has refused the certificate of the other, or its lack of TLS. A call reports the alert of TLS 1.3 only as text. */
+    public static boolean isRefusal(Throwable failure) {
+        return !isAbandoned(failure)
+                && causes(failure)
+                        .anyMatch(cause -> cause instanceof SSLException
+                                || REFUSAL.matcher(String.valueOf(cause.getMessage()))
+                                        .find());
     }
 
     /** Whether OpenSSL has failed in a way that a key of the other side which it cannot verify would cause. */

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.certs.CertificateAuthority;
+import io.nexusd.certs.Validity;
 import io.nexusd.security.Access;
 import io.nexusd.security.BeaconKeys;
 import io.nexusd.security.Pem;
@@ -20,6 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class CertificateExpiryTest {
@@ -70,6 +73,28 @@ class CertificateExpiryTest {
                 .isEqualTo(end.getEpochSecond());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 24, 720, 2160})
+    void shouldBeSilentUntilTheIssuerHasMissedTheRenewal(int hours) throws CertificateException {
+        Instant start = Instant.parse("2030-01-01T00:00:00Z");
+        Duration lifetime = Duration.ofHours(hours);
+        SecuritySettings settings = trusting(Pem.certificates(
+                        CertificateAuthority.create("default", new Validity(start, start.plus(lifetime)))
+                                .certificatePem())
+                .get(0));
+
+        check(settings, start.plusSeconds(1));
+        check(settings, start.plus(lifetime.multipliedBy(7).dividedBy(10)));
+        assertThat(lines.list).isEmpty();
+        check(settings, start.plus(lifetime.multipliedBy(8).dividedBy(10)));
+
+        assertThat(lines.list).hasSize(1);
+        assertThat(registry.get("nexusd.tls.certificate.lifetime.seconds")
+                        .gauge()
+                        .value())
+                .isEqualTo(lifetime.toSeconds());
+    }
+
     private void check(SecuritySettings settings, Instant now) {
         expiry.check(settings, now);
     }
@@ -88,6 +113,7 @@ class CertificateExpiryTest {
                         off.denied(),
                         off.peers(),
                         off.peerLimits(),
+                        off.sidecars(),
                         off.minVersion(),
                         off.engine()),
                 Access.OPEN,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Membership.InformedMembers;
 import io.nexusd.model.NodeId;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AppliedRevisionsTest {
@@ -18,15 +19,15 @@ class AppliedRevisionsTest {
         applied.joined(B);
         applied.confirmed(A, 7);
         applied.confirmed(B, 5);
-        assertThat(applied.informed(5)).isEqualTo(new InformedMembers(2, 2));
-        assertThat(applied.informed(6)).isEqualTo(new InformedMembers(2, 1));
+        assertThat(applied.informed(5, Set.of())).isEqualTo(new InformedMembers(2, 2));
+        assertThat(applied.informed(6, Set.of())).isEqualTo(new InformedMembers(2, 1));
         assertThat(applied.confirmedByAll()).isEqualTo(5);
     }
 
     @Test
     void shouldHaveEverythingConfirmedWithoutMembers() {
         assertThat(applied.confirmedByAll()).isEqualTo(Long.MAX_VALUE);
-        assertThat(applied.informed(1)).isEqualTo(new InformedMembers(0, 0));
+        assertThat(applied.informed(1, Set.of())).isEqualTo(new InformedMembers(0, 0));
     }
 
     @Test
@@ -35,9 +36,9 @@ class AppliedRevisionsTest {
         applied.joined(B);
         applied.confirmed(A, 3);
         applied.removed(B);
-        assertThat(applied.informed(3)).isEqualTo(new InformedMembers(1, 1));
+        assertThat(applied.informed(3, Set.of())).isEqualTo(new InformedMembers(1, 1));
         applied.confirmed(B, 3);
-        assertThat(applied.informed(3)).as("a late confirmation").isEqualTo(new InformedMembers(1, 1));
+        assertThat(applied.informed(3, Set.of())).as("a late confirmation").isEqualTo(new InformedMembers(1, 1));
     }
 
     @Test

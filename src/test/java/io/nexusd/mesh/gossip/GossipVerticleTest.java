@@ -103,7 +103,7 @@ class GossipVerticleTest {
     }
 
     private Future<InformedMembers> awaitInterest(int withinMs) {
-        return bus.request(Membership.AWAIT_INTEREST, new Membership.AwaitInterest(withinMs));
+        return bus.request(Membership.AWAIT_INTEREST, new Membership.AwaitInterest(withinMs, List.of("a")));
     }
 
     private boolean isAsking() {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -159,7 +160,7 @@ class InterestConfirmationTest {
     private int check(String when) {
         int informed = 0;
         for (Map.Entry<String, Long> filter : interest.entrySet()) {
-            if (applied.informed(filter.getValue()).informed() == 1) {
+            if (applied.informed(filter.getValue(), Set.of()).informed() == 1) {
                 informed++;
                 assertThat(routes).as(when).contains(filter.getKey());
             }

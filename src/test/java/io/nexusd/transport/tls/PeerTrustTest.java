@@ -72,6 +72,7 @@ class PeerTrustTest {
                 denied,
                 off.peers(),
                 off.peerLimits(),
+                off.sidecars(),
                 off.minVersion(),
                 off.engine());
     }

@@ -11,6 +11,7 @@ import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.jobs.Submission;
+import io.nexusd.proto.jobs.Submissions;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Quota;
@@ -188,16 +189,19 @@ final class JobNotes {
                         yield true;
                     }
                     case SUBMISSIONS -> {
-                        allowed.getSubmissionsBuilder().getJobsBuilderList().forEach(one -> charge(sidecar, one));
                         List<JobCopy> jobs = JobCodec.decode(note.getKeys().getJobs(), 0);
-                        if (jobs.stream().allMatch(job -> maySubmitTo(sidecar, job))) {
+                        Submissions.Builder submissions = allowed.getSubmissionsBuilder();
+                        if (!jobs.stream().allMatch(job -> isOwn(sidecar, job))) {
+                            yield sidecar.rights().refuse("keys");
+                        }
+                        if (judge(sidecar, jobs, submissions)) {
                             keys.setJobs(note.getKeys().getJobs());
                         } else {
                             // The news of the group may be on its way. An answer without verdicts makes the sidecar try
                             // again.
-                            allowed.getSubmissionsBuilder().clearJobs();
+                            submissions.clearJobs();
                         }
-                        yield jobs.stream().allMatch(job -> admits(sidecar, job));
+                        yield true;
                     }
                     // Every node repeats the holders that it knows.
                     case KIND_NOT_SET -> false;
@@ -225,10 +229,26 @@ final class JobNotes {
         }
     }
 
-    private static boolean admits(Sidecar sidecar, JobCopy job) {
-        return (Topic.matches(SharedFilter.filterOf(job.group()), job.message().topic())
-                        || sidecar.rights().refuse("keys"))
-                && sidecar.admitsPublishing(job.message());
+    private static boolean isOwn(Sidecar sidecar, JobCopy job) {
+        return Topic.matches(SharedFilter.filterOf(job.group()), job.message().topic())
+                && sidecar.is(job.message().source());
+    }
+
+    /**
+     * Marks the jobs that the rules deny. The sidecar may not have these rules yet, and its publishers wait for a verdict on each job.
+     *
+     * @return whether the other jobs may go to their groups
+     */
+    private static boolean judge(Sidecar sidecar, List<JobCopy> jobs, Submissions.Builder submissions) {
+        boolean areGroupsOpen = true;
+        for (int i = 0; i < jobs.size(); i++) {
+            Submission.Builder submission = submissions.getJobsBuilder(i);
+            charge(sidecar, submission);
+            Optional<String> denial = sidecar.denialOfPublishing(jobs.get(i).message());
+            submission.setDenial(denial.orElse(""));
+            areGroupsOpen &= denial.isPresent() || maySubmitTo(sidecar, jobs.get(i));
+        }
+        return areGroupsOpen;
     }
 
     static Optional<Note> keysTo(Sidecar sidecar, Note note) {

@@ -3,6 +3,8 @@ package io.nexusd.core.cluster.rights;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.RetainedStored;
+import io.nexusd.proto.notes.Wire.StoreRetained;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -107,6 +109,20 @@ final class LogNotes {
                 note.getStoreRetained().getVersions().getChangesList().stream()
                         .allMatch(change -> sidecar.rights().mayRetain(change.getTopic())),
                 note);
+    }
+
+    /** The answer to a request that {@link #storeFrom} has refused. The sidecar may not have these rules yet, and its publishers wait. */
+    static Note storeDenied(Sidecar sidecar, StoreRetained request) {
+        return Note.newBuilder()
+                .setRetainedStored(RetainedStored.newBuilder()
+                        .setSerial(request.getSerial())
+                        .setRefusal("its access rules deny a retained message of this sidecar")
+                        .addAllDeniedTopics(request.getVersions().getChangesList().stream()
+                                .map(change -> change.getTopic())
+                                .filter(topic -> !sidecar.rights().mayRetain(topic))
+                                .distinct()
+                                .toList()))
+                .build();
     }
 
     static Optional<Note> retainedFrom(Sidecar sidecar, Note note) {

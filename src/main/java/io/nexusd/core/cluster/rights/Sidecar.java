@@ -45,6 +45,13 @@ record Sidecar(
                 && messages.split().stream().allMatch(one -> rights.admitsPublishing(one.unpack()));
     }
 
+    /** Why it may not publish one of some messages; empty if it may publish all. */
+    Optional<String> denialOfPublishing(Packed messages) {
+        return messages.split().stream()
+                .flatMap(one -> rights.denialOfPublishing(one.unpack()).stream())
+                .findFirst();
+    }
+
     /** Whether it may read all of some messages. An empty topic repeats the one before. */
     boolean admitsReading(List<Wire.Packed> messages) {
         return messages.stream().allMatch(one -> one.getTopic().isEmpty() || rights.admitsReading(one.getTopic()));

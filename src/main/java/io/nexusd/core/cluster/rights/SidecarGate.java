@@ -1,6 +1,7 @@
 package io.nexusd.core.cluster.rights;
 
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.notes.Wire.Note;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Applies the rights of restricted sidecars in the router. Whatever concerns another node passes unchanged. Does no I/O. Not thread-safe. */
 public final class SidecarGate {
@@ -29,6 +31,8 @@ public final class SidecarGate {
     private final Set<NodeId> refused = BoundedMap.newSet(MAX_REFUSED);
     private final Function<String, List<String>> groupsOf;
     private Access access;
+    /** The rights that the other nodes apply to this one; empty unless it is restricted. */
+    private Optional<SidecarRights> own;
 
     /** Creates a gate that asks {@code groupsOf} for the known groups of a topic. */
     public SidecarGate(
@@ -37,13 +41,18 @@ public final class SidecarGate {
         this.self = self;
         this.access = access;
         this.audit = audit;
+        own = ownRights(access);
+    }
+
+    private static Optional<SidecarRights> ownRights(Access access) {
+        return access.ownPrincipal()
+                .map(caller -> new SidecarRights(caller.principal(), "", access, (same, refusal) -> {}));
     }
 
     public void onUp(NodeIdentity peer) {
         if (peer.isRestricted()) {
             members.put(
-                    peer.id(),
-                    member(peer.id(), peer.certificateName(), peer.mesh().host(), new HashSet<>()));
+                    peer.id(), member(peer.id(), peer.principal(), peer.mesh().host(), new HashSet<>()));
         }
     }
 
@@ -65,6 +74,7 @@ public final class SidecarGate {
             return false;
         }
         access = changed;
+        own = ownRights(changed);
         members.replaceAll((id, old) -> member(
                 id,
                 old.sidecar().rights().principal(),
@@ -92,6 +102,32 @@ public final class SidecarGate {
         Member member =
                 members.containsKey(sender) ? members.get(sender) : member(sender, principal, "", new HashSet<>());
         return NoteRights.from(member.sidecar(), note);
+    }
+
+    /** The answer to a note of which nothing has passed; empty unless its sender waits for one. */
+    public Optional<Note> answerToRefused(NodeId sender, Note note) {
+        return Optional.ofNullable(members.get(sender))
+                .filter(member -> note.hasStoreRetained())
+                .map(member -> LogNotes.storeDenied(member.sidecar(), note.getStoreRetained()));
+    }
+
+    /** Whether a member accepts a message that a member of a group on this node has left behind. */
+    public boolean acceptsReturned(NodeId receiver, Envelope message) {
+        if (own.isEmpty() || message.source().equals(self.value())) {
+            return true;
+        }
+        Member member = members.get(receiver);
+        return (member != null && member.sidecar().rights().isSibling())
+                || own.get().admitsPublishing(message);
+    }
+
+    /** The restricted members that may publish on no topic of these filters. */
+    public Set<NodeId> barredFrom(List<String> filters) {
+        return members.entrySet().stream()
+                .filter(member ->
+                        filters.stream().noneMatch(member.getValue().sidecar().rights()::mayPublishWithin))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** Returns what passes of a note for a member. */

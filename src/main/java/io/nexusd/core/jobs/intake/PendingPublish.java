@@ -88,7 +88,11 @@ public final class PendingPublish {
             effects.missed(group, message.topic(), 1);
         } else {
             return refuse(new Acceptance.Refusal(
-                    kind == Verdict.Kind.UNAVAILABLE ? Cause.UNAVAILABLE : Cause.NO_ROOM,
+                    switch (kind) {
+                        case UNAVAILABLE -> Cause.UNAVAILABLE;
+                        case DENIED -> Cause.DENIED;
+                        default -> Cause.NO_ROOM;
+                    },
                     kind == Verdict.Kind.OVER_LIMIT ? effects.refusedForLimit(message.sender()) : verdict.getText()));
         }
         if (isAnswered()) {

@@ -310,7 +310,8 @@ public final class Submitted {
 
         private Verdict decideById(UUID id, Submission submission, JobCopy job) {
             IdTable.Entry first = ids.get(idGroup, id);
-            if (first != null) {
+            // A denied job learns nothing of the ids of others.
+            if (first != null && (submission.getDenial().isEmpty() || wasTaken(submission, job))) {
                 return submission.getRepeated() && wasTaken(submission, job)
                         ? TAKEN
                         : verdict(Verdict.Kind.DUPLICATE, first.messageId());
@@ -367,6 +368,9 @@ public final class Submitted {
         }
 
         private Verdict admit(Submission submission, JobCopy stated, String key) {
+            if (!submission.getDenial().isEmpty()) {
+                return verdict(Verdict.Kind.DENIED, submission.getDenial());
+            }
             Group group = groups.obtain(stated.group(), peers.clock().next(), 0);
             if (group == null || (isRestoring && !key.isEmpty())) {
                 return verdict(

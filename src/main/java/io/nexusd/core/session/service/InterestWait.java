@@ -49,7 +49,9 @@ final class InterestWait implements SubscriberSink {
         int withinMs = options.awaitInterestMs();
         return withinMs == 0
                 ? sink
-                : new InterestWait(sink, () -> bus.request(Membership.AWAIT_INTEREST, new AwaitInterest(withinMs)));
+                : new InterestWait(
+                        sink,
+                        () -> bus.request(Membership.AWAIT_INTEREST, new AwaitInterest(withinMs, options.filters())));
     }
 
     /** Refuses an invalid time. */

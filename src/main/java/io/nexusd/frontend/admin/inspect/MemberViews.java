@@ -26,7 +26,7 @@ public final class MemberViews {
                 .setAppPort(node.appPort())
                 .setRole(node.role().map(Meters::text).orElse(""))
                 .setHasDisk(node.hasDisk())
-                .setPrincipal(node.isRestricted() ? node.certificateName() : "")
+                .setPrincipal(node.isRestricted() ? node.principal() : "")
                 .setStartedAtMs(node.startedAtMs())
                 .build();
     }

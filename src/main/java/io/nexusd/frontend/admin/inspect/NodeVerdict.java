@@ -98,6 +98,12 @@ final class NodeVerdict {
         // The server that reports a pair is sound itself.
         summary.getUnreachableList()
                 .forEach(pair -> add(pair.startsWith(health.getName() + " ") ? Level.BAD : Level.WATCH, pair));
+        if (!summary.getIsolation().isEmpty()) {
+            add(Level.BAD, summary.getIsolation());
+        }
+        if (!summary.getRefusedNode().isEmpty()) {
+            add(Level.WATCH, "refuses a node at " + summary.getRefusedNode());
+        }
         if (!summary.getReady()) {
             add(Level.WATCH, "not ready");
         }

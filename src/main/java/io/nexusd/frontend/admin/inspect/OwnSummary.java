@@ -52,6 +52,7 @@ public final class OwnSummary {
     private final BooleanSupplier isReady;
     private final ProcessorUse processor = new ProcessorUse();
     private List<String> withoutRules = List.of();
+    private String isolation = "";
 
     public OwnSummary(Vertx vertx, Bus bus, Meters meters, BooleanSupplier isReady) {
         this.vertx = vertx;
@@ -65,6 +66,11 @@ public final class OwnSummary {
                         .sorted()
                         .limit(MAX_WITHOUT_RULES)
                         .toList());
+    }
+
+    /** States why this node is cut off from its mesh; empty if it is not. */
+    public void isolated(String reason) {
+        isolation = reason;
     }
 
     /** To be called every two seconds, by a timer that the node has anyway. */
@@ -95,6 +101,8 @@ public final class OwnSummary {
                         .setMembers(members.peers().size())
                         .setLosses(losses())
                         .addAllWithoutRules(withoutRules)
+                        .setIsolation(isolation)
+                        .setRefusedNode(meters.security().recentlyRefusedNode().orElse(""))
                         .addAllUnreachable(unreachable())
                         .setBacklog(backlog())
                         .setSubscribers(subscribers(clients.result().getClientsList(), self.clusterId()))
