@@ -5,6 +5,7 @@ import { render } from "preact";
 import { App, SCREENS } from "./app";
 import { follow } from "./state/live";
 import { startPolling } from "./state/resources";
+import { startSurveys } from "./state/traffic";
 import { keepTextInOneDirection } from "./ui/direction";
 import { listen } from "./ui/shortcuts";
 
@@ -12,4 +13,5 @@ keepTextInOneDirection();
 render(<App />, document.getElementById("app")!);
 listen(SCREENS);
 startPolling();
+startSurveys();
 void follow();

@@ -270,6 +270,7 @@ export interface HistorySample {
   forwarded: number;
   dropped: number;
   superseded: number;
+  purged: number;
   gaps: number;
   queued: number;
 }
@@ -450,6 +451,14 @@ export interface MeshProblem {
   text: string;
 }
 
+export interface MeshTraffic {
+  at_ms: number;
+  mono_ms: number;
+  nodes: NodeTraffic[];
+  nodes_not_shown?: number;
+  silent_nodes: string[];
+}
+
 export interface Meshz {
   views: MeshzView[];
   views_not_shown?: number;
@@ -581,6 +590,17 @@ export interface NodeInfo {
 export interface NodeMemory {
   name?: string;
   memory?: GetMemoryResponse;
+}
+
+export interface NodeTraffic {
+  id: string;
+  name: string;
+  totals: HistorySample;
+  topics: TopicCounts[];
+  dropped_topics: DroppedTopic[];
+  clients: Client[];
+  omitted_topics: number;
+  omitted_clients: number;
 }
 
 export interface OwnIdentity {

@@ -9,9 +9,9 @@ import { type Column, Table } from "../ui/table";
 type Entry = Values["entries"][number];
 
 const COLUMNS: Column<Entry>[] = [
-  { id: "key", title: "Key", value: (entry) => entry.key, cell: (entry) => <span class="code">{entry.key}</span> },
+  { id: "key", title: "Key", value: (entry) => entry.key, cell: (entry) => <KeyName of={entry.key} /> },
   { id: "value", title: "Value", value: (entry) => entry.value ?? "", cell: (entry) => <ValueOf entry={entry} /> },
-  { id: "source", title: "Source", value: (entry) => entry.source, cell: (entry) => <span class="breakable">{isSet(entry) ? <b>{entry.source}</b> : entry.source}</span> },
+  { id: "source", title: "Source", value: (entry) => entry.source, cell: (entry) => <span class="breakable">{isSet(entry) ? <b>{entry.source.replace(/^file .*\//, "file ")}</b> : entry.source}</span> },
 ];
 
 /** The effective configuration, the last reload, and what differs between the nodes. */
@@ -40,6 +40,11 @@ export function Config() {
       </Loaded>
     </>
   );
+}
+
+/** Where a key needs several lines, they end after a dot or a hyphen. */
+function KeyName({ of }: { of: string }) {
+  return <span class="code key">{of.split(/(?<=\.)/).flatMap((part, i) => (i === 0 ? part : [<wbr key={i} />, part]))}</span>;
 }
 
 function isSet(entry: Entry): boolean {
@@ -92,7 +97,7 @@ function Differences({ found }: { found: ConfigDifferences }) {
               {found.differences.flatMap(({ key, variants }) =>
                 variants.map((variant, i) => (
                   <tr key={`${key} ${i}`}>
-                    <td>{i === 0 ? <span class="code">{key}</span> : <span class="for-readers">{key}</span>}</td>
+                    <td>{i === 0 ? <KeyName of={key} /> : <span class="for-readers">{key}</span>}</td>
                     <td>{variant.hidden ? <span class="hint">hidden</span> : <span class="code">{variant.value === "" ? "empty" : variant.value}</span>}</td>
                     <td>{names(variant.nodes, 5)}</td>
                   </tr>

@@ -19,7 +19,7 @@ const STATES = {
 const EXPLANATIONS: Record<string, string> = {
   delivered: "to applications of this node",
   forwarded: "acknowledged by other nodes",
-  dropped: "with a reason; superseded is no loss, as another copy took the place",
+  dropped: "with a reason; no loss are superseded (another copy took the place) and purged (an operator deleted it)",
   queued: "for a slow receiver, a link, a worker or an acknowledgement",
 };
 

@@ -1,11 +1,13 @@
 import { useSignal } from "@preact/signals";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { ApiError, path, stream } from "../api/client";
-import type { LiveMessage } from "../api/types";
+import type { LiveMessage as OfThisNode } from "../api/types";
 import { bytes, count, plural, time } from "../format";
 import { decode, type PayloadFormat, preview, render } from "../payload";
 import { link, route } from "../route";
 import { caller, pausedAtMs, togglePause } from "../state/live";
+import { MESH, otherNodes, place } from "../state/traffic";
+import { TrafficHeading } from "../ui/node-choice";
 import { Empty, Failure } from "../ui/notes";
 import { useRowsInView } from "../ui/rows";
 
@@ -13,6 +15,9 @@ const MOST = 100;
 /** A node without messages sends a comment every 15 seconds. */
 const SILENT_MS = 45_000;
 const FORMATS: PayloadFormat[] = ["text", "json", "hex"];
+
+/** A message of another node has its name. */
+type LiveMessage = OfThisNode & { node?: string };
 
 interface Feed {
   /** The newest first. */
@@ -23,12 +28,13 @@ interface Feed {
   missed: number;
   /** Arrived during a pause. */
   skipped: number;
+  silentNodes?: string[];
   problem?: string;
 }
 
 const NOTHING: Feed = { messages: [], open: false, received: 0, missed: 0, skipped: 0 };
 
-/** Messages as they pass the node. */
+/** Messages as they pass the chosen node, or as they are published at any node. */
 export function Messages() {
   const watched = caller.value?.rights.watch ?? ["#"];
   if (watched.length === 0) {
@@ -47,13 +53,13 @@ function Watched({ initial }: { initial: string }) {
   const [text, setText] = useState(filter);
   useEffect(() => setText(filter), [filter]);
   const [format, setFormat] = useState<PayloadFormat>("text");
-  const feed = useFeed(filter);
-  const { messages, open, received, missed, skipped, problem } = feed.value;
+  const feed = useFeed(filter, otherNodes.value);
+  const { messages, open, received, missed, skipped, silentNodes, problem } = feed.value;
   const { rows, end } = useRowsInView<HTMLParagraphElement>(messages.length);
   const paused = pausedAtMs.value !== undefined;
   return (
     <>
-      <h1>Messages</h1>
+      <TrafficHeading title="Messages" silentNodes={silentNodes} />
       <form
         class="bar-of-tools"
         onSubmit={(event) => {
@@ -88,7 +94,7 @@ function Watched({ initial }: { initial: string }) {
         {skipped > 0 && `${plural(skipped, "message")} came during a pause and ${skipped === 1 ? "is" : "are"} not listed.`}
       </p>
       {messages.length === 0 && problem === undefined && (
-        <Empty>{open ? "No message matches yet. Messages appear here as they pass this node; earlier ones are not shown." : "Connecting…"}</Empty>
+        <Empty>{open ? `No message matches yet. Messages appear here as they ${otherNodes.value === MESH ? "are published at" : "pass"} ${place.value}; earlier ones are not shown.` : "Connecting…"}</Empty>
       )}
       <ol class="feed">
         {messages.slice(0, rows).map((message) => (
@@ -103,7 +109,7 @@ function Watched({ initial }: { initial: string }) {
 }
 
 /** Reads the messages that match while the screen is shown. */
-function useFeed(filter: string) {
+function useFeed(filter: string, node: string | undefined) {
   const feed = useSignal<Feed>(NOTHING);
   useEffect(() => {
     const ended = new AbortController();
@@ -112,12 +118,12 @@ function useFeed(filter: string) {
       while (!ended.signal.aborted) {
         try {
           await stream(
-            path("messages", { filter: filter.split(/\s+/).filter(Boolean), max_payload_bytes: 4096 }),
+            path("messages", { filter: filter.split(/\s+/).filter(Boolean), max_payload_bytes: 4096, node }),
             SILENT_MS,
             (event) => {
               if (event.name === "messages") {
-                const data = JSON.parse(event.data) as { missed: number; messages: LiveMessage[] };
-                feed.value = add(feed.value, data.messages, data.missed, pausedAtMs.peek() !== undefined);
+                const data = JSON.parse(event.data) as { missed: number; messages: LiveMessage[]; silent_nodes?: string[] };
+                feed.value = { ...add(feed.value, data.messages, data.missed, pausedAtMs.peek() !== undefined), silentNodes: data.silent_nodes };
               } else if (event.name === "open") {
                 feed.value = { ...feed.value, open: true, problem: undefined };
               }
@@ -136,7 +142,7 @@ function useFeed(filter: string) {
       }
     })();
     return () => ended.abort();
-  }, [filter]);
+  }, [filter, node]);
   return feed;
 }
 
@@ -171,8 +177,8 @@ function Row({ message, format }: { message: LiveMessage; format: PayloadFormat 
 function Details({ message, payload, format }: { message: LiveMessage; payload: Uint8Array; format: PayloadFormat }) {
   const facts: [string, string | undefined][] = [
     ["Id", message.message_id],
-    ["From", message.from_peer ? "another node" : "an application of this node"],
-    ["Receivers", `${count(message.subscriptions ?? 0)} here, ${plural(message.peers ?? 0, "other node")}`],
+    ["From", message.from_peer ? "another node" : `an application of ${message.node ?? "this node"}`],
+    ["Receivers", `${count(message.subscriptions ?? 0)} ${message.node === undefined ? "here" : `on ${message.node}`}, ${plural(message.peers ?? 0, "other node")}`],
     ["Content type", message.content_type],
     ["Correlation id", message.correlation_id],
     ["Retained", message.retain ? "yes" : undefined],

@@ -1,9 +1,11 @@
 import { bytes, count, names, rate } from "../format";
 import { link, route } from "../route";
-import { clientRates, peerRates, sample, topicDrops, topicRates } from "../state/live";
-import type { Recorder } from "../state/recorder";
+import { peerRates, sample } from "../state/live";
+import type { Rates as Recorded } from "../state/recorder";
+import { place, type Traffic, traffic } from "../state/traffic";
 import { Chart } from "../ui/chart";
 import { Levels } from "../ui/levels";
+import { TrafficHeading } from "../ui/node-choice";
 import { Empty, Tabs } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
 import { Totals } from "./totals";
@@ -25,23 +27,24 @@ export function Rates() {
   const { parameters } = route.value;
   const by = (["topics", "peers", "clients"] as const).find((each) => each === parameters.get("by")) ?? "topics";
   const chosen = parameters.get("key") ?? undefined;
-  if (sample.value === undefined) {
+  const now = traffic.value;
+  if (now === undefined) {
     return (
       <>
-        <h1>Rates</h1>
+        <TrafficHeading title="Rates" />
         <Empty>Waiting for values…</Empty>
       </>
     );
   }
-  const rows = rowsOf(by);
+  const rows = rowsOf(by, now);
   const name = rows.find((row) => row.key === chosen)?.name ?? chosen;
   return (
     <>
-      <h1>Rates</h1>
-      {chosen === undefined ? <Totals height={220} /> : <One by={by} id={chosen} name={name!} />}
+      <TrafficHeading title="Rates" silentNodes={now.silentNodes} />
+      {chosen === undefined ? <Totals height={220} totals={now.totals} /> : <One now={now} by={by} id={chosen} name={name!} />}
       <div class="bar-of-tools">
         <Tabs label="Group by" current={by} options={(["topics", "peers", "clients"] as const).map((id) => ({ id, title: TITLES[id], href: link("rates", { by: id }) }))} />
-        {chosen !== undefined && <a href={link("rates", { by })}>Show the whole node</a>}
+        {chosen !== undefined && <a href={link("rates", { by })}>Show the totals</a>}
       </div>
       <Table
         key={by}
@@ -52,38 +55,42 @@ export function Rates() {
         textOf={(row) => row.name}
         sortBy="messages"
         selected={chosen}
-        empty={EMPTY[by]}
+        empty={emptyText(by)}
       />
+      {by === "peers" && <p class="hint">These are the links of this node, whichever node is chosen.</p>}
+      {by === "topics" && now.omittedTopics > 0 && <p class="hint">{count(now.omittedTopics)} less busy topics are not counted.</p>}
     </>
   );
 }
 
 const TITLES: Record<By, string> = { topics: "Topics", peers: "Peers", clients: "Clients" };
 
-const EMPTY: Record<By, string> = {
-  topics: "No message has passed this node since this page was opened.",
-  peers: "This node has no peers.",
-  clients: "No application has subscribed at this node.",
-};
+function emptyText(by: By): string {
+  return {
+    topics: `No message has passed ${place.value} since this page was opened.`,
+    peers: "This node has no peers.",
+    clients: `No application has subscribed at ${place.value}.`,
+  }[by];
+}
 
-function rowsOf(by: By): Row[] {
-  const { topics, peers, clients } = sample.value!;
+function rowsOf(by: By, { topics, clients, topicRates, topicDrops, clientRates }: Traffic): Row[] {
+  const peers = sample.value?.peers ?? [];
   switch (by) {
     case "topics":
-      return topics.map(({ topic, published, from_peers }) => ({
+      return topics.map(({ topic, messages }) => ({
         key: topic,
         name: topic,
         messages: topicRates.recent(topic, "messages"),
         bytes: topicRates.recent(topic, "bytes"),
         dropped: topicDrops.recent(topic, "dropped") || 0,
-        total: published + from_peers,
+        total: messages,
       }));
     case "peers":
       return peers.map(({ id, name, queued, forwarded }) => ({ key: id, name, messages: peerRates.recent(id, "messages"), queued, total: forwarded ?? Number.NaN }));
     case "clients":
-      return clients.map(({ id, filters, address, queue_depth, delivered }) => ({
+      return clients.map(({ id, filters, address, node, queue_depth, delivered }) => ({
         key: id,
-        name: `${names(filters, 2)}${address === undefined ? "" : ` at ${address}`}`,
+        name: `${names(filters, 2)}${address === undefined ? "" : ` at ${address}`}${node === undefined ? "" : ` on ${node}`}`,
         messages: clientRates.recent(id, "messages"),
         queued: queue_depth,
         dropped: clientRates.recent(id, "dropped"),
@@ -109,7 +116,7 @@ function columnsOf(by: By): Column<Row>[] {
   return columns;
 }
 
-function One({ by, id, name }: { by: By; id: string; name: string }) {
+function One({ now: { topicRates, clientRates }, by, id, name }: { now: Traffic; by: By; id: string; name: string }) {
   switch (by) {
     case "topics":
       return (
@@ -136,7 +143,7 @@ function One({ by, id, name }: { by: By; id: string; name: string }) {
 }
 
 interface SeriesProps<F extends string> {
-  recorder: Recorder<never, F>;
+  recorder: Recorded<F>;
   id: string;
   field: F;
   title: string;

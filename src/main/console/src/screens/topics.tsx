@@ -2,10 +2,11 @@ import { useEffect, useState } from "preact/hooks";
 import type { FilterInterest, Topics as Values } from "../api/types";
 import { bytes, count, plural, rate } from "../format";
 import { link, route } from "../route";
-import { topicRates } from "../state/live";
 import { useResource } from "../state/resources";
+import { otherNodes, traffic } from "../state/traffic";
 import { type Branch, openedAtFirst, tree, visible } from "../state/tree";
 import { Levels } from "../ui/levels";
+import { TrafficHeading } from "../ui/node-choice";
 import { Empty, Loaded, Tabs } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
 import { Retained } from "./retained";
@@ -19,7 +20,7 @@ export function Topics() {
   const chosen = route.value.parameters.get("topic") ?? undefined;
   return (
     <>
-      <h1>Topics</h1>
+      {view === "tree" ? <TrafficHeading title="Topics" silentNodes={traffic.value?.silentNodes} /> : <h1>Topics</h1>}
       <div class="bar-of-tools">
         <Tabs
           label="View of the topics"
@@ -31,18 +32,29 @@ export function Topics() {
         />
       </div>
       {chosen !== undefined && view === "tree" && <Retained key={chosen} topic={chosen} />}
-      <Loaded resource={topics.value}>{(data) => (view === "tree" ? <Tree data={data} chosen={chosen} /> : <Filters data={data} />)}</Loaded>
+      <Loaded resource={topics.value}>{(data) => (view === "tree" ? <Tree data={ofChosenNodes(data)} chosen={chosen} /> : <Filters data={data} />)}</Loaded>
     </>
   );
+}
+
+/** The retained topics, which all nodes have, with the messages of the chosen nodes. */
+function ofChosenNodes(own: Values): Values {
+  if (otherNodes.value === undefined) {
+    return own;
+  }
+  const none = { published: 0, from_peers: 0, bytes: 0 };
+  const rows = new Map(own.topics.filter((one) => one.retained_bytes !== undefined).map((one) => [one.topic, { ...one, ...none }]));
+  traffic.value?.topics.forEach(({ topic, messages }) => rows.set(topic, { ...rows.get(topic), ...none, topic, published: messages }));
+  return { ...own, topics: [...rows.values()].sort((a, b) => (a.topic < b.topic ? -1 : 1)), topics_not_shown: (own.topics_not_shown ?? 0) + (traffic.value?.omittedTopics ?? 0) };
 }
 
 function Tree({ data, chosen }: { data: Values; chosen?: string }) {
   const [open, setOpen] = useState<Set<string>>();
   const [search, setSearch] = useState("");
   const topics = search === "" ? data.topics : data.topics.filter(({ topic }) => topic.toLowerCase().includes(search.toLowerCase()));
-  const root = tree(topics, (topic) => topicRates.recent(topic, "messages"));
+  const root = tree(topics, (topic) => traffic.value?.topicRates.recent(topic, "messages") ?? Number.NaN);
   useEffect(() => {
-    if (open === undefined && data.topics.length > 0) {
+    if (open === undefined && data.topics.length > 0 && traffic.value !== undefined) {
       setOpen(openedAtFirst(root, ROWS_AT_FIRST));
     }
   });

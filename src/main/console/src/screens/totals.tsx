@@ -1,9 +1,10 @@
-import { ALL, sample, totals } from "../state/live";
+import { ALL, sample, totals as own } from "../state/live";
+import type { Traffic } from "../state/traffic";
 import { Chart } from "../ui/chart";
 import { Empty } from "../ui/notes";
 
-/** The messages of this node over the recorded minutes. */
-export function Totals({ height }: { height: number }) {
+/** The messages of this node, or of the given ones, over the recorded minutes. */
+export function Totals({ height, totals = own }: { height: number; totals?: Traffic["totals"] }) {
   if (sample.value === undefined) {
     return <Empty>Waiting for values…</Empty>;
   }

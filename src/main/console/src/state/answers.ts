@@ -1,4 +1,4 @@
-import type { Client, Config, JobGroups, LivePeer, Mesh, Sample } from "../api/types";
+import type { Client, Config, JobGroup, JobGroups, LivePeer, Mesh, Sample } from "../api/types";
 import { count, duration, names, plural, span } from "../format";
 import type { Change } from "./changes";
 import { groups } from "./mesh";
@@ -69,31 +69,30 @@ export function lossAnswer(sample: Sample | undefined, losses: Losses): Answer {
   return { level: "good", text: `Nothing dropped ${period}` };
 }
 
+/** MESH HEALTH applies the same rules, in the class JobsVerdict. */
 export function groupsAnswer({ groups: all, silent_nodes: silent }: JobGroups): Answer {
   if (silent.length > 0) {
     return { level: "bad", text: `No answer from ${names(silent, 10)}: the jobs and workers there are not counted` };
   }
-  const failing = new Set(all.filter((one) => one.failed > 0).map((one) => one.group));
-  if (failing.size > 0) {
-    return { level: "watch", text: `Jobs have failed in ${names([...failing])}` };
-  }
-  const paused = new Set(all.filter((one) => one.paused_ms > 0).map((one) => one.group));
-  if (paused.size > 0) {
-    return { level: "watch", text: `Jobs are paused in ${names([...paused])}` };
-  }
-  const unattended = new Set(all.filter((one) => one.backlog > one.delayed && one.workers === 0).map((one) => one.group));
-  if (unattended.size > 0) {
-    return { level: "watch", text: `Jobs wait without a worker in ${names([...unattended])}` };
-  }
+  const where = (text: string, isAffected: (group: JobGroup) => boolean) => {
+    const affected = new Set(all.filter(isAffected).map((one) => one.group));
+    return affected.size > 0 ? [`${text} ${names([...affected])}`] : [];
+  };
   const single = all.reduce((total, one) => total + one.single_copy, 0);
-  if (single > 0) {
-    return { level: "watch", text: `${plural(single, "job")} without a second copy` };
+  const problems = [
+    ...where("jobs have failed in", (one) => one.failed > 0),
+    ...where("jobs are paused in", (one) => one.paused_ms > 0),
+    ...where("jobs wait without a worker in", (one) => one.backlog > one.delayed && one.workers === 0),
+    ...(single > 0 ? [`${plural(single, "job")} without a second copy`] : []),
+  ];
+  if (problems.length > 0) {
+    return { level: "watch", text: problems.join("; ").replace(/^j/, "J") };
   }
   const backlog = all.reduce((total, one) => total + one.backlog - one.delayed, 0);
   return { level: "good", text: backlog === 0 ? "No job is waiting" : `${plural(backlog, "job")} waiting for a free worker` };
 }
 
-export function speedAnswer(sample: Sample | undefined): Answer {
+export function speedAnswer(sample: Pick<Sample, "clients" | "peers"> | undefined): Answer {
   if (sample === undefined) {
     return { level: "unknown", text: "Waiting for values…" };
   }

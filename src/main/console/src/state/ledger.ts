@@ -22,10 +22,10 @@ export function lines(ledger: Ledger): Line[] {
   }));
 }
 
-/** Numbers of dropped messages by reason as text: "12 queue full, 3 expired". Superseded ones are no loss, and are left out. */
+/** Numbers of dropped messages by reason as text: "12 queue full, 3 expired". Superseded and purged ones are no loss, and are left out. */
 export function reasons(dropped: Record<string, number>): string {
   return Object.entries(dropped)
-    .filter(([reason, amount]) => amount > 0 && reason !== "superseded")
+    .filter(([reason, amount]) => amount > 0 && reason !== "superseded" && reason !== "purged")
     .sort(([, a], [, b]) => b - a)
     .map(([reason, amount]) => `${count(amount)} ${reason.replaceAll("_", " ")}`)
     .join(", ");

@@ -35,7 +35,7 @@ export const totals = new Recorder((_: HistorySample) => ALL, {
   published: counter((all) => all.published),
   delivered: counter((all) => all.delivered),
   forwarded: counter((all) => all.forwarded),
-  dropped: counter((all) => all.dropped - all.superseded),
+  dropped: counter((all) => all.dropped - all.superseded - all.purged),
   gaps: counter((all) => all.gaps),
   queued: gauge((all) => all.queued),
 });
@@ -48,11 +48,15 @@ export const peerRates = new Recorder((peer: LivePeer) => peer.id, {
   messages: counter((peer) => peer.forwarded ?? Number.NaN),
   queued: gauge((peer) => peer.queued),
 });
-export const clientRates = new Recorder((client: Client) => client.id, {
-  messages: counter((client) => client.delivered),
-  dropped: counter((client) => client.dropped),
-  queued: gauge((client) => client.queue_depth),
-});
+export const clientRates = clientRecorder();
+
+export function clientRecorder(): Recorder<Client, "messages" | "dropped" | "queued"> {
+  return new Recorder((client: Client) => client.id, {
+    messages: counter((client) => client.delivered),
+    dropped: counter((client) => client.dropped),
+    queued: gauge((client) => client.queue_depth),
+  });
+}
 
 /** Key of the only entry of `totals`. */
 export const ALL = "";
@@ -156,6 +160,7 @@ function onSample(next: Sample): void {
     forwarded: sum(ledger.forwarded),
     dropped: sum(ledger.dropped),
     superseded: ledger.dropped.superseded ?? 0,
+    purged: ledger.dropped.purged ?? 0,
     gaps: sum(next.delivery.gaps),
     queued: sum(ledger.queued),
   });

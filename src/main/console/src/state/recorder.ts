@@ -31,6 +31,13 @@ export function gauge<T>(read: (item: T) => number): Field<T> {
   return { read, isCounter: false };
 }
 
+/** The side of a recorder that screens read. */
+export interface Rates<F extends string> {
+  readonly times: readonly number[];
+  series: (key: string, name: F) => (number | null)[];
+  recent: (key: string, name: F) => number;
+}
+
 /**
  * The last samples of many things, such as topics, each with the same fields. A value that is not known, such as the rate after a restart, is NaN.
  * All rings have the same position, and are never moved: thousands of growing lists would cost much memory. So would an object for each value, as

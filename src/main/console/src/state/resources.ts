@@ -12,7 +12,7 @@ export interface Resource<T> {
 }
 
 /** Makes a request again and again while the page is visible, not paused, and connected. Returns a function that ends it. */
-function poll<T>(ask: (signal: AbortSignal) => Promise<T>, everyMs: number, onResult: (result: Resource<T>) => void): () => void {
+export function poll<T>(ask: (signal: AbortSignal) => Promise<T>, everyMs: number, onResult: (result: Resource<T>) => void): () => void {
   const ended = new AbortController();
   let data: T | undefined;
   const run = async (first: boolean): Promise<void> => {

@@ -53,7 +53,7 @@ export function Chart({ title, unit, times, lines, height = 180, format = rate }
         cursor: { y: false, drag: { x: false, y: false }, points: { size: 7 } },
         padding: [8, 22, 0, 0],
         scales: {
-          x: { range: (_, first, last) => [Math.min(first, last - WINDOW_S), last] },
+          x: { range: ({ data: [seconds] }) => timeRange(seconds) },
           y: { range: (_, __, most) => [0, Math.max(most * 1.1, 1)] },
         },
         axes: [
@@ -107,6 +107,12 @@ export function Chart({ title, unit, times, lines, height = 180, format = rate }
       <div ref={frame} class="plot" role="img" aria-label={`${title} (${unit}) over the last ${recorded}; the legend has the latest values`} />
     </figure>
   );
+}
+
+/** From the samples, because uPlot widens the range around a single one to years. */
+function timeRange(seconds: ArrayLike<number>): [number, number] {
+  const last = seconds[seconds.length - 1] ?? Date.now() / 1000;
+  return [Math.min(seconds[0] ?? last, last - WINDOW_S), last];
 }
 
 /** Labels of the axis; what rounds to the label before is left out. */

@@ -129,6 +129,12 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
     })),
   });
 
+  // The first node has all traffic.
+  answers.traffic = () => {
+    const { at_ms, mono_ms, ledger: now, topics: counts, dropped_topics, clients: subscriptions } = sample();
+    const sums = { published: now.published, delivered: now.delivered.local, forwarded: now.published, dropped: now.dropped.queue_full, superseded: 0, purged: 0 };
+    return { at_ms, mono_ms, silent_nodes: [], nodes: [{ id: ids[0], name: names[0], totals: sums, topics: counts, dropped_topics, clients: subscriptions, omitted_topics: 0, omitted_clients: 0 }] };
+  };
   answers.ledger = () => ({ ...ledger(), mono_ms: seconds() * 1000, dropped_topics: droppedTopics() });
 
   const message = (i) => ({

@@ -33,7 +33,12 @@ public final class Meters {
         /** Another copy of the message takes its place, such as one from an origin log. This is no loss. */
         SUPERSEDED,
         /** An operator has purged or deleted its group. */
-        PURGED
+        PURGED;
+
+        /** Whether it counts against the health of the node. */
+        public boolean isLoss() {
+            return this != SUPERSEDED && this != PURGED;
+        }
     }
 
     /** What a drain has failed to hand over. */
@@ -278,12 +283,12 @@ public final class Meters {
     /** Counts messages on a topic that did not reach a target. */
     public void dropped(Dropped reason, String topic, long messages) {
         dropped(reason, messages);
-        if (messages > 0 && reason != Dropped.SUPERSEDED) {
+        if (messages > 0 && reason.isLoss()) {
             droppedTopics.add(reason, topic, messages);
         }
     }
 
-    /** The dropped messages by topic, without the superseded ones. */
+    /** The dropped messages by topic, without those that are no loss. */
     public DroppedTopics droppedTopics() {
         return droppedTopics;
     }
@@ -292,13 +297,13 @@ public final class Meters {
     public void dropped(Dropped reason, long messages) {
         if (messages > 0) {
             dropped.get(reason).increment(messages);
-            if (reason != Dropped.SUPERSEDED) {
+            if (reason.isLoss()) {
                 recentDrops.add(messages, MonotonicClock.nowMs());
             }
         }
     }
 
-    /** The dropped messages of the last minutes, without the superseded ones. */
+    /** The dropped messages of the last minutes, without those that are no loss. */
     public RecentCount recentDrops() {
         return recentDrops;
     }

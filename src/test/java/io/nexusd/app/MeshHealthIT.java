@@ -123,6 +123,27 @@ class MeshHealthIT {
                 .contains("\"15 messages dropped\"", "\"1 slow subscriber\"")
                 .doesNotContain("secret", "billing"));
         assertThat(health("guest").statusCode()).isEqualTo(403);
+        eventually(() -> assertThat(NODES.get(0).body("/api/v1/traffic")).contains("secret/invoices", "secret/#"));
+        eventually(() -> assertThat(get("viewer", "/api/v1/traffic?node=node-4").body())
+                .contains("node-4")
+                .doesNotContain("secret", "billing", "node-3"));
+        assertThat(get("viewer", "/api/v1/traffic?node=node-9").statusCode()).isEqualTo(404);
+        assertThat(get("viewer", "/api/v1/messages?node=*").statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void shouldNameJobsWithoutAWorkerAndCountNoPurgeAsALoss() {
+        for (int i = 0; i < 8; i++) {
+            NODES.get(1).client().publish("images/cat", "x");
+        }
+        eventually(() -> assertThat(cli("MESH", "HEALTH").text())
+                .contains("8 waiting, 0 failed", "! jobs wait without a worker in resize"));
+
+        cli("GROUPS", "PURGE", "resize");
+
+        eventually(() -> assertThat(cli("MESH", "HEALTH").text())
+                .contains("0 waiting, 0 failed")
+                .doesNotContain("without a worker", "purged", "8 messages"));
     }
 
     /** The last one, because the other nodes may take over the jobs of this node. */
@@ -212,8 +233,12 @@ class MeshHealthIT {
     }
 
     private static HttpResponse<String> health(String token) throws IOException, InterruptedException {
+        return get(token, "/api/v1/health");
+    }
+
+    private static HttpResponse<String> get(String token, String path) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + NODES.get(0).adminAddress() + "/api/v1/health"))
+                        URI.create("http://" + NODES.get(0).adminAddress() + path))
                 .header("Authorization", "Bearer " + token)
                 .timeout(LIMIT)
                 .build();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The web console in {@code src/main/console}: its own tests, and every screen in Chromium with a mesh of three daemons. */
+/** The web console in {@code src/main/console}: its own tests, and every screen in Chromium with a mesh of three daemons, and with servers and sidecars. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 @Tag("browser")
@@ -57,7 +57,9 @@ class ConsoleIT {
     void shouldWorkInABrowser() throws Exception {
         Needs.CHROMIUM.require();
         List<TestDaemon> daemons = startMesh();
+        List<TestDaemon> shop = startWithSidecars();
         try (TestDaemon withRules = startWithRules()) {
+            shop.get(3).client().subscribe("sales/#");
             for (TestDaemon daemon : daemons) {
                 daemon.client().subscribe("demo/#");
             }
@@ -70,6 +72,9 @@ class ConsoleIT {
                             "http://" + daemons.get(0).adminAddress() + "/",
                             "NEXUSD_CONSOLE_RIGHTS_URL",
                             "http://" + withRules.adminAddress() + "/",
+                            "NEXUSD_CONSOLE_SIDECAR_URLS",
+                            "http://" + shop.get(0).adminAddress() + "/ http://"
+                                    + shop.get(2).adminAddress() + "/",
                             "NEXUSD_CONSOLE_FILES",
                             console(),
                             "NEXUSD_CONSOLE_PICTURES",
@@ -79,6 +84,7 @@ class ConsoleIT {
                     "test:browser");
         } finally {
             daemons.forEach(TestDaemon::close);
+            shop.forEach(TestDaemon::close);
         }
     }
 
@@ -125,6 +131,21 @@ class ConsoleIT {
                 .environment("NEXUSD_ACL_FILE", rules.toString())
                 .start()
                 .awaitReady();
+    }
+
+    /** For {@code sidecars.test.ts}. */
+    private static List<TestDaemon> startWithSidecars() {
+        int port = FreePort.tcp();
+        List<TestDaemon> daemons = Stream.of("server1", "server2", "till", "stock")
+                .map(name -> TestDaemon.onLoopback(name)
+                        .environment("NEXUSD_NODE_NAME", name)
+                        .environment("NEXUSD_NODE_ROLE", name.startsWith("server") ? "server" : "sidecar")
+                        .environment("NEXUSD_MESH_PORT", name.equals("server1") ? String.valueOf(port) : "0")
+                        .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + port)
+                        .start())
+                .toList();
+        daemons.forEach(TestDaemon::awaitReady);
+        return daemons;
     }
 
     private static List<TestDaemon> startMesh() {

@@ -93,9 +93,10 @@ public record HealthReport(List<NodeHealth> nodes, int limit) {
         return table;
     }
 
-    /** An empty line and a line for each finding about a listed node; nothing without findings. */
-    public List<String> findings() {
+    /** An empty line and a line for each finding about the mesh or a listed node; nothing without findings. */
+    public List<String> findings(List<String> aboutTheMesh) {
         List<String> lines = new ArrayList<>();
+        aboutTheMesh.forEach(one -> lines.add(Text.safe("! " + one)));
         listed().forEach(node ->
                 node.getFindingsList().forEach(one -> lines.add(Text.safe("! " + label(node) + ": " + one))));
         if (!lines.isEmpty()) {

@@ -105,8 +105,10 @@ public final class ConsoleFrontend {
 
         MessagePublisher publisher = new MessagePublisher(bus, settings, audit);
         LiveStreams live = new LiveStreams(vertx, new LiveSampler(inspector), access);
-        MessageStreams messages = new MessageStreams(vertx, new MessageWatch(bus, Tap.Frontend.CONSOLE));
+        MessageStreams messages =
+                new MessageStreams(inspector, operations, new MessageWatch(bus, Tap.Frontend.CONSOLE));
         operations.api().forEach(route -> add(route.method(), route.path(), route.requirement(), route.handler()));
+        add(HttpMethod.GET, "/api/v1/traffic", INSPECT, new TrafficSurvey(inspector, operations)::answer);
         add(HttpMethod.DELETE, "/api/v1/retained", INSPECT, publisher::clearRetained);
         add(HttpMethod.POST, "/api/v1/messages", INSPECT, publisher::publish);
         addStream("/api/v1/live", (rules, head) -> Optional.empty(), live::open);

@@ -81,9 +81,12 @@ final class LiveSampler {
     }
 
     static HistorySample totals(LiveSample sample) {
-        Ledger ledger = sample.getLedger();
+        return totals(sample.getInfo(), sample.getLedger());
+    }
+
+    static HistorySample totals(GetInfoResponse info, Ledger ledger) {
         return HistorySample.newBuilder()
-                .setAtMs(sample.getInfo().getNowMs())
+                .setAtMs(info.getNowMs())
                 .setMonoMs(ledger.getMonoMs())
                 .setPublished(ledger.getPublished())
                 .setTargets(ledger.getTargets())
@@ -91,7 +94,8 @@ final class LiveSampler {
                 .setForwarded(MeterSums.sum(ledger.getForwardedMap()))
                 .setDropped(MeterSums.sum(ledger.getDroppedMap()))
                 .setSuperseded(ledger.getDroppedOrDefault("superseded", 0))
-                .setGaps(MeterSums.sum(sample.getInfo().getDelivery().getGapsMap()))
+                .setPurged(ledger.getDroppedOrDefault("purged", 0))
+                .setGaps(MeterSums.sum(info.getDelivery().getGapsMap()))
                 .setQueued(MeterSums.sum(ledger.getQueuedMap()))
                 .build();
     }

@@ -1,24 +1,34 @@
 package io.nexusd.frontend.admin.console;
 
 import io.nexusd.bus.Tap.TappedMessage;
+import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MessageWatch;
 import io.nexusd.frontend.admin.json.JsonRenderer;
 import io.nexusd.frontend.admin.operation.ApiRequest;
+import io.nexusd.frontend.admin.operation.Operations;
+import io.nexusd.frontend.admin.operation.Operations.Joined;
 import io.nexusd.model.MonotonicClock;
-import io.vertx.core.Vertx;
+import io.nexusd.proto.views.WatchAnswer;
+import io.nexusd.proto.views.WatchQuestion;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /**
- * The event streams with the messages that this node routes. Each collects messages and sends them together, as many as a person can look at;
+ * The event streams with the messages that this node or other nodes route. Each collects messages and sends them together, as many as a person can look at;
  * further ones are counted.
  */
 final class MessageStreams {
     static final int MAX_STREAMS = 16;
     private static final long SEND_MS = 250;
-    private static final int MAX_MESSAGES = 125;
+    private static final long ROUND_MS = 1000;
+    static final int MAX_MESSAGES = 125;
     /** The size of the collected messages, at which no more are taken until they are sent. */
     private static final int MAX_BYTES = 256 * 1024;
 
@@ -30,9 +40,19 @@ final class MessageStreams {
     private final MessageWatch messages;
     private final List<Viewer> viewers = new ArrayList<>();
 
-    MessageStreams(Vertx vertx, MessageWatch messages) {
+    private final Inspector inspector;
+    private final Function<WatchQuestion, Future<Joined<WatchAnswer>>> survey;
+    private final Set<Rounds> remote = new HashSet<>();
+
+    MessageStreams(Inspector inspector, Operations operations, MessageWatch messages) {
+        this.inspector = inspector;
+        survey = operations.addSurvey(
+                "Watch",
+                WatchQuestion.getDefaultInstance(),
+                WatchAnswer.getDefaultInstance(),
+                new RemoteWatches(inspector, messages)::part);
         this.sending = new Ticker(
-                vertx,
+                inspector.vertx(),
                 SEND_MS,
                 () -> !viewers.isEmpty(),
                 () -> List.copyOf(viewers).forEach(Viewer::send));
@@ -42,12 +62,24 @@ final class MessageStreams {
     /** Begins a stream, whose caller may watch the filters. */
     void open(ApiRequest request, EventStream stream) {
         int maxPayloadBytes = request.number("max_payload_bytes", 0, MAX_PAYLOAD_BYTES, DEFAULT_PAYLOAD_BYTES);
-        if (viewers.size() >= MAX_STREAMS) {
+        if (viewers.size() + remote.size() >= MAX_STREAMS) {
             throw new ApiException(
                     503,
                     MAX_STREAMS + " streams of /messages are open, the maximum; close a console, or try again later");
         }
         List<String> filters = request.all("filter");
+        JsonObject opening =
+                new JsonObject().put("filters", new JsonArray(filters)).put("max_payload_bytes", maxPayloadBytes);
+        String node = request.text("node", "");
+        if (!node.isEmpty()) {
+            MessageWatch.check(filters);
+            Rounds rounds = new Rounds(stream, node, filters, maxPayloadBytes);
+            remote.add(rounds);
+            stream.onClosed(() -> remote.remove(rounds));
+            stream.send("open", opening);
+            rounds.next();
+            return;
+        }
         Viewer viewer = new Viewer(stream, maxPayloadBytes);
         viewer.watch = messages.open(filters, viewer);
         viewers.add(viewer);
@@ -55,10 +87,48 @@ final class MessageStreams {
             viewers.remove(viewer);
             viewer.watch.close();
         });
-        stream.send(
-                "open",
-                new JsonObject().put("filters", new JsonArray(filters)).put("max_payload_bytes", maxPayloadBytes));
+        stream.send("open", opening);
         sending.start();
+    }
+
+    /** A stream with the messages of the chosen nodes. The name of a node is looked up for each round, so the stream outlasts its restart. */
+    private final class Rounds {
+        private final EventStream stream;
+        private final String node;
+        private final WatchQuestion.Builder question;
+        private final MeshFeed feed;
+
+        Rounds(EventStream stream, String node, List<String> filters, int maxPayloadBytes) {
+            this.stream = stream;
+            this.node = node;
+            question = WatchQuestion.newBuilder()
+                    .setWatch(ThreadLocalRandom.current().nextLong())
+                    .addAllFilters(filters)
+                    .setMaxPayloadBytes(maxPayloadBytes);
+            feed = new MeshFeed(topic -> MessageWatch.matches(filters, topic));
+        }
+
+        void next() {
+            if (remote.contains(this)) {
+                Future<?> round = stream.isWritable() ? fetch().onSuccess(this::send) : Future.succeededFuture();
+                round.onComplete(done -> inspector.vertx().setTimer(ROUND_MS, timer -> next()));
+            }
+        }
+
+        private Future<JsonObject> fetch() {
+            return NodeChoice.of(inspector.bus(), node)
+                    .compose(choice -> survey.apply(question.setOf(choice.question())
+                                    .setRound(question.getRound() + 1)
+                                    .build())
+                            .map(all -> feed.next(all.response(), choice.among(all.silentNodes()))))
+                    .otherwise(e -> feed.next(WatchAnswer.getDefaultInstance(), List.of(node)));
+        }
+
+        private void send(JsonObject event) {
+            if (remote.contains(this)) {
+                stream.send("messages", event);
+            }
+        }
     }
 
     /** A stream with the messages since the last event. */

@@ -56,7 +56,7 @@ public final class MessageWatch {
         private void show(TappedMessages tapped) {
             missed += tapped.missed();
             for (TappedMessage message : tapped.messages()) {
-                if (!matches(message.envelope().topic())) {
+                if (!matches(filters, message.envelope().topic())) {
                     continue;
                 }
                 if (viewer.isWritable()) {
@@ -68,10 +68,6 @@ public final class MessageWatch {
             }
             viewer.flush();
             onWritable();
-        }
-
-        private boolean matches(String topic) {
-            return filters.isEmpty() || filters.stream().anyMatch(filter -> Topic.matches(filter, topic));
         }
 
         /** The viewer has become writable. It learns of dropped messages now, in case no other message comes. */
@@ -120,16 +116,26 @@ public final class MessageWatch {
         if (watches.size() >= MAX_VIEWERS) {
             throw new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, "watcher limit (" + MAX_VIEWERS + ") reached");
         }
-        if (filters.size() > MAX_FILTERS) {
-            throw GrpcStatusException.invalid("filters has " + filters.size() + " values; at most " + MAX_FILTERS);
-        }
-        filters.forEach(filter -> GrpcStatusException.refuseIf(Topic.problemWithFilter(filter)));
+        check(filters);
         Watch watch = new Watch(List.copyOf(filters), viewer);
         watches.add(watch);
         if (watches.size() == 1) {
             bus.publish(Tap.SWITCHED, new Tap.Switched(frontend, true));
         }
         return watch;
+    }
+
+    /** Throws a {@link GrpcStatusException} when a filter is invalid, or when there are too many. */
+    public static void check(List<String> filters) {
+        if (filters.size() > MAX_FILTERS) {
+            throw GrpcStatusException.invalid("filters has " + filters.size() + " values; at most " + MAX_FILTERS);
+        }
+        filters.forEach(filter -> GrpcStatusException.refuseIf(Topic.problemWithFilter(filter)));
+    }
+
+    /** Whether a viewer with these filters sees a topic. */
+    public static boolean matches(List<String> filters, String topic) {
+        return filters.isEmpty() || filters.stream().anyMatch(filter -> Topic.matches(filter, topic));
     }
 
     /** A message with the beginning of its payload, which is not copied. */

@@ -128,7 +128,7 @@ public final class OwnSummary {
                 .setDropped(drops.sum(nowMonoMs))
                 .setGaps(gaps.sum(nowMonoMs))
                 .setDroppedSinceStart(Stream.of(Meters.Dropped.values())
-                        .filter(reason -> reason != Meters.Dropped.SUPERSEDED)
+                        .filter(Meters.Dropped::isLoss)
                         .mapToLong(meters::droppedSoFar)
                         .sum());
         LongStream.concat(drops.lastAgoMs(nowMonoMs).stream(), gaps.lastAgoMs(nowMonoMs).stream())

@@ -138,19 +138,38 @@ public final class Operations {
      */
     <Q extends Message, R extends Message> Operation<Q> addMeshWide(
             String method, Q request, R response, Function<Q, Future<R>> part) {
+        Function<Q, Future<Joined<R>>> ask = addSurvey(method, request, response, part);
+        FieldDescriptor silent = response.getDescriptorForType().findFieldByName("silent_nodes");
+        return add(
+                method,
+                INSPECT,
+                request,
+                (call, stated) -> ask.apply(stated)
+                        .map(all -> all.response().toBuilder()
+                                .setField(silent, all.silentNodes())
+                                .build()));
+    }
+
+    /** The joined parts of the nodes, and the names of the nodes that have given none. */
+    public record Joined<R>(R response, List<String> silentNodes) {}
+
+    /**
+     * Declares the part of this node in a question to all nodes, and returns the function that asks the question. Only nodes with all rights
+     * can ask. The user of the function must remove what its caller may not see.
+     */
+    public <Q extends Message, R extends Message> Function<Q, Future<Joined<R>>> addSurvey(
+            String method, Q request, R response, Function<Q, Future<R>> part) {
         parts.put(method, bytes -> part.apply(parse(request, bytes)));
-        return add(method, INSPECT, request, (call, stated) -> {
+        return stated -> {
             Question question = Question.newBuilder()
                     .setSubject(Subject.SUBJECT_OPERATION)
                     .setMethod(method)
                     .setRequest(stated.toByteString())
                     .build();
-            FieldDescriptor silent = response.getDescriptorForType().findFieldByName("silent_nodes");
             return bus.request(Surveys.TAKE, question)
-                    .map(survey -> parse(response, survey.answer().getResponse()).toBuilder()
-                            .setField(silent, SurveyResults.unanswered(survey))
-                            .build());
-        });
+                    .map(survey -> new Joined<>(
+                            parse(response, survey.answer().getResponse()), SurveyResults.unanswered(survey)));
+        };
     }
 
     /** The part of this node in a query of all nodes. Fails for one of a later version. */
