@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
@@ -149,10 +150,11 @@ public final class Main {
         Logging.configure(config.settings());
         Logger log = LoggerFactory.getLogger(Main.class);
         log.info(
-                "starting version={} cluster={} name={} config={} digest={}",
+                "starting version={} cluster={} name={} role={} config={} digest={}",
                 Version.current(),
                 config.settings().cluster().id(),
                 config.settings().node().name(),
+                config.settings().node().role().name().toLowerCase(Locale.ROOT),
                 config.file().orElse("none"),
                 config.digest());
         loaded.warnings().forEach(warning -> log.warn("config warning {}", warning));

@@ -84,11 +84,12 @@ final class MembershipEventPublisher {
 
     private void onJoined(Joined joined) {
         LOG.info(
-                "peer joined peer={} name={} endpoint={} version={}",
+                "peer joined peer={} name={} endpoint={} version={} role={}",
                 joined.peer().id(),
                 joined.peer().name(),
                 joined.peer().mesh(),
-                joined.peer().version());
+                joined.peer().version(),
+                joined.peer().isSidecar() ? "sidecar" : "server");
         bus.publish(Membership.PEER_UP, new Membership.PeerUp(joined.peer()));
     }
 

@@ -250,7 +250,7 @@ final class InboundLink {
         if (!hello.getClusterId().equals(cluster)) {
             throw new GrpcStatusException(
                     GrpcStatus.FAILED_PRECONDITION,
-                    "this node is in cluster '" + cluster + "', the dialing one in cluster '"
+                    "the node '" + own.self().name() + "' is in cluster '" + cluster + "', the dialing one in cluster '"
                             + SafeText.of(hello.getClusterId()) + "'");
         }
         NodeIdentity stated = identity(hello);

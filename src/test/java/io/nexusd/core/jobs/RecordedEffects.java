@@ -56,6 +56,11 @@ public final class RecordedEffects implements JobEffects {
     }
 
     @Override
+    public void moved(Move move, String otherNode, long jobs) {
+        // Only the log shows it.
+    }
+
+    @Override
     public void superseded() {
         balance--;
     }

@@ -8,6 +8,14 @@ import java.util.List;
 
 /** What a {@code JobNode} does besides sending notes: deliveries, receipts and entries in the ledger. No method may call back into it. */
 public interface JobEffects {
+    /** How jobs come to another owner. */
+    enum Move {
+        /** This node had the replicas of an owner that has ended. */
+        TAKEN_OVER,
+        HANDED_OVER,
+        RECEIVED
+    }
+
     /** Gives a job to a worker of this node, which has started it already if it {@code isClaimed}. */
     void lease(long id, long handle, JobCopy job, boolean isClaimed);
 
@@ -22,6 +30,9 @@ public interface JobEffects {
 
     /** Jobs have gone to another node. */
     void forwarded(NodeId to, int jobs);
+
+    /** Jobs have changed their owner, which is worth a line in the log. */
+    void moved(Move move, String otherNode, long jobs);
 
     /** A copy of a job is not needed. */
     void superseded();

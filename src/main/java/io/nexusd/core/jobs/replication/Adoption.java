@@ -5,6 +5,8 @@ import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobEffects.Move;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.dispatch.Attempts;
 import io.nexusd.core.jobs.dispatch.Grants;
@@ -65,6 +67,7 @@ public final class Adoption {
     private final Grants grants;
     private final Attempts attempts;
     private final JobDisk disk;
+    private final JobEffects effects;
     private final Takeovers takeovers;
     private final JobHandover handover;
     private final Replication replication;
@@ -92,6 +95,9 @@ public final class Adoption {
     /** The size of the jobs of draining nodes that went to the disk alone. These nodes divide their jobs by it. */
     private long spilledBytes;
 
+    /** The stored replicas of one owner that were adopted so far. */
+    private long storedJobs;
+
     public Adoption(
             JobParts parts,
             Room room,
@@ -107,6 +113,7 @@ public final class Adoption {
         groups = parts.groups();
         store = parts.store();
         disk = parts.disk();
+        effects = parts.effects();
         this.room = room;
         this.grants = grants;
         this.attempts = attempts;
@@ -214,6 +221,7 @@ public final class Adoption {
 
     /** Takes jobs from replicas that an earlier process has stored. Those for which the memory is short are spilled. */
     public void adoptStored(List<JobCopy> jobs) {
+        storedJobs += jobs.size();
         if (room.hasMemory(2L * room.pageBytes())) {
             adopt(jobs, true, null);
         } else if (!jobs.isEmpty()) {
@@ -227,6 +235,8 @@ public final class Adoption {
     public void onAdoptedStored(StoredReplicas head, IdTable ids) {
         NodeId owner = new NodeId(head.getOwner());
         ids.groups().forEach(group -> store.ids().adopt(group, ids.of(group)));
+        report(Move.TAKEN_OVER, owner, storedJobs);
+        storedJobs = 0;
         takeovers.add(owner, head.getThrough());
         takeovers.inherit(owner, head.getTakeoversMap());
         reports.announce();
@@ -419,6 +429,7 @@ public final class Adoption {
             presumedDead.add(owner);
         }
         adopt(jobs, true, owner);
+        report(Move.TAKEN_OVER, owner, jobs.size());
         jobs.stream()
                 .map(JobCopy::id)
                 .filter(twinRows::isSpilled)
@@ -506,7 +517,13 @@ public final class Adoption {
         } else {
             adopt(taken, parcel.getMayRun(), null);
         }
+        report(Move.RECEIVED, owner, taken.size());
         confirm(owner, parcel, jobs);
+    }
+
+    private void report(Move move, NodeId other, long jobs) {
+        String name = peers.statedName(other);
+        effects.moved(move, name.isEmpty() ? other.value() : name, jobs);
     }
 
     /** Whether the disk of this node refuses a parcel, or its sender asks for a safer place than this node has. */
@@ -570,6 +587,7 @@ public final class Adoption {
             }
         }
         store.ids().adopt(parcel.getIds().getGroup(), ids);
+        report(Move.RECEIVED, owner, jobs.size());
         answers.whenKept(owner, jobs, false, reply);
     }
 

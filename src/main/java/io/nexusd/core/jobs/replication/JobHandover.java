@@ -535,6 +535,7 @@ public final class JobHandover implements Transfer.Cargo<JobHandover.Parcel> {
     private void removePlaced(List<Job> jobs, NodeId receiver) {
         effects.forwarded(receiver, (int)
                 jobs.stream().filter(job -> job.state() != State.LEASED).count());
+        effects.moved(JobEffects.Move.HANDED_OVER, peers.name(receiver), jobs.size());
         announceTaken(jobs);
         // A disk that fails now may recover, and then outlasts a lower rank.
         jobs.forEach(disk.isOn() && peers.placement().isBelow(receiver) ? store::transferCopy : store::transfer);

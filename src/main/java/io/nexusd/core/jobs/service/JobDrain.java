@@ -39,6 +39,7 @@ public record JobDrain(JobService jobs) implements Drainable {
 
     @Override
     public void reportLeftovers(boolean isOnDisk, Drainable.Losses losses) {
+        jobs.logMoves();
         if (!isOnDisk) {
             long unread = jobs.node().spilled();
             losses.add(Meters.Unplaced.JOBS, jobs.node().open() - unread, "they are lost unless a standby has them");

@@ -63,6 +63,8 @@ public final class JobOutlet implements JobEffects {
     /** The messages that groups have missed since the last log line. */
     private final Map<String, Long> missed = new LinkedHashMap<>();
 
+    private final Map<Map.Entry<Move, String>, Long> moves = new LinkedHashMap<>();
+
     private final Map<Removal, Counter> losses = new EnumMap<>(Removal.class);
     private final Counter misses;
     private final Audit audit;
@@ -173,6 +175,33 @@ public final class JobOutlet implements JobEffects {
     }
 
     @Override
+    public void moved(Move move, String otherNode, long jobs) {
+        if (jobs > 0) {
+            moves.merge(Map.entry(move, otherNode), jobs, Long::sum);
+        }
+    }
+
+    /** Logs the jobs that have changed their owner since the last call. */
+    void logMoves() {
+        moves.forEach((what, jobs) -> LOG.info(
+                switch (what.getKey()) {
+                    case TAKEN_OVER -> "jobs taken over from={} jobs={}";
+                    case HANDED_OVER -> "jobs handed over to={} jobs={}";
+                    case RECEIVED -> "jobs received in a handover from={} jobs={}";
+                },
+                what.getValue(),
+                jobs));
+        moves.clear();
+    }
+
+    /** A group as jobs.groups has it. */
+    private static String shown(String group) {
+        return SafeText.excerpt(SharedFilter.of(group)
+                .map(shared -> shared.group() + "/" + shared.filter())
+                .orElse(group));
+    }
+
+    @Override
     public void superseded() {
         meters.dropped(Meters.Dropped.SUPERSEDED, 1);
     }
@@ -239,7 +268,7 @@ public final class JobOutlet implements JobEffects {
         if (++failures <= MAX_FAILURE_LINES) {
             LOG.warn(
                     "job failed group={} id={} topic={} attempts={}",
-                    SafeText.excerpt(job.group()),
+                    shown(job.group()),
                     SafeText.excerpt(job.message().messageId()),
                     SafeText.excerpt(job.message().topic()),
                     job.deliveries());
@@ -256,7 +285,7 @@ public final class JobOutlet implements JobEffects {
         lost.forEach((what, jobs) -> (what.getValue().isLoss() ? LOG.atError() : LOG.atWarn())
                 .log(
                         "jobs dropped group={} reason={} jobs={}: {}",
-                        SafeText.excerpt(what.getKey()),
+                        shown(what.getKey()),
                         Meters.text(what.getValue().counted()),
                         jobs,
                         what.getValue().explanation()));
@@ -269,7 +298,7 @@ public final class JobOutlet implements JobEffects {
         if (ticks == 0 && !missed.isEmpty()) {
             missed.forEach((group, messages) -> LOG.warn(
                     "a full group misses messages group={} messages={}; start workers, or delete the group if it is unused",
-                    SafeText.excerpt(group),
+                    shown(group),
                     messages));
             missed.clear();
             ticks = TICKS_BETWEEN_MISSES;

@@ -456,8 +456,13 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
     }
 
+    void logMoves() {
+        outlet.logMoves();
+    }
+
     @Override
     public void tick() {
+        logMoves();
         skippedTicks = !hasInput && node.isIdle() && skippedTicks < MAX_SKIPPED_TICKS ? skippedTicks + 1 : 0;
         hasInput = false;
         if (skippedTicks > 0) {

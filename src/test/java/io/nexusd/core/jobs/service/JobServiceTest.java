@@ -440,7 +440,7 @@ class JobServiceTest {
         assertThat(Stream.of(MeterId.JOBS_MISSED, MeterId.MESSAGES_TARGETS, MeterId.MESSAGES_DROPPED)
                         .map(id -> router.metric(id)))
                 .containsOnly(61.0);
-        assertThat(router.log("misses messages")).hasSize(2).last().asString().contains("group=$share/o/x messages=60");
+        assertThat(router.log("misses messages")).hasSize(2).last().asString().contains("group=o/x messages=60");
     }
 
     @Test
