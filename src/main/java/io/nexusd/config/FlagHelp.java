@@ -53,7 +53,7 @@ final class FlagHelp {
         all.put("demo", "runs a mesh in this process, and kills a node without losing a job");
         all.put("bench", "measures the throughput and latency of a running daemon");
         all.put("certs", "creates a certificate authority and certificates");
-        all.put("token", "creates a token or a password for a client");
+        all.put("token", "creates a token for a client");
         all.put("acl", "checks what access rules allow");
         all.put("backup", "copies a data directory, also of a running daemon");
         all.put("restore", "creates a data directory from a backup");

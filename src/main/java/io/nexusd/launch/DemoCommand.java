@@ -23,7 +23,7 @@ import java.util.Set;
 
 /** The command {@code demo}. It provides the demo with daemons and ends the process with an exit code. */
 public final class DemoCommand {
-    private static final String USAGE = """
+    public static final String USAGE = """
             Usage: nexusd demo [--quick | --secure | --stay]
             Starts three daemons in this process, on free ports of the loopback interface, and restarts one while messages
             flow. Then it kills a fourth that has waiting jobs, and finds and retries a failed job. It prints what arrived,

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /** The command {@code token new}, which makes a static token. */
-final class TokenCommand {
-    private static final String USAGE = """
+public final class TokenCommand {
+    public static final String USAGE = """
             Usage: nexusd token new PRINCIPAL
             Prints a new token for a client, and the line for the file auth.tokens, which holds only its hash. The token is shown
             once. Exit codes: 0 done, 2 wrong usage.""";

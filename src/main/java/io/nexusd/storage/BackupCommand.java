@@ -9,7 +9,7 @@ import java.sql.SQLException;
 
 /** The command {@code backup}, which copies a data directory at one instant, also while its daemon runs. */
 public final class BackupCommand {
-    private static final String USAGE = """
+    public static final String USAGE = """
             Usage: nexusd backup DATA_DIR NEW_DIR
             Copies the data directory of a node, which may be running, and checks the copy. DATA_DIR may be read-only.
             'nexusd restore' puts the copy back. Exit codes: 0 done, 1 failed, 2 wrong usage.""";

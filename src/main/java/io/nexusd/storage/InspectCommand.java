@@ -12,7 +12,7 @@ import java.time.Instant;
 
 /** The command {@code data inspect}, which checks a data directory and lists what it holds. It shows no payload. */
 public final class InspectCommand {
-    private static final String USAGE = """
+    public static final String USAGE = """
             Usage: nexusd data inspect DIR
 
             Checks every row of a data directory or a backup, and lists what it holds. It changes nothing, and the node may be running.

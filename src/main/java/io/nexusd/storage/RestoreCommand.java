@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** The command {@code restore}, which makes a backup the content of a data directory. */
 public final class RestoreCommand {
-    private static final String USAGE = """
+    public static final String USAGE = """
             Usage: nexusd restore BACKUP_DIR DATA_DIR
 
             Checks a backup, and makes it the content of the data directory of a stopped node. A database that is there moves with

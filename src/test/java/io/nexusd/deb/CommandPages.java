@@ -5,15 +5,23 @@ import io.nexusd.certs.CertsCommand;
 import io.nexusd.cli.shell.Cli;
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.launch.AclCommand;
+import io.nexusd.launch.DemoCommand;
+import io.nexusd.launch.TokenCommand;
+import io.nexusd.storage.BackupCommand;
+import io.nexusd.storage.InspectCommand;
+import io.nexusd.storage.RestoreCommand;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
+import java.util.zip.Deflater;
+import org.apache.commons.compress.compressors.gzip.GzipCompressorOutputStream;
+import org.apache.commons.compress.compressors.gzip.GzipParameters;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,15 +54,22 @@ public final class CommandPages {
         daemon.getCommandSpec()
                 .usageMessage()
                 .header("publish/subscribe daemon without a broker")
+                .description(
+                        "A brokerless publish/subscribe daemon: gRPC, HTTP and MQTT for applications, direct links between nodes."
+                                + " Without a command, it runs the daemon. Precedence: flag, environment, file, default."
+                                + " The command cli is described in nexusd-cli(1).")
                 .footerHeading("Other keys, and exit codes%n")
                 .footer(listed(daemon.getCommandSpec().usageMessage().footer()));
-        daemon.addSubcommand("demo", demo());
+        daemon.addSubcommand("demo", described("Shows a mesh of three nodes in one process.", DemoCommand.USAGE));
         daemon.addSubcommand(
                 "bench", BenchCommand.commandLine(System.out, System.err).setCommandName("bench"));
         daemon.addSubcommand(
                 "certs", CertsCommand.commandLine(System.out, System.err).setCommandName("certs"));
         daemon.addSubcommand("acl", acl());
-        daemon.addSubcommand("token", token());
+        daemon.addSubcommand("token", described("Creates a token for a client.", TokenCommand.USAGE));
+        daemon.addSubcommand("backup", described("Copies a data directory.", BackupCommand.USAGE));
+        daemon.addSubcommand("restore", described("Creates a data directory from a backup.", RestoreCommand.USAGE));
+        daemon.addSubcommand("data", described("Checks and lists a data directory.", InspectCommand.USAGE));
         CommandLine client = Cli.commandLine();
         client.getCommandSpec().usageMessage().header("command line client of the NexusD daemon");
         return List.of(daemon, client);
@@ -69,17 +84,34 @@ public final class CommandPages {
                 .toArray(String[]::new);
     }
 
-    private static CommandSpec demo() {
-        CommandSpec demo = CommandSpec.create().name("demo");
-        demo.usageMessage().description("Shows a mesh of three nodes in one process, and a message crossing it.");
-        demo.addOption(OptionSpec.builder("--secure")
-                .description("With TLS, certificates and access rules.")
+    /** Describes a command that parses its own arguments, from its usage text. A second word, as in "token new", becomes a subcommand. */
+    private static CommandSpec described(String purpose, String usage) {
+        String synopsis = usage.lines().findFirst().orElseThrow().substring("Usage: ".length());
+        String[] words = synopsis.split(" ", -1);
+        boolean hasSubcommand = words[2].matches("[a-z]+");
+        CommandSpec command = CommandSpec.create().name(words[hasSubcommand ? 2 : 1]);
+        List<String> description = new ArrayList<>();
+        // A line that begins with an option starts its description, and indented lines continue it.
+        for (String part : usage.substring(usage.indexOf('\n')).split("\n(?=  --)|\n\n", -1)) {
+            String text = part.strip().replaceAll("\\s+", " ");
+            if (text.startsWith("--")) {
+                String[] option = text.split(" ", 2);
+                command.addOption(
+                        OptionSpec.builder(option[0]).description(option[1]).build());
+            } else if (!text.isEmpty()) {
+                description.add(text);
+            }
+        }
+        command.addOption(OptionSpec.builder("-h", "--help")
+                .description("Shows the usage.")
                 .build());
-        demo.addOption(OptionSpec.builder("--stay")
-                .description(
-                        "Keeps the nodes running with a little traffic, and prints the address of the web console.")
-                .build());
-        return demo;
+        command.usageMessage().header(purpose).customSynopsis(synopsis).description(String.join(" ", description));
+        if (!hasSubcommand) {
+            return command;
+        }
+        CommandSpec parent = CommandSpec.create().name(words[1]).addSubcommand(words[2], command);
+        parent.usageMessage().header(purpose).customSynopsis(synopsis).description(String.join(" ", description));
+        return parent;
     }
 
     private static CommandLine acl() {
@@ -90,12 +122,6 @@ public final class CommandPages {
         return new CommandLine(acl).addSubcommand("test", test);
     }
 
-    private static CommandSpec token() {
-        CommandSpec token = CommandSpec.create().name("token");
-        token.usageMessage().description("Creates a token for an application: nexusd token new PRINCIPAL.");
-        return token;
-    }
-
     private static void write(Path directory, String version) throws IOException {
         Path adoc = directory.resolve("adoc");
         Path bash = Files.createDirectories(directory.resolve("bash"));
@@ -103,13 +129,17 @@ public final class CommandPages {
         for (CommandLine program : programs()) {
             String name = program.getCommandName();
             setVersion(program, "NexusD " + version);
-            writeText(bash.resolve(name), AutoComplete.bash(name, program));
             writeText(zsh.resolve("_" + name), zsh(name));
             int code = ManPageGenerator.generateManPage(
                     adoc.toFile(), null, new boolean[0], true, program.getCommandSpec());
             if (code != 0) {
                 throw new IOException("the manual pages of " + name + " ended with " + code);
             }
+            if (name.equals("nexusd")) {
+                // Added after the pages, which the client has under the same names.
+                program.addSubcommand("cli", Cli.commandLine().setCommandName("cli"));
+            }
+            writeText(bash.resolve(name), AutoComplete.bash(name, program));
         }
     }
 
@@ -145,7 +175,9 @@ public final class CommandPages {
         if (path.toString().endsWith(".gz")) {
             return;
         }
-        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(path + ".gz")))) {
+        GzipParameters best = new GzipParameters();
+        best.setCompressionLevel(Deflater.BEST_COMPRESSION);
+        try (OutputStream out = new GzipCompressorOutputStream(Files.newOutputStream(Path.of(path + ".gz")), best)) {
             Files.copy(path, out);
         }
         Files.delete(path);

@@ -2,6 +2,8 @@ package io.nexusd.deb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.config.ConfigLoader;
+import io.nexusd.config.LoadResult;
 import io.nexusd.testkit.DebianPackage;
 import io.nexusd.testkit.DebianPackage.Entry;
 import io.nexusd.testkit.ShellCommand;
@@ -107,6 +109,9 @@ class DebianPackageIT {
                 .contains(
                         "nexusd",
                         "nexusd-bench",
+                        "nexusd-backup",
+                        "nexusd-restore",
+                        "nexusd-data-inspect",
                         "nexusd-certs-node",
                         "nexusd-cli",
                         "nexusd-cli-PUBLISH",
@@ -118,7 +123,7 @@ class DebianPackageIT {
             assertThat(page(page))
                     .contains(".TH \"" + page.toUpperCase(java.util.Locale.ROOT).replace("-", "\\-") + "\" \"1\"");
         }
-        assertThat(page("nexusd-cli-PUBLISH")).contains("Lifetime, milliseconds");
+        assertThat(page("nexusd-cli-PUBLISH")).contains("Lifetime: milliseconds");
         assertThat(page("nexusd")).contains("NEXUSD_MESH_PORT", "NEXUSD_TRACING_ENDPOINT");
     }
 
@@ -130,6 +135,39 @@ class DebianPackageIT {
         assertThat(completed(root, "nexusd-cli", "PUBLISH", "--re"))
                 .containsExactlyInAnyOrder("--retain", "--require-job");
         assertThat(completed(root, "nexusd", "--mesh")).containsExactly("--mesh-port");
+        assertThat(completed(root, "nexusd", "demo", "--q")).containsExactly("--quick");
+        assertThat(completed(root, "nexusd", "")).containsAll(commandsOfHelp());
+    }
+
+    @Test
+    void shouldDocumentEachCommandOfTheHelp() throws IOException {
+        for (String command : commandsOfHelp()) {
+            assertThat(page("nexusd")).contains("nexusd\\-" + command);
+            assertThat(page("nexusd-" + command)).contains("SYNOPSIS");
+        }
+    }
+
+    @Test
+    void shouldHaveAReadmeWithoutLinksToOtherFiles() {
+        assertThat(deb.data("/usr/share/doc/nexusd/README.md").text()).doesNotContainPattern("]\\((?!#|https:)");
+    }
+
+    /** Debian's policy demands it, and the ninth byte of a file states it. */
+    @Test
+    void shouldCompressManualPagesAsMuchAsPossible() {
+        assertThat(installed("/usr/share/man/man1/"))
+                .allMatch(name -> deb.data("/usr/share/man/man1/" + name).content()[8] == 2);
+    }
+
+    private static List<String> commandsOfHelp() {
+        var help = (LoadResult.ShowAndExit) ConfigLoader.parse(new String[] {"--help"}, Map.of(), Path.of(""));
+        List<String> commands = help.stdout()
+                .lines()
+                .filter(line -> line.matches("  [a-z].*"))
+                .map(line -> line.strip().split(" ", 2)[0])
+                .toList();
+        assertThat(commands).contains("cli", "backup");
+        return commands;
     }
 
     @Test
