@@ -165,6 +165,7 @@ func (c *Client) subscribe(ctx context.Context, filter string, handler Handler, 
 	if err != nil {
 		return nil, err
 	}
+	warnOfForeignWildcards(c.config.Logger, options.request.Topics)
 	if options.concurrency > 1 && handler == nil && (options.isImplicit || !options.isAcknowledged()) {
 		return nil, invalid("Concurrency has no effect on Next without acknowledgements; use Handle")
 	}

@@ -101,9 +101,10 @@ export function options<Options>(rules: Rules<Options>): Rule {
   };
 }
 
-function warnOnce(warning: string): void {
+/** Emits a warning of the process, unless it was emitted before. */
+export function warnOnce(warning: string, code = 'NEXUSD_OPTION'): void {
   if (!warned.has(warning) && warned.size < MAX_WARNED) {
     warned.add(warning);
-    process.emitWarning(warning, { type: 'NexusdWarning', code: 'NEXUSD_OPTION' });
+    process.emitWarning(warning, { type: 'NexusdWarning', code });
   }
 }

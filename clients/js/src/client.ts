@@ -4,6 +4,7 @@ import * as checks from './checks.js';
 import { Connector } from './connector.js';
 import { Credentials, type TlsOptions } from './credentials.js';
 import { NexusdError } from './errors.js';
+import { filterHint } from './filter-hint.js';
 import type { Message } from './message.js';
 import { JSON_TYPE, toJson, toRequest } from './publish.js';
 import type { Payload, PublishOptions, PublishReceipt, PublishStatistics } from './publish.js';
@@ -226,6 +227,9 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
     }
     const list = typeof filters === 'string' ? [filters] : filters;
     const subscription = await this.#open(list, options as SubscribeOptions, this.#subscriptions);
+    for (const hint of list.flatMap((filter) => filterHint(filter) ?? [])) {
+      checks.warnOnce(`the subscription may get no messages: ${hint}`, 'NEXUSD_FILTER');
+    }
     if (handler !== undefined) {
       subscription.serve(handler as Handler, false);
     }

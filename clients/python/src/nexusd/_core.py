@@ -13,6 +13,7 @@ from ._connector import Connector, parse_addresses
 from ._consumer import LAST_CALL_S, Consumer
 from ._credentials import Credentials
 from ._errors import ClosedError, fresh
+from ._filter_hint import filter_hint
 from ._message import Message, Payload, Receipt, encode
 from ._options import (
     CLIENT_RULES,
@@ -93,6 +94,8 @@ class Core:
 
     def subscribe(self, filters: object, options: SubscribeOptions, has_handler: bool) -> Steps[Consumer]:
         request = subscribe_request(filters, options, self._client_id)
+        for hint in filter(None, map(filter_hint, request.topics)):
+            _log.warn("the subscription may get no messages: %s", hint)
         if (options.get("concurrency") or 1) > 1 and not has_handler and not options.get("acknowledge"):
             raise ValueError("concurrency has no effect on a loop without acknowledgements; pass a handler")
         self._check_open()

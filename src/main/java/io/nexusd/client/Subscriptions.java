@@ -1,6 +1,7 @@
 package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.model.FilterHint;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import java.util.List;
 import java.util.Set;
@@ -8,9 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The open subscriptions of a client, and what they share. Lives on the event loop of the client. */
 final class Subscriptions {
+    private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+
     /** Short-lived programs end before it. */
     private static final long PREPARE_AFTER_MS = 1000;
 
@@ -96,6 +101,8 @@ final class Subscriptions {
     }
 
     private CompletionStage<Subscription> start(SubscriptionStream stream) {
+        FilterHint.ofAny(stream.filters())
+                .ifPresent(hint -> LOG.warn("the subscription may get no messages: {}", hint));
         return loop.run(stream::start)
                 ? stream.subscribed()
                 : CompletableFuture.failedFuture(new NexusdException(Reason.CLOSED, "the client is closed"));

@@ -92,6 +92,9 @@ public final class SecurityLoader {
             AccessRules.Parsed parsed = AccessRules.parse(text, fileName(SecurityKeys.ACL_FILE));
             parsed.problems().forEach(problem -> problem(SecurityKeys.ACL_FILE, problem));
             parsed.warnings().forEach(warning -> warning(SecurityKeys.ACL_FILE, warning));
+            if (parsed.rules().filter(all -> all.size() == 0).isPresent()) {
+                warning(SecurityKeys.ACL_FILE, "has no rule, so everything is denied; add rules, or unset the key");
+            }
             warnOfUnknownRoles(parsed.unlistedRoles(), tokens, settings);
             return parsed.rules();
         });

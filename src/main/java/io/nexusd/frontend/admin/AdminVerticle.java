@@ -22,6 +22,7 @@ import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.transport.grpc.RequestHead;
 import io.nexusd.transport.grpc.StatusTexts;
+import io.nexusd.transport.grpc.WrongPort;
 import io.nexusd.transport.http.DnsRebinding;
 import io.nexusd.transport.http.HttpAnswer;
 import io.nexusd.transport.listen.Callers;
@@ -31,7 +32,9 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -48,6 +51,7 @@ public final class AdminVerticle extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(AdminVerticle.class);
     private static final long PING_INTERVAL_MS = 2000;
 
+    private final Map<ListenerRole, Integer> ports = new EnumMap<>(ListenerRole.class);
     private final Bus bus;
     private Settings settings;
     private final boolean isPortDefault;
@@ -94,6 +98,7 @@ public final class AdminVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         bus.on(Lifecycle.LISTENER_BOUND, bound -> {
+            ports.put(bound.listener(), bound.port());
             readiness.bound(bound.listener());
             publishReadiness();
         });
@@ -211,6 +216,15 @@ public final class AdminVerticle extends VerticleBase {
 
     private void onRequest(HttpServerRequest request) {
         if (RequestHead.of(request).refused(settings.connections().maxMetadataBytes())) {
+            return;
+        }
+        Optional<String> wrongPort = WrongPort.hint(
+                ListenerRole.ADMIN,
+                request.path(),
+                ports.getOrDefault(ListenerRole.APP, 0),
+                ports.getOrDefault(ListenerRole.MESH, 0));
+        if (wrongPort.isPresent()) {
+            RequestHead.of(request).refuseAtWrongPort(404, wrongPort.get());
             return;
         }
         if (ConsoleFrontend.serves(request.path())) {

@@ -3,6 +3,7 @@ package io.nexusd.frontend.http;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.RefusalStatus;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.FilterHint;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
 import io.nexusd.telemetry.SafeText;
@@ -26,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -85,6 +87,15 @@ final class HttpExchange implements Admission.Refuser {
     HttpExchange put(CharSequence name, String value) {
         response.putHeader(name, value);
         return this;
+    }
+
+    /** Returns advice about filters that have the wildcards of another system, and puts it into a header of the response. */
+    Optional<String> hintAt(List<String> filters) {
+        Optional<String> hint = FilterHint.ofAny(
+                        filters.stream().map(SafeText::excerpt).toList())
+                .map(SafeText::escaped);
+        hint.ifPresent(text -> put("nexusd-hint", latin1(text)));
+        return hint;
     }
 
     /** Names the parameters that have no effect in a header of the response. */

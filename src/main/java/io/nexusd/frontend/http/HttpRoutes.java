@@ -159,6 +159,7 @@ final class HttpRoutes {
                 .findFirst()
                 .orElse("");
         SseWriter writer = new SseWriter(exchange, encoder, payload(parameters));
+        exchange.hintAt(options.filters()).ifPresent(writer::beginWithComment);
         admission.remember(exchange.caller(), Requirement.SUBSCRIBE, writer);
         writer.onEnd(() -> admission.forget(writer));
         Context loop = Vertx.currentContext();

@@ -26,6 +26,7 @@ final class SseWriter implements EventWriter, OpenCall {
     private final JsonMessages.Payload payload;
     private Runnable onClosed = () -> {};
     private Runnable onEnd = () -> {};
+    private String comment = "";
     private boolean isOver;
 
     SseWriter(HttpExchange exchange, JsonMessages encoder, JsonMessages.Payload payload) {
@@ -45,6 +46,11 @@ final class SseWriter implements EventWriter, OpenCall {
         } else {
             onClosed = handler;
         }
+    }
+
+    /** Sets a line for people who read the stream. Libraries skip it. */
+    void beginWithComment(String line) {
+        comment = ": " + line + "\n";
     }
 
     /** Sets a second handler for the end of the stream. */
@@ -79,7 +85,7 @@ final class SseWriter implements EventWriter, OpenCall {
         Buffer bytes = Buffer.buffer();
         if (!response.headWritten()) {
             begin();
-            bytes.appendString(RETRY);
+            bytes.appendString(comment).appendString(RETRY);
         }
         List<Future<Void>> writes = new ArrayList<>(1);
         for (StreamEvent event : events) {

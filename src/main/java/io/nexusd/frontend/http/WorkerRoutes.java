@@ -22,6 +22,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
 import java.net.URLEncoder;
@@ -133,11 +134,16 @@ final class WorkerRoutes {
                     exchange.caller(), job.token(), LeaseOrder.newBuilder().setVerb(Verb.RELEASE)));
             return;
         }
+        String hint = jobs.isEmpty()
+                ? exchange.hintAt(List.of(group.filter()))
+                        .map(text -> ",\"hint\":" + Json.encode(text))
+                        .orElse("")
+                : "";
         exchange.end(
                 "application/json",
                 Bytes.utf8(jobs.stream()
                         .map(job -> json(job, form))
-                        .collect(Collectors.joining(",", "{\"jobs\":[", "]}"))));
+                        .collect(Collectors.joining(",", "{\"jobs\":[", "]" + hint + "}"))));
     }
 
     private String json(Jobs.PolledJob job, JsonMessages.Payload form) {

@@ -2,6 +2,7 @@ package io.nexusd.launch.sidecar;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Configuration;
+import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.PublishCoalescer;
@@ -23,6 +24,7 @@ import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.grpc.CallDispatcher;
 import io.nexusd.transport.grpc.CallObserver;
 import io.nexusd.transport.grpc.GrpcMethod;
+import io.nexusd.transport.grpc.WrongPort;
 import io.nexusd.transport.listen.KeyWait;
 import io.nexusd.transport.listen.ServerLoop;
 import io.vertx.core.Context;
@@ -113,6 +115,8 @@ final class ConnectionWorker {
                 shared.subscriptions(),
                 this::httpRules);
         calls.offerHeartbeats(shared.self());
+        calls.explainWrongPort(path ->
+                WrongPort.hint(ListenerRole.APP, path, 0, this.settings.mesh().port()));
         calls.onOtherRequest(http::handle);
         requests = new KeyWait(() -> this.access, issuer -> refreshKeys(issuer, verticleLoop), calls::dispatch);
     }

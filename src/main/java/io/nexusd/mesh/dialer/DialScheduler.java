@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Retention;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.mesh.dialer.AddressBook.Failure;
 import io.nexusd.mesh.dialer.Candidate.Source;
 import io.nexusd.model.Endpoint;
@@ -17,6 +18,7 @@ import io.nexusd.telemetry.RateLimitedLog;
 import io.nexusd.transport.tls.TlsFailures;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -333,7 +335,8 @@ final class DialScheduler {
         }
         switch (failure != Failure.REPEATED && mayLog(candidate) ? failure : Failure.REPEATED) {
             case FIRST ->
-                LOG.info("dial failed, will retry endpoint={} error={}", candidate.endpoint(), e.getMessage());
+                LOG.atLevel(isNoMeshPort(e) ? Level.WARN : Level.INFO)
+                        .log("dial failed, will retry endpoint={} error={}", candidate.endpoint(), e.getMessage());
             case LAST_AT_FIXED_INTERVAL ->
                 LOG.warn(
                         "dial failed {} times, will retry with waits of up to {} ms endpoint={} error={}",
@@ -353,6 +356,11 @@ final class DialScheduler {
                         failure,
                         e.getMessage());
         }
+    }
+
+    /** Waiting does not mend that. */
+    private static boolean isNoMeshPort(Throwable e) {
+        return e instanceof GrpcStatusException refused && refused.status() == GrpcStatus.UNIMPLEMENTED;
     }
 
     /** Failures of configured and former peers are always logged, those of unverified endpoints at a limited rate. */

@@ -35,6 +35,7 @@ import io.nexusd.transport.grpc.GrpcService;
 import io.nexusd.transport.grpc.GrpcService.Loop;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;
+import io.nexusd.transport.grpc.WrongPort;
 import io.nexusd.transport.listen.RebindableListener;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -116,6 +117,11 @@ public final class MeshApiVerticle extends VerticleBase {
                 meters.registry(), methods.stream().map(GrpcMethod::name).toList());
 
         this.calls = new CallDispatcher(methods, () -> Access.OPEN, audit, () -> this.settings, Runnable::run, rpcs);
+        calls.explainWrongPort(path -> WrongPort.hint(
+                ListenerRole.MESH,
+                path,
+                heartbeat == null ? 0 : heartbeat.self().appPort(),
+                0));
         this.shared = new InboundLink.Shared(
                 bus,
                 meters,

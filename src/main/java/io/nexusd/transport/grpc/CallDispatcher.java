@@ -17,7 +17,9 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +44,7 @@ public final class CallDispatcher {
     /** Null unless this listener offers heartbeats. */
     private String nodeTag;
 
+    private Function<String, Optional<String>> wrongPort = path -> Optional.empty();
     private boolean draining;
 
     /**
@@ -71,6 +74,11 @@ public final class CallDispatcher {
     /** Sets the receiver of requests that are no gRPC calls, which are refused otherwise. */
     public void onOtherRequest(Handler<HttpServerRequest> handler) {
         others = handler;
+    }
+
+    /** Sets the function that explains a path of another listener; see {@link WrongPort}. */
+    public void explainWrongPort(Function<String, Optional<String>> hintOfPath) {
+        wrongPort = hintOfPath;
     }
 
     /** Lets clients ask for a {@link StreamHeartbeat}. Callers without a credential see the tag of the node too, so it is not its id. */
@@ -113,7 +121,8 @@ public final class CallDispatcher {
         GrpcMethod method = methods.get(path);
         if (method == null) {
             admission.identify(request);
-            head.refuse(GrpcStatus.UNIMPLEMENTED, "Method not found: " + withoutSlash(path));
+            head.refuse(
+                    GrpcStatus.UNIMPLEMENTED, wrongPort.apply(path).orElse("Method not found: " + withoutSlash(path)));
             observer.onUnknownMethod(path, GrpcStatus.UNIMPLEMENTED);
             return;
         }
@@ -131,7 +140,13 @@ public final class CallDispatcher {
     /** Refuses a request that is no gRPC call. */
     public void refuseMediaType(HttpServerRequest request) {
         RequestHead head = RequestHead.of(request);
-        if (!head.refused(settings.get().connections().maxMetadataBytes())) {
+        if (head.refused(settings.get().connections().maxMetadataBytes())) {
+            return;
+        }
+        Optional<String> hint = wrongPort.apply(request.path());
+        if (hint.isPresent()) {
+            head.refuseAtWrongPort(UNSUPPORTED_MEDIA_TYPE, hint.get());
+        } else {
             request.response().setStatusCode(UNSUPPORTED_MEDIA_TYPE).end();
             head.resetIfAnswered();
         }

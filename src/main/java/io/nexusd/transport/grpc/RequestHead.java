@@ -149,6 +149,19 @@ public final class RequestHead implements Admission.Refuser {
         refuse(status.status(), status.getMessage());
     }
 
+    /** Refuses a request, in gRPC or in HTTP, with the advice of {@link WrongPort}. */
+    public void refuseAtWrongPort(int httpStatus, String hint) {
+        if (ServerCall.accepts(request)) {
+            refuse(GrpcStatus.UNIMPLEMENTED, hint);
+        } else {
+            request.response()
+                    .setStatusCode(httpStatus)
+                    .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8");
+            respond(request, hint + "\n");
+            resetIfAnswered();
+        }
+    }
+
     /** Ends a gRPC call with a status before it begins. */
     void refuse(GrpcStatus status, String text) {
         request.response()

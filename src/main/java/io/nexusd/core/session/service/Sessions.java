@@ -64,6 +64,7 @@ public final class Sessions {
     private static final int JUDGED_PER_TURN = 1000;
 
     private final Vertx vertx;
+    private final FilterHints hints = new FilterHints();
     private final Bus bus;
 
     private final SessionRules rules;
@@ -157,6 +158,7 @@ public final class Sessions {
     public void subscribe(Caller caller, SubscribeOptions request, SubscriberSink stream) {
         SubscriptionRules.check(request, settings.get().app());
         checkRights(caller, request);
+        hints.log(request.filters());
         SubscriberSink sink = InterestWait.before(stream, request, bus);
         SubscribeOptions options = request.with(request.filters(), request.retained());
         String id = ids.next(settings.get().cluster().id(), options.clientId(), options.filters(), options.group());
@@ -307,6 +309,7 @@ public final class Sessions {
                 new SubscribeOptions("", List.of(filter), group, 0, false, false),
                 settings.get().app());
         checkRights(caller, List.of(filter), group);
+        hints.log(List.of(filter));
         int limit = settings.get().app().maxSubscriptions();
         if (registry.quotas().polls() >= limit) {
             throw new SessionException(
