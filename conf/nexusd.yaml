@@ -352,7 +352,7 @@ peers:
   # Interval of the first retry-count dials of a peer, and of all dials of a member.
   # Value: an integer from 10 to 3600000 or a time such as 30s, 10m or 2h.
   retry-interval-ms: 2000
-  # Maximum interval of later dials, which never stop; at least the retry interval.
+  # Maximum interval of later dials, which never stop; at least the retry interval. A sidecar without a server dials every 2 s.
   # Value: an integer from 10 to 86400000 or a time such as 30s, 10m or 2h.
   retry-max-interval-ms: 60000
   # Time limit for one dial: name resolution, connection and exchange of identities.

@@ -122,7 +122,17 @@ spec:
             - name: config
               mountPath: /etc/nexusd
               readOnly: true
+            - {name: tls, mountPath: /etc/nexusd-tls, readOnly: true}
+            - {name: access, mountPath: /etc/nexusd-access, readOnly: true}
+            - {name: nexusd-trust, mountPath: /etc/nexusd-trust, readOnly: true}
       volumes:
         - name: config
           configMap:
             name: nexusd-config
+        # The shared ConfigMap names these files if the servers have TLS, also when an overlay has added that before this component.
+        - name: tls
+          secret: {secretName: nexusd-tls, optional: true, defaultMode: 0440}
+        - name: access
+          secret: {secretName: nexusd-access, optional: true, defaultMode: 0440}
+        - name: nexusd-trust
+          configMap: {name: nexusd-trust, optional: true}

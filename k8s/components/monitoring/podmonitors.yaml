@@ -19,6 +19,7 @@ metadata:
   name: nexusd-sidecars
   namespace: nexusd
 spec:
+  # Prometheus needs the right to get, list and watch pods in each namespace with sidecars.
   namespaceSelector:
     any: true
   selector:

@@ -1,6 +1,8 @@
 # TLS between nodes and for applications, with ca.crt, tls.crt and tls.key of the Secret nexusd-tls.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+components:
+  - ../bridge-tls
 patches:
   - target: {kind: StatefulSet|DaemonSet, name: nexusd|nexusd-host}
     path: pod.yaml
@@ -21,25 +23,3 @@ patches:
   - target: {kind: Service, name: nexusd-headless}
     patch: |-
       - {op: remove, path: /spec/ports/1/appProtocol}
-  - target: {kind: ConfigMap, name: nexusd-bridge-config}
-    patch: |-
-      apiVersion: v1
-      kind: ConfigMap
-      metadata: {name: any}
-      data:
-        NEXUSD_DAEMON_CA: /etc/nexusd-ca/ca.crt
-  - target: {kind: Deployment, name: nexusd-bridge}
-    patch: |-
-      apiVersion: apps/v1
-      kind: Deployment
-      metadata: {name: any}
-      spec:
-        template:
-          spec:
-            containers:
-              - name: bridge
-                volumeMounts:
-                  - {name: nexusd-ca, mountPath: /etc/nexusd-ca, readOnly: true}
-            volumes:
-              - name: nexusd-ca
-                secret: {secretName: nexusd-tls, items: [{key: ca.crt, path: ca.crt}]}

@@ -17,3 +17,10 @@ spec:
         - name: display
           image: nexusd:0.5.0
           command: ["/app/nexusd-cli", "SUBSCRIBE", "prices/#", "--retained"]
+          securityContext:
+            runAsNonRoot: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: ["ALL"]
+            seccompProfile:
+              type: RuntimeDefault

@@ -12,3 +12,10 @@ spec:
         - name: set-price
           image: nexusd:0.5.0
           command: ["/app/nexusd-cli", "PUBLISH", "prices/apple", "0.40", "--retain"]
+          securityContext:
+            runAsNonRoot: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: ["ALL"]
+            seccompProfile:
+              type: RuntimeDefault

@@ -12,4 +12,6 @@ spec:
     - nexusd-lb.nexusd
     - nexusd-lb.nexusd.svc
     - nexusd-lb.nexusd.svc.cluster.local
+    - nexusd-local.nexusd.svc
+    - nexusd-local.nexusd.svc.cluster.local
     - localhost

@@ -15,6 +15,8 @@ import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.certs.PemPair;
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.LoadResult;
+import io.nexusd.security.AccessRules;
+import io.nexusd.security.Caller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +43,7 @@ class ComponentsTest {
     private static List<String> components() throws IOException {
         try (Stream<Path> all = Files.list(Path.of("k8s/components"))) {
             return all.map(path -> path.getFileName().toString())
-                    .filter(name -> !name.startsWith("sidecar"))
+                    .filter(name -> !name.startsWith("sidecar") && !name.equals("tls-optional"))
                     .sorted()
                     .toList();
         }
@@ -91,7 +93,80 @@ class ComponentsTest {
     void shouldHaveTheObjectsOfTheChart(String component, String values) throws IOException {
         Map<String, Map<String, Object>> expected = HelmChart.documents(render(List.of(component), ""));
         expected.remove("Namespace nexusd");
+        if (expected.containsKey("DaemonSet nexusd-host")) {
+            withoutOptionalVolumes(expected.get("DaemonSet nexusd-host"));
+        }
         assertThat(HelmChart.documents(HelmChart.NEXUSD.template(values))).containsExactlyInAnyOrderEntriesOf(expected);
+    }
+
+    /** The chart mounts only the Secrets that its values name, whereas the component cannot know those of an overlay. */
+    @SuppressWarnings("unchecked")
+    private static void withoutOptionalVolumes(Map<String, Object> daemonSet) {
+        Map<String, Object> pod = daemonSet;
+        for (String field : List.of("spec", "template", "spec")) {
+            pod = (Map<String, Object>) pod.get(field);
+        }
+        Map<String, Object> container = ((List<Map<String, Object>>) pod.get("containers")).get(0);
+        for (Object volumes : List.of(pod.get("volumes"), container.get("volumeMounts"))) {
+            ((List<Map<String, Object>>) volumes)
+                    .removeIf(volume -> List.of("tls", "access", "nexusd-trust").contains(volume.get("name")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"examples/production", "overlays/tls-cert-manager", "overlays/tls-secrets"})
+    void shouldAddADaemonSetAndABridgeToAnInstallationWithTls(String installation) throws IOException {
+        Manifests all = builtIn(render("/" + installation, List.of("bridge", "bridge-tls", "daemonset"), ""));
+
+        assertThat(daemons(all))
+                .hasSize(2)
+                .allSatisfy(pod -> assertThat(settings(all, pod)).containsEntry("mesh.tls.mode", "required"));
+        assertThat(all.named(ConfigMap.class, "nexusd-bridge-config").getData()).containsKey("NEXUSD_DAEMON_CA");
+    }
+
+    @Test
+    void shouldAcceptPlaintextDuringAMigration() throws IOException {
+        Manifests servers = builtIn(Manifests.text("k8s/examples/migration/servers"));
+
+        assertThat(settings(servers, daemons(servers).get(0)))
+                .containsEntry("mesh.tls.mode", "optional")
+                .containsEntry("app.tls.mode", "optional")
+                .containsEntry("auth.required", "false");
+        assertThat(builtIn(Manifests.text("k8s/examples/migration/shop"))
+                        .the(ConfigMap.class)
+                        .getData())
+                .containsEntry("NEXUSD_MESH_TLS_MODE", "optional");
+    }
+
+    @Test
+    void shouldGiveSidecarsTheTrustBundle() throws IOException {
+        Manifests shop = builtIn(render("/examples/production/shop", List.of("trust-bundle"), ""));
+
+        assertThat(shop.the(ConfigMap.class).getData()).containsEntry("NEXUSD_TLS_CA", "/etc/nexusd-trust/ca.crt");
+        assertThat(shop.all(Deployment.class))
+                .allSatisfy(deployment -> assertThat(deployment
+                                .getSpec()
+                                .getTemplate()
+                                .getSpec()
+                                .getInitContainers()
+                                .get(0)
+                                .getVolumeMounts())
+                        .map(VolumeMount::getMountPath)
+                        .contains("/etc/nexusd-tls", "/etc/nexusd-trust"));
+    }
+
+    @Test
+    void shouldLetNoTeamOfTheProductionExampleReadTheRepliesOfAnother() throws IOException {
+        AccessRules.Parsed parsed = AccessRules.parse(Files.readString(Path.of(PRODUCTION, "acl.yaml")), "acl.yaml");
+        AccessRules.Rights shop = parsed.rules()
+                .orElseThrow()
+                .of(new Caller("spiffe://nexusd.local/default/sidecar/shop", Caller.Proof.CERTIFICATE, "", true));
+
+        assertThat(parsed.warnings()).isEmpty();
+        assertThat(shop.requestReply("replies/shop/1").allowed()).isTrue();
+        assertThat(Stream.of("replies/shop/1", "replies/1", "replies/payroll/1"))
+                .filteredOn(topic -> shop.subscribe(topic, "").allowed())
+                .containsExactly("replies/shop/1");
     }
 
     @Test
@@ -163,11 +238,16 @@ class ComponentsTest {
     }
 
     private String render(List<String> components, String further) throws IOException {
+        return render("", components, further);
+    }
+
+    private String render(String base, List<String> components, String further) throws IOException {
         Path k8s = dir.toRealPath().relativize(Path.of("k8s").toRealPath());
         List<String> paths =
                 components.stream().map(name -> k8s + "/components/" + name).toList();
         Files.writeString(
-                dir.resolve("kustomization.yaml"), "resources: [" + k8s + "]\ncomponents: " + paths + "\n" + further);
+                dir.resolve("kustomization.yaml"),
+                "resources: [" + k8s + base + "]\ncomponents: " + paths + "\n" + further);
         return Manifests.text(dir.toString());
     }
 

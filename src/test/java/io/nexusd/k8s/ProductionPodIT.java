@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.k8s.cluster.Kube;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +60,6 @@ class ProductionPodIT {
                       hostPath: {path: %2$s/volume-%1$d}
                     """.formatted(i, dir));
         }
-        runDocumented("production/secrets");
     }
 
     @AfterEach
@@ -76,8 +78,9 @@ class ProductionPodIT {
 
     @Test
     void shouldAlertOnlyWhenSickAndLoseNoConfirmedJob() throws IOException {
+        runDocumented("production/secrets");
         runDocumented("apply -k k8s/examples/production\n");
-        openShop();
+        openShop(SHOP);
         try (Prometheus prometheus = new Prometheus(mesh, dir)) {
             awaitHealthy(prometheus);
             mesh.run("kubectl rollout restart statefulset nexusd");
@@ -116,9 +119,10 @@ class ProductionPodIT {
 
     @Test
     void shouldRunFromTheChartAndAnswerKeda() throws IOException {
+        runDocumented("production/secrets");
         mesh.run(Kube.documented(PAGE, "production/values.yaml").strip()
                 + Kube.IMAGE.replaceFirst("(.*):(.*)", " --set-string image.repository=$1,image.tag=$2"));
-        openShop();
+        openShop(SHOP);
         try (Prometheus prometheus = new Prometheus(mesh, dir)) {
             awaitHealthy(prometheus);
         }
@@ -131,19 +135,98 @@ class ProductionPodIT {
                 """.formatted(dir.resolve("nexusd-keys")))).contains("\"work\"");
     }
 
+    @Test
+    void shouldBecomeSecureAndGetANewAuthorityWithoutALoss() throws IOException {
+        mesh.run("kubectl apply -k k8s; kubectl apply -f examples/shop/k8s/namespace.yaml");
+        openShop(standIn("examples/shop/k8s"));
+
+        migrate("--anonymous");
+        awaitJobs("the servers");
+        shop.run("kubectl apply -k " + standIn("k8s/examples/migration/shop"));
+        awaitJobs("the sidecars");
+        eventually("the end of the former pods")
+                .until(() -> shop.run("kubectl get pods"), pods -> !pods.contains("Terminating"));
+        eventually("no link without TLS")
+                .untilAsserted(
+                        () -> assertThat(migrate("nexusd_mesh_links").lines().filter(line -> line.contains("tls=")))
+                                .hasSize(SERVERS)
+                                .allMatch(line -> line.endsWith(" 0.0")));
+
+        // From here on no pod is replaced, so no publish may fail and each plain message has to arrive.
+        Set<String> earlier = awaitOrders();
+        Set<String> failures = ledger("failed ");
+        shop.run("kubectl apply -k " + standIn("k8s/examples/production/shop"));
+        awaitApplied("key=mesh.tls.mode", () -> migrate("apply -k k8s/examples/production\n"));
+        awaitApplied("key=tls.ca", () -> migrate("--trust ~/nexusd-keys-2"));
+        awaitApplied("key=tls.cert", () -> migrate("--trust ~/nexusd-keys ~"));
+        awaitApplied("key=tls.ca", () -> migrate("secrets ~/nexusd-keys-2"));
+        Set<String> later = new HashSet<>(awaitOrders());
+        later.removeAll(earlier);
+
+        awaitJobs("the new authority");
+        eventually("all invoices").until(() -> ledger("shown ").containsAll(later));
+        assertThat(ledger("failed ")).isEqualTo(failures);
+        assertThat(runDocumented("operator.token")).contains("billing");
+        mesh.assertNoRestarts();
+    }
+
+    /** Runs a block of the manual. Its lines for the shop are left to the test, which has other programs. */
+    private String migrate(String text) {
+        return mesh.run("namespace=\n"
+                + Kube.documented("docs/operating/migration.md", text)
+                        .replaceAll("(?m)^.*/shop$", "")
+                        .replace("~/", dir + "/"));
+    }
+
+    /** Writes the kustomization of {@link #SHOP} for another form of the shop, with one pod for each service. */
+    private static String standIn(String shopDirectory) throws IOException {
+        Path directory = Files.createDirectories(Path.of("target", "migrated-shop"));
+        Files.writeString(directory.resolve("ledger.yaml"), Files.readString(Path.of(SHOP, "ledger.yaml")));
+        Files.writeString(
+                directory.resolve("kustomization.yaml"),
+                Files.readString(Path.of(SHOP, "kustomization.yaml"))
+                        .replace("../../../../../k8s/examples/production/shop", "../../" + shopDirectory)
+                        .replace("replicas: [", "replicas: [{name: billing, count: 1}, "));
+        return directory.toString();
+    }
+
+    /** Makes a change of the ConfigMaps or Secrets, and waits until each daemon has logged it. */
+    private void awaitApplied(String line, Runnable change) {
+        String count =
+                "for pod in $(kubectl get -o name pods -l '%s'); do kubectl logs $pod -c nexusd | grep -c 'changed "
+                        + line + " ' || true; done";
+        Supplier<List<Integer>> counts = () -> (mesh.run(count.formatted("app.kubernetes.io/name=nexusd")) + "\n"
+                        + shop.run(count.formatted("nexusd.io/mesh")))
+                .lines()
+                .filter(one -> !one.isBlank())
+                .map(Integer::valueOf)
+                .toList();
+        List<Integer> before = counts.get();
+        change.run();
+        // An annotation makes the kubelet update the volumes of a pod at once.
+        List.of(mesh, shop).forEach(kube -> kube.run("kubectl annotate pods --all --overwrite refreshed=$RANDOM"));
+        // The ConfigMap of the sidecars may have reached them before.
+        eventually(line)
+                .until(
+                        counts::get,
+                        now -> IntStream.range(0, now.size())
+                                .allMatch(i -> now.get(i) > (line.endsWith("mode") ? 0 : before.get(i))));
+        awaitOrders();
+    }
+
     /** Without the namespace of the test as a default, since the commands create objects in two. */
     private String runDocumented(String text) {
         return mesh.run("namespace=\n" + Kube.documented(PAGE, text).replace("~/", dir + "/"));
     }
 
-    private void openShop() {
+    private void openShop(String kustomization) {
         mesh.awaitPods("nexusd", SERVERS);
         shop.run("""
                 kubectl create configmap programs --from-file=target/test-classes/io/nexusd/k8s/cluster/app
                 kubectl kustomize %1$s | sed "$with_image" | kubectl apply -l app=ledger -f -
                 kubectl rollout status --timeout=4m deployment ledger
                 kubectl apply -k %1$s
-                """.formatted(SHOP));
+                """.formatted(kustomization));
         awaitJobs("the start");
     }
 

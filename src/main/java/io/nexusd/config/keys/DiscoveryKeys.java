@@ -127,7 +127,7 @@ public final class DiscoveryKeys {
                     "peers.retry-max-interval-ms",
                     integer(10, DAY),
                     "mesh.dialer",
-                    "Maximum interval of later dials, which never stop; at least the retry interval.")
+                    "Maximum interval of later dials, which never stop; at least the retry interval. A sidecar without a server dials every 2 s.")
             .defaultsTo(60 * SECOND)
             .flag("--peer-retry-max-interval")
             .in("ms");

@@ -14,7 +14,7 @@ import java.util.UUID;
 
 /**
  * Stands in for a service of {@code examples/shop}, whose images a test cannot build, with its topics and options. The service
- * {@code ledger} prints which orders were confirmed, billed and reminded, because the logs of the others end with their pods.
+ * {@code ledger} prints which orders were confirmed, billed, shown and reminded, because the logs of the others end with their pods.
  */
 public final class Shop {
     private static final int LEDGER_PORT = 7000;
@@ -26,7 +26,9 @@ public final class Shop {
         if (args[0].equals("ledger")) {
             keepLedger();
         }
-        NexusdClient client = NexusdClient.connect("localhost:5672");
+        NexusdClient client = NexusdClient.builder("localhost:5672")
+                .replyTopic("replies/shop")
+                .connect();
         Runtime.getRuntime().addShutdownHook(new Thread(client::close));
         switch (args[0]) {
             case "orders" -> placeOrders(client);
@@ -46,7 +48,9 @@ public final class Shop {
                             report("billed " + job.text());
                         });
             case "display" -> {
-                client.subscribe(Subscribe.to("invoices/+"), invoice -> {});
+                client.subscribe(
+                        Subscribe.to("invoices/+"),
+                        invoice -> report("shown " + invoice.topic().substring("invoices/".length())));
                 client.subscribe(
                         Subscribe.to("reminders/due").group("reminders").acknowledged(),
                         job -> report("reminded " + job.text()));

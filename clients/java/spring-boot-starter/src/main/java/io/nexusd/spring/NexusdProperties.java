@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -22,6 +23,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param timeout Time for which calls wait for a connection.
  * @param closeTimeout Time in which listeners may finish their backlog at a shutdown.
  * @param tls Encryption of the connection.
+ * @param replyTopic Topic below which this client gets the replies to its requests.
  */
 @ConfigurationProperties("nexusd")
 public record NexusdProperties(
@@ -32,7 +34,25 @@ public record NexusdProperties(
         String tokenFile,
         Duration timeout,
         Duration closeTimeout,
-        @DefaultValue Tls tls) {
+        @DefaultValue Tls tls,
+        String replyTopic) {
+    /** The constructor that binds the properties. */
+    @ConstructorBinding
+    public NexusdProperties {}
+
+    /** Properties with the default reply topic. */
+    public NexusdProperties(
+            List<String> address,
+            String socket,
+            String clientId,
+            String token,
+            String tokenFile,
+            Duration timeout,
+            Duration closeTimeout,
+            Tls tls) {
+        this(address, socket, clientId, token, tokenFile, timeout, closeTimeout, tls, null);
+    }
+
     /**
      * The properties {@code nexusd.tls.*}.
      *
@@ -66,6 +86,7 @@ public record NexusdProperties(
         ClientBuilder builder = NexusdClient.builder(address.toArray(String[]::new));
         ifSet(socket, path -> builder.socket(Path.of(path)));
         ifSet(clientId, builder::clientId);
+        ifSet(replyTopic, builder::replyTopic);
         ifSet(token, builder::token);
         ifSet(tokenFile, file -> builder.tokenFile(Path.of(file)));
         ifSet(timeout, builder::timeout);

@@ -1,0 +1,7 @@
+# The servers of the production example, while sidecars without TLS remain. See docs/operating/migration.md.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../production
+components:
+  - ../../../components/tls-optional
