@@ -1,9 +1,9 @@
 package io.nexusd.bench;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.client.NexusdClient;
+import io.nexusd.codec.Amounts;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Secrets;

@@ -1,6 +1,6 @@
 package io.nexusd.certs;
 
-import io.nexusd.cli.Amounts;
+import io.nexusd.codec.Amounts;
 import io.nexusd.security.Pem;
 import io.nexusd.security.Secrets;
 import io.nexusd.telemetry.SafeText;

@@ -142,7 +142,7 @@ class DebianPackageIT {
     @Test
     void shouldDocumentEachCommandOfTheHelp() throws IOException {
         for (String command : commandsOfHelp()) {
-            assertThat(page("nexusd")).contains("nexusd\\-" + command);
+            assertThat(page("nexusd")).contains(command.equals("cli") ? "nexusd\\-cli(1)" : "\\fB" + command + "\\fP");
             assertThat(page("nexusd-" + command)).contains("SYNOPSIS");
         }
     }

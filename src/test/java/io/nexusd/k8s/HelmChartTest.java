@@ -282,6 +282,11 @@ class HelmChartTest {
                 .contains(
                         "terminationGracePeriodSeconds (20) must be more than config.delivery.drain-timeout-ms (20000 ms)");
         ORDERS.template("{config: {delivery: {drain-timeout-ms: 20000}}, terminationGracePeriodSeconds: 30}");
+        assertThat(ORDERS.refusal("config: {delivery: {drain-timeout-ms: 0.5m}}"))
+                .contains("(30000 ms)");
+        assertThat(ORDERS.refusal("config: {delivery: {drain-timeout-ms: 3000000}}"))
+                .contains("(3000000 ms)");
+        ORDERS.template("config: {delivery: {drain-timeout-ms: 15s}}");
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Text;
+import io.nexusd.codec.Amounts;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.IpAddress;
 import io.nexusd.model.Settings;

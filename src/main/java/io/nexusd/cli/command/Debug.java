@@ -1,8 +1,8 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.render.Fields;
 import io.nexusd.cli.render.Layout;
+import io.nexusd.codec.Amounts;
 import io.nexusd.proto.admin.GetObjectRequest;
 import io.nexusd.proto.admin.GetObjectResponse;
 import io.nexusd.proto.admin.LogLevelRequest;

@@ -1,6 +1,5 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.client.BeaconListener;
 import io.nexusd.cli.client.BeaconListener.Heard;
@@ -8,6 +7,7 @@ import io.nexusd.cli.client.DaemonClient;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Table;
 import io.nexusd.cli.render.Text;
+import io.nexusd.codec.Amounts;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Settings.BeaconVerification;
 import io.nexusd.proto.admin.GetInfoRequest;

@@ -1,12 +1,12 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Table;
 import io.nexusd.cli.render.Text;
 import io.nexusd.client.Message;
 import io.nexusd.client.Receipt;
+import io.nexusd.codec.Amounts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.PayloadText;
 import io.nexusd.cli.render.Text;
@@ -8,6 +7,7 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.ResponderFailedException;
+import io.nexusd.codec.Amounts;
 import io.nexusd.model.Topic;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.render.Text;
+import io.nexusd.codec.Amounts;
 import picocli.CommandLine.Option;
 
 /** The options {@code --count} and {@code --timeout} of commands that show messages, with the number of messages left. */

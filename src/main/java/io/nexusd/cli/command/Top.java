@@ -1,10 +1,10 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.render.Cell;
 import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Table;
 import io.nexusd.cli.render.Text;
+import io.nexusd.codec.Amounts;
 import io.nexusd.proto.admin.Client;
 import io.nexusd.proto.admin.GetClientsRequest;
 import io.nexusd.proto.admin.GetClientsResponse;

@@ -1,12 +1,12 @@
 package io.nexusd.cli.command;
 
-import io.nexusd.cli.Amounts;
 import io.nexusd.cli.CliException;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscription;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.codec.Amounts;
 import io.nexusd.model.Signals;
 import java.time.Duration;
 import java.util.List;

@@ -69,7 +69,7 @@ public final class Attempts {
         long nowNs = peers.clock().nowNs();
         for (Job job = queue.overdueBy(nowNs); job != null; job = queue.overdueBy(nowNs)) {
             String error = job.status().lease().holder() == 0 ? NODE_ENDED : "its lease has ended without a report";
-            job.lateHolder = job.status().lease().holder();
+            store.noteLateHolder(job);
             takeBack(job, JobStatus.due(job.status().deliveries(), 0, error, nowNs));
         }
     }

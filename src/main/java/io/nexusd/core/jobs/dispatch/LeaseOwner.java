@@ -170,7 +170,7 @@ public final class LeaseOwner {
     /** Whether a poll acknowledges a job after the end of its lease, while no other worker has the job. */
     private static boolean isLateAcknowledgement(Job job, LeaseOrder order) {
         return order.getVerb() == Verb.ACKNOWLEDGE
-                && order.getHolder() == job.lateHolder
+                && order.getHolder() == job.lateHolder()
                 && job.state() != State.LEASED
                 && !job.status().hasLease();
     }

@@ -64,7 +64,7 @@ public final class Job implements Replica {
     KeyQueues.KeyQueue keyQueue;
 
     /** The holder of the last lease that has ended without a report; 0 for none. */
-    public long lateHolder;
+    long lateHolder;
 
     /** Whether it is delayed at the request of its publisher. */
     boolean isScheduled;
@@ -122,6 +122,10 @@ public final class Job implements Replica {
         message = copy.message();
         status = copy.status();
         order = OrderKey.of(message);
+    }
+
+    public long lateHolder() {
+        return lateHolder;
     }
 
     public State state() {

@@ -342,6 +342,11 @@ public final class JobStore {
         table.rest(job, Transition.DETACH);
     }
 
+    /** Remembers the holder of a lease that is about to end without a report. */
+    public void noteLateHolder(Job job) {
+        job.lateHolder = job.status.lease().holder();
+    }
+
     /** Removes a detached job that its worker has done. */
     public void completeDetached(Job job) {
         countEnd(job, true);

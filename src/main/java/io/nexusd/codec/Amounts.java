@@ -1,4 +1,4 @@
-package io.nexusd.cli;
+package io.nexusd.codec;
 
 import io.nexusd.model.Durations;
 import io.nexusd.model.Sizes;
