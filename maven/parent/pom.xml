@@ -44,6 +44,7 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <nimbus.version>10.10</nimbus.version>
     <sqlite.version>3.54.1.0</sqlite.version>
+    <roaring.version>1.6.30</roaring.version>
     <jnats.version>2.26.2</jnats.version>
     <kafka.version>4.4.0</kafka.version>
     <jose4j.version>0.9.7</jose4j.version>
