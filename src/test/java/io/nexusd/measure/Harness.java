@@ -12,6 +12,7 @@ import io.nexusd.measure.compare.Summary;
 import io.nexusd.measure.compare.TwoJars;
 import io.nexusd.measure.scale.Scale;
 import io.nexusd.measure.soak.Soak;
+import io.nexusd.measure.storm.Storm;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,6 +36,7 @@ public final class Harness {
             Compare.class,
             Scale.class,
             Soak.class,
+            Storm.class,
             Measure.class);
 
     private Harness() {}
