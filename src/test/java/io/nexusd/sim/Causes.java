@@ -44,24 +44,24 @@ final class Causes {
     boolean explainLoss(Receiver subscriber, Publication message) {
         LongPredicate isHinderedUntil = isHindered(subscriber, message);
         return excuses.apply(
-                        "lost message: the last holder of its log ended",
+                        Excuse.LOG_LOST,
                         lossesOfLog(message.origin).stream()
                                 .filter(lost -> lost.heldAlone.logs().contains(message.origin)
                                         || hasVanishedAsHeir(lost, message.origin))
                                 .anyMatch(lost -> lost.endNs - message.answeredNs < IN_TRANSIT_NS
                                         || isHinderedUntil.test(lost.endNs)))
                 || excuses.apply(
-                        "lost message: its log was out of reach for 30 s",
+                        Excuse.LOG_OUT_OF_REACH,
                         longSilences(subscriber, message.origin).stream()
                                 .anyMatch(away -> away.overlaps(message.sentNs, message.answeredNs + IN_TRANSIT_NS)
                                         || isHinderedUntil.test(away.fromNs())))
-                || excuses.apply("lost message: its log was full", hasOverflowed(message));
+                || excuses.apply(Excuse.LOG_FULL, hasOverflowed(message));
     }
 
     /** The last daemon with a retained message on this topic ended before another one could fetch it. */
     boolean explainForgotten(Publication message) {
         return excuses.apply(
-                "lost retained message: its last holder ended",
+                Excuse.RETAINED_MESSAGE_LOST,
                 servers.daemons().stream()
                         .filter(last -> !reach.hasLeftItsDisk(last) || hasMissedTheCommit(last, message))
                         .anyMatch(last -> last.heldAlone.messages().stream()
@@ -196,7 +196,7 @@ final class Causes {
     /** The session ended while the message was on its way there. {@link #explainEnd} judges that end. */
     boolean explainLoss(MqttSubscriber device, Period session, Publication message) {
         return excuses.apply(
-                        "lost message: its MQTT session ended before it could arrive",
+                        Excuse.MESSAGE_ENDED_WITH_SESSION,
                         session.toNs() != Timeline.OPEN
                                 && (message.answeredNs + IN_TRANSIT_NS >= session.toNs()
                                         || isHindered(device, message).test(session.toNs())))
@@ -206,10 +206,9 @@ final class Causes {
     /** An MQTT session has one copy. A client that cannot get it from the node that has it gets a new one. */
     boolean explainEnd(MqttSubscriber.Loss loss) {
         return excuses.apply(
-                        "new MQTT session: its holder ended",
-                        loss.holders().stream().anyMatch(holder -> hasEndedWith(holder, loss)))
+                        Excuse.SESSION_LOST, loss.holders().stream().anyMatch(holder -> hasEndedWith(holder, loss)))
                 || excuses.apply(
-                        "new MQTT session: its holder was out of reach",
+                        Excuse.SESSION_OUT_OF_REACH,
                         loss.holders().stream()
                                 .anyMatch(holder -> reach.hasLostFirstDial(loss.successor(), holder, loss.noticedNs())
                                         || timeline.any(

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
-/** Compares what the applications got with what was confirmed to them, after the mesh has recovered. {@link Causes}, {@link JobCauses} and {@link LeaseCauses} have the exceptions. */
+/** Compares what the applications got with what was confirmed to them, after the mesh has recovered. {@link Excuse} lists the exceptions. */
 final class Checker {
     /** The time to notice a failure and to react to it: twice {@code discovery.peer-timeout-ms}. */
     static final Duration SETTLE = Duration.ofSeconds(10);
@@ -32,8 +32,9 @@ final class Checker {
     private final Excuses excuses;
     private final Reach reach;
     private final Causes causes;
-    private final JobCauses jobCauses;
-    private final LeaseCauses leaseCauses;
+    private final DrainCauses drainCauses;
+    private final LossRule lossRule;
+    private final RepeatRule repeatRule;
     private final List<String> violations = new ArrayList<>();
 
     Checker(Simulation sim, Excuses excuses) {
@@ -41,8 +42,9 @@ final class Checker {
         this.sim = sim;
         reach = new Reach(sim);
         causes = new Causes(sim, reach, excuses);
-        jobCauses = new JobCauses(sim, reach, excuses);
-        leaseCauses = new LeaseCauses(sim, reach, excuses);
+        drainCauses = new DrainCauses(sim, reach);
+        lossRule = new LossRule(sim, reach);
+        repeatRule = new RepeatRule(sim, reach);
     }
 
     /** Whether nothing is missing that has yet to arrive or to be reported. */
@@ -56,11 +58,15 @@ final class Checker {
         sim.ledger.subscribers.forEach(this::checkLosses);
         sim.ledger.devices.forEach(this::checkLosses);
         checkRetained();
-        sim.ledger.models.forEach(model -> model.checkAbsences(this::report));
+        sim.ledger.models.forEach(
+                model -> model.checkAbsences((what, cases) -> report(Subsystem.SESSIONS, what, cases), excuses));
         for (Ledger.Group group : sim.ledger.groups.values()) {
             report(
+                    Subsystem.JOBS,
                     "jobs lost for " + group.name,
-                    sim.ledger.undone(group).filter(job -> !jobCauses.explainUndone(job)));
+                    sim.ledger
+                            .undone(group)
+                            .flatMap(job -> lossRule.objection(job).map(why -> job + ": " + why).stream()));
         }
     }
 
@@ -72,19 +78,26 @@ final class Checker {
         }
         for (MqttSubscriber device : sim.ledger.devices) {
             checkArrivals(device);
-            report("duplicates on one connection of " + device.name(), device.repeated.stream());
+            report(Subsystem.SESSIONS, "duplicates on one connection of " + device.name(), device.repeated.stream());
             report(
+                    Subsystem.SESSIONS,
                     "sessions lost without a cause for " + device.name(),
                     device.losses.stream().filter(loss -> !causes.explainEnd(loss)));
         }
         sim.ledger.groups.values().forEach(this::checkRepetitions);
-        sim.ledger.models.forEach(model -> model.checkRuns(this::report, excuses));
+        report(Subsystem.JOBS, "jobs without a second copy", sim.copyRule.late().stream());
+        sim.ledger.models.forEach(
+                model -> model.checkRuns((what, cases) -> report(Subsystem.JOB_OPTIONS, what, cases), excuses));
         report(
+                Subsystem.NODE,
                 "exceeded budgets",
                 sim.daemons.values().stream()
                         .filter(daemon -> daemon.overdraft != null)
                         .map(daemon -> daemon.host.name() + " held " + daemon.overdraft));
-        report("errors in logs", sim.world.journal().lines().stream().filter(this::isUnexpected));
+        report(
+                Subsystem.NODE,
+                "errors in logs",
+                sim.world.journal().lines().stream().filter(this::isUnexpected));
         sim.nodes().stream().filter(SimNode::isUp).forEach(this::checkAccounts);
         return violations;
     }
@@ -103,39 +116,40 @@ final class Checker {
                         List.of(message.publisher, message.topic), message, (a, b) -> a.number > b.number ? a : b);
                 if (last != message
                         && !excuses.apply(
-                                "disorder: a new MQTT session",
+                                Excuse.NEW_MQTT_SESSION_REORDERS,
                                 subscriber.hasStartedOver(message.sentNs, arrival.atNs()))
                         && !excuses.apply(
-                                "disorder: copies of an MQTT session were merged",
+                                Excuse.MERGED_SESSION_REORDERS,
                                 subscriber instanceof MqttSubscriber device
                                         && (device.hasContinuedAnOutdatedCopy(message.sentNs, arrival.atNs())
                                                 || causes.explainMerge(device, message, arrival.atNs())))
                         && !excuses.apply(
-                                "disorder: a message from before the SUBACK was recovered",
+                                Excuse.RECOVERY_BEFORE_SUBACK_REORDERS,
                                 subscriber instanceof MqttSubscriber device
                                         && device.hasRecoveredEarlier(message, arrival.atNs()))
                         && !excuses.apply(
-                                "disorder: the publisher left a delayed path",
+                                Excuse.PUBLISHER_CHANGED_NODES,
                                 causes.explainOvertaking(subscriber, message, arrival.atNs(), last))) {
                     overtaken.add(message + " after " + last);
                 }
             }
         }
-        report("duplicates for " + subscriber.name(), repeated.stream());
-        report("messages out of order for " + subscriber.name(), overtaken.stream());
+        report(Subsystem.MESSAGES, "duplicates for " + subscriber.name(), repeated.stream());
+        report(Subsystem.MESSAGES, "messages out of order for " + subscriber.name(), overtaken.stream());
     }
 
     private void checkLosses(Subscriber subscriber) {
         List<Publication> lost =
                 sim.ledger.absent(subscriber).filter(Publication::isConfirmed).toList();
         report(
+                Subsystem.MESSAGES,
                 "messages lost without a gap for " + subscriber.name(),
                 lost.stream()
                         .filter(message -> subscriber.reported.stream().noneMatch(gap -> causes.covers(gap, message)))
                         .filter(message -> !excuses.apply(
-                                "no gap: the origin ended behind a partition",
-                                causes.explainSilence(subscriber, message))));
+                                Excuse.NO_GAP_BEHIND_PARTITION, causes.explainSilence(subscriber, message))));
         report(
+                Subsystem.MESSAGES,
                 "messages lost without a cause for " + subscriber.name(),
                 lost.stream().filter(message -> !causes.explainLoss(subscriber, message)));
     }
@@ -143,6 +157,7 @@ final class Checker {
     /** MQTT has no gaps, and what a session had not delivered ends with it. */
     private void checkLosses(MqttSubscriber device) {
         report(
+                Subsystem.SESSIONS,
                 "messages lost without a cause for " + device.name(),
                 sim.ledger
                         .absent(device)
@@ -168,9 +183,13 @@ final class Checker {
                         .collect(Collectors.toSet()))
                 .distinct()
                 .toList();
-        report("further states of the retained messages", states.stream().skip(1));
+        report(
+                Subsystem.RETAINED,
+                "further states of the retained messages",
+                states.stream().skip(1));
         List<Publication> present = states.stream().flatMap(Set::stream).toList();
         report(
+                Subsystem.RETAINED,
                 "retained messages lost",
                 confirmed.stream()
                         .filter(message -> present.stream().noneMatch(value -> mayReplace(value, message))
@@ -187,15 +206,15 @@ final class Checker {
         List<Publication> absent =
                 sim.ledger.absent(subscriber).filter(Publication::isConfirmed).toList();
         report(
+                Subsystem.MESSAGES,
                 "gaps without a loss for " + subscriber.name(),
                 subscriber.reported.stream()
                         .filter(gap -> absent.stream()
                                         .noneMatch(
                                                 message -> message.sentNs <= gap.atNs() && causes.covers(gap, message))
-                                && !excuses.apply(
-                                        "gap without a loss: the end of a log was unknown",
-                                        causes.explainGap(subscriber, gap))));
+                                && !excuses.apply(Excuse.GAP_WITHOUT_LOSS, causes.explainGap(subscriber, gap))));
         report(
+                Subsystem.MESSAGES,
                 "ends of " + subscriber.name(),
                 subscriber.events().stream()
                         .filter(event -> event instanceof SubscriptionEvent.Ended
@@ -211,14 +230,15 @@ final class Checker {
                 Worker.Run last = runs.get(i - 1);
                 Worker.Run next = runs.get(i);
                 boolean overlaps = next.startNs() < last.endNs();
-                if ((overlaps || group.done.getOrDefault(job, List.of()).contains(last))
-                        && !leaseCauses.explain(group, job, runs.subList(0, i), next)) {
-                    (overlaps ? taken : repeated).add(job + ": " + runs);
+                if (overlaps || group.done.getOrDefault(job, List.of()).contains(last)) {
+                    repeatRule
+                            .objection(group, job, last, next)
+                            .ifPresent(why -> (overlaps ? taken : repeated).add(job + ": " + runs + ": " + why));
                 }
             }
         });
-        report("running jobs taken from their worker in " + group.name, taken.stream());
-        report("finished jobs that ran again in " + group.name, repeated.stream());
+        report(Subsystem.JOBS, "running jobs taken from their worker in " + group.name, taken.stream());
+        report(Subsystem.JOBS, "finished jobs that ran again in " + group.name, repeated.stream());
     }
 
     private boolean isUnexpected(Journal.Line line) {
@@ -229,7 +249,7 @@ final class Checker {
         boolean reportsLeftovers = daemon != null
                 && line.thrown() == null
                 && line.atNs() >= daemon.stopNs
-                && jobCauses.explainLeftovers(daemon);
+                && drainCauses.explainLeftovers(daemon);
         // A daemon that was frozen during a commit learns of the failure when it thaws.
         boolean reportsItsDisk = daemon != null
                 && line.text().contains("data.dir")
@@ -237,8 +257,12 @@ final class Checker {
                         span -> span.kind == Timeline.Kind.DISK && span.touches(daemon.ip),
                         reach.lastRanNs(daemon, line.atNs() - World.MS) - SETTLE.toNanos(),
                         line.atNs());
-        return !excuses.apply("logged error: its disk was broken", reportsItsDisk)
-                && !excuses.apply("logged error: a drain had no heir with room", reportsLeftovers);
+        boolean reportsDamage = daemon != null
+                && line.text().contains("data.dir")
+                && sim.timeline.any(
+                        span -> span.kind == Timeline.Kind.DAMAGE && span.touches(daemon.ip), 0, line.atNs());
+        return !excuses.apply(Excuse.ERROR_OF_DISK, reportsItsDisk || reportsDamage)
+                && !excuses.apply(Excuse.ERROR_OF_DRAIN, reportsLeftovers);
     }
 
     private void checkAccounts(SimNode node) {
@@ -250,10 +274,10 @@ final class Checker {
             unaccounted = node.unaccounted();
         }
         if (unaccounted != 0) {
-            violations.add(unaccounted + " messages unaccounted for on " + node);
+            violations.add(Subsystem.NODE.label() + unaccounted + " messages unaccounted for on " + node);
         }
         if (openJobs(node) != 0) {
-            violations.add(openJobs(node) + " open jobs on " + node);
+            violations.add(Subsystem.JOBS.label() + openJobs(node) + " open jobs on " + node);
         }
     }
 
@@ -261,10 +285,10 @@ final class Checker {
         return (long) (node.metric("nexusd_jobs_backlog") + node.metric("nexusd_jobs_running"));
     }
 
-    private void report(String what, Stream<?> cases) {
+    private void report(Subsystem subsystem, String what, Stream<?> cases) {
         List<?> all = cases.toList();
         if (!all.isEmpty()) {
-            violations.add(all.size() + " " + what + ", first " + all.get(0));
+            violations.add(subsystem.label() + all.size() + " " + what + ", first " + all.get(0));
         }
     }
 }

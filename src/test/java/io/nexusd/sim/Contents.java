@@ -3,10 +3,9 @@ package io.nexusd.sim;
 import static io.nexusd.sim.world.Stores.field;
 
 import io.nexusd.model.Envelope;
-import io.nexusd.model.NodeId;
+import io.nexusd.model.JobId;
 import io.nexusd.model.Packed;
 import io.nexusd.sim.world.Stores;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +24,7 @@ import java.util.stream.Stream;
 record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> sessions) {
     static final Contents NONE = new Contents(Set.of(), Set.of(), Set.of());
 
-    private static final int TEXT_BYTES = 32;
-
     static Contents of(Simulation sim, Daemon daemon) {
-        Stream<?> copies = Stores.of(daemon.host, "StandbyCopies").stream()
-                .flatMap(store -> map(store, "byOwner").entrySet().stream())
-                .filter(kept -> daemon.host.isRunning() || !isReleased(sim, daemon, (NodeId) kept.getKey()))
-                .flatMap(kept -> map(kept.getValue(), "jobs").values().stream());
-        Stream<Envelope> jobs =
-                Stream.concat(values(daemon, "JobTable", "jobs"), copies).map(Contents::messageOf);
         Set<?> inherited = Stores.of(daemon.host, "LogStore")
                 .map(store -> map(store, "inherited").keySet())
                 .orElse(Set.of());
@@ -41,7 +32,8 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
                 publications(
                         sim,
                         Stream.concat(
-                                jobs, values(daemon, "RetainedStore", "held").map(Envelope.class::cast))),
+                                jobMessages(daemon),
+                                values(daemon, "RetainedStore", "held").map(Envelope.class::cast))),
                 sim.daemons.values().stream()
                         .filter(origin ->
                                 origin == daemon || inherited.stream().anyMatch(id -> origin.hasId((String) id)))
@@ -49,27 +41,29 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
                 sessions(daemon));
     }
 
-    private static Envelope messageOf(Object job) {
-        return ((Packed) field(job, "message")).unpack();
+    /** The jobs in the memory of a daemon, whether it owns them or has their replicas. */
+    static Set<Publication> jobs(Simulation sim, Daemon daemon) {
+        return publications(sim, jobMessages(daemon));
+    }
+
+    /** Whether a daemon has a job in memory. Unlike {@link #jobs}, this takes no time in proportion to the backlog. */
+    static boolean hasJob(Daemon daemon, JobId job) {
+        return jobTables(daemon).anyMatch(table -> table.containsKey(job));
+    }
+
+    private static Stream<Map<?, ?>> jobTables(Daemon daemon) {
+        return Stream.concat(Stores.of(daemon.host, "JobTable").stream(), values(daemon, "StandbyCopies", "byOwner"))
+                .map(owner -> map(owner, "jobs"));
+    }
+
+    private static Stream<Envelope> jobMessages(Daemon daemon) {
+        return jobTables(daemon)
+                .flatMap(table -> table.values().stream())
+                .map(job -> ((Packed) field(job, "message")).unpack());
     }
 
     private static Set<Publication> publications(Simulation sim, Stream<Envelope> messages) {
-        return messages.map(Envelope::payload)
-                .map(bytes -> new String(
-                        bytes.array(), bytes.offset(), Math.min(TEXT_BYTES, bytes.size()), StandardCharsets.US_ASCII))
-                .map(sim.ledger::find)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
-    }
-
-    /** The size of the jobs that several daemons own, for each owner but one. */
-    static long twinBytes(Simulation sim, Stream<Daemon> owners) {
-        Set<Publication> seen = new HashSet<>();
-        return owners.flatMap(owner ->
-                        publications(sim, values(owner, "JobTable", "jobs").map(Contents::messageOf)).stream())
-                .filter(job -> !seen.add(job))
-                .mapToLong(job -> job.bytes)
-                .sum();
+        return messages.map(sim.ledger::find).filter(Objects::nonNull).collect(Collectors.toSet());
     }
 
     /** The running daemons that have a job or a retained message. */
@@ -78,13 +72,6 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
                 .filter(daemon ->
                         daemon.end == null && of(sim, daemon).messages().contains(message))
                 .toList();
-    }
-
-    /** Whether an owner has told a former standby to forget its copies. A frozen one reads that first when it wakes. */
-    private static boolean isReleased(Simulation sim, Daemon holder, NodeId owner) {
-        return sim.daemons.values().stream()
-                .filter(daemon -> daemon.hasId(owner.value()))
-                .anyMatch(daemon -> daemon.storeWatch.hasReleased(holder));
     }
 
     static Set<Object> sessions(Daemon daemon) {

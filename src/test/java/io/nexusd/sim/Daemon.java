@@ -8,6 +8,7 @@ import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.EffectiveConfig;
 import io.nexusd.config.LoadResult;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.launch.Node;
 import io.nexusd.sim.Timeline.Kind;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -60,12 +60,6 @@ final class Daemon {
 
     /** The part of that which no other running daemon held at its end. Of a sidecar, only logs count as copies. */
     Contents heldAlone = Contents.NONE;
-
-    /** The {@link Contents#twinBytes} of the mesh at its end. */
-    long twinBytes;
-
-    /** What it held when a cut or a freeze of its machine began. */
-    final Set<Publication> heldAtPartitions = new HashSet<>();
 
     /** When its data directory was destroyed. */
     long diskLostNs = Timeline.OPEN;
@@ -130,6 +124,11 @@ final class Daemon {
         started.onSuccess(node -> host.execute(() -> part(node, Bus.class).on(address, listener)));
     }
 
+    /** The memory that it has left for the jobs of other nodes. */
+    long roomForCopies() {
+        return started.succeeded() ? part(node(), Bus.class).memory().room(Holder.JOB_COPIES) : 0;
+    }
+
     /** Uses its event bus, as a changed program could. */
     <T> T withBus(Function<Bus, T> action) {
         return host.call(() -> action.apply(part(node(), Bus.class)));
@@ -153,13 +152,15 @@ final class Daemon {
         if (end != null) {
             return;
         }
+        if (how != Kind.DRAIN) {
+            sim.timeline.mark(how, ip);
+        }
         end = how;
         endNs = sim.world.nowNs();
         stopNs = Math.min(stopNs, endNs);
         held = held.with(Contents.of(sim, this));
         heldAlone = withoutCopies(held);
-        twinBytes =
-                Contents.twinBytes(sim, sim.daemons.values().stream().filter(one -> one == this || one.end == null));
+        sim.copies.onEnd(this);
         // A draining node may take over and pass on what it had neither at the beginning nor at the end.
         sim.daemons.values().stream()
                 .filter(other -> other.draining != null && other.end == null)
@@ -177,8 +178,6 @@ final class Daemon {
         }
         if (how == Kind.DRAIN) {
             sim.note(host.name() + " has exited");
-        } else {
-            sim.timeline.mark(how, ip);
         }
         if (how == Kind.VANISH) {
             host.vanish();

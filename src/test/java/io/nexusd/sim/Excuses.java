@@ -8,9 +8,9 @@ final class Excuses {
     final Map<String, Long> counts = new TreeMap<>();
 
     /** Returns the condition. */
-    boolean apply(String excuse, boolean holds) {
+    boolean apply(Excuse excuse, boolean holds) {
         if (holds) {
-            counts.merge(excuse, 1L, Long::sum);
+            counts.merge(excuse.name(), 1L, Long::sum);
         }
         return holds;
     }

@@ -3,6 +3,8 @@ package io.nexusd.sim;
 import io.nexusd.sim.RandomRun.Step;
 import io.nexusd.sim.load.InSimLoader;
 import io.nexusd.sim.world.World;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -36,8 +38,15 @@ public final class Explore implements Callable<Integer> {
     @Option(
             names = "--steps",
             split = ",",
-            description = "The faults to draw from; by default all: ${COMPLETION-CANDIDATES}.")
-    private Set<Step> steps = EnumSet.allOf(Step.class);
+            description =
+                    "The faults to draw from; by default all that --harsh or its absence allows: ${COMPLETION-CANDIDATES}.")
+    private Set<Step> steps;
+
+    @Option(
+            names = "--harsh",
+            description =
+                    "Also draws disks that lie, and bounds that shrink with the backlog. Jobs do not withstand these.")
+    private boolean isHarsh;
 
     @Option(names = "--fail-fast", description = "Ends at the first seed that fails.")
     private boolean failsFast;
@@ -55,18 +64,24 @@ public final class Explore implements Callable<Integer> {
         int runs = 0;
         int failures = 0;
         Map<String, LongSummaryStatistics> excuses = new TreeMap<>();
+        Map<Subsystem, List<Long>> failed = new EnumMap<>(Subsystem.class);
+        Set<Step> drawn = steps != null ? steps : isHarsh ? EnumSet.allOf(Step.class) : Step.usual();
         for (;
                 runs < most
                         && !(failsFast && failures > 0)
                         && (seconds == 0 || System.nanoTime() - startNs < seconds * 1_000_000_000L);
                 runs++) {
             try {
-                Object fingerprint = run(seed + runs, steps, most == 1, excuses);
+                Object fingerprint = run(seed + runs, drawn, most == 1, excuses);
                 if (most == 1) {
                     System.out.println("fingerprint " + fingerprint);
                 }
             } catch (Throwable failure) {
                 failures++;
+                for (Subsystem subsystem : Subsystem.in(String.valueOf(failure.getMessage()))) {
+                    failed.computeIfAbsent(subsystem, first -> new ArrayList<>())
+                            .add(seed + runs);
+                }
                 System.out.println("FAILED seed " + (seed + runs) + ": " + failure.getMessage() + "\n");
             }
             if ((runs + 1) % SEEDS_PER_REPORT == 0) {
@@ -77,6 +92,8 @@ public final class Explore implements Callable<Integer> {
         }
         excuses.forEach((excuse, counts) ->
                 System.out.printf("excused %6d times in %4d seeds: %s%n", counts.getSum(), counts.getCount(), excuse));
+        failed.forEach((subsystem, numbers) ->
+                System.out.printf("%sfailed in %d seeds: %s%n", subsystem.label(), numbers.size(), numbers));
         System.out.printf(
                 "%d of %d seeds from %d failed, in %d s%n",
                 failures, runs, seed, (System.nanoTime() - startNs) / 1_000_000_000);

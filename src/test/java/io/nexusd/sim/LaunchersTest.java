@@ -3,7 +3,6 @@ package io.nexusd.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.Program;
-import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -12,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LaunchersTest {
     @Test
     void shouldRepeatASeedInAJvmWithOtherOptions() throws Throwable {
-        Set<RandomRun.Step> steps = EnumSet.allOf(RandomRun.Step.class);
+        Set<RandomRun.Step> steps = RandomRun.Step.usual();
         Explore.run(4L, steps, false, new TreeMap<>());
         Object here = Explore.run(3L, steps, false, new TreeMap<>());
 

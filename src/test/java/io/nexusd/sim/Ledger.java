@@ -1,7 +1,10 @@
 package io.nexusd.sim;
 
 import io.nexusd.client.ReceivedMessage;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Topic;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,9 +26,6 @@ final class Ledger {
         /** The jobs that an operator has asked to delete. */
         final Set<Publication> deleted = new HashSet<>();
 
-        /** The times of the commands that replace jobs by successors: retries and moves. */
-        final List<Timeline.Period> edits = new ArrayList<>();
-
         long sinceNs;
 
         Group(String name, String filter, long sinceNs) {
@@ -41,6 +41,8 @@ final class Ledger {
                     && !deleted.contains(job);
         }
     }
+
+    private static final int TEXT_BYTES = 32;
 
     final List<Publisher> publishers = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
@@ -70,6 +72,19 @@ final class Ledger {
     Publication find(String payload) {
         int padding = payload.indexOf(' ');
         return byText.get(padding < 0 ? payload : payload.substring(0, padding));
+    }
+
+    /** Returns the publish of a message; null for one that no {@link Publisher} has sent. */
+    Publication find(Envelope message) {
+        Bytes payload = message.payload();
+        return find(new String(
+                payload.array(), payload.offset(), Math.min(TEXT_BYTES, payload.size()), StandardCharsets.US_ASCII));
+    }
+
+    /** Returns the group of a shared filter; null if it has neither a declaration nor a {@link Worker}. */
+    Group group(String sharedFilter) {
+        String key = sharedFilter.substring(sharedFilter.indexOf('/') + 1);
+        return sources.getOrDefault(key.substring(0, key.indexOf('/')), groups.get(key));
     }
 
     Publication onArrival(ReceivedMessage message) {

@@ -203,12 +203,7 @@ final class ModelJobs {
 
     private void edit(String method, ChangeJobsRequest.Builder request) {
         long sentNs = sim.world.nowNs();
-        int index = group.edits.size();
-        group.edits.add(new Timeline.Period(sentNs, sentNs + Checker.SETTLE.toNanos()));
-        operator.call(method, request.getGroup(), request, result -> {
-            group.edits.set(index, new Timeline.Period(sentNs, sim.world.nowNs() - 1));
-            openMovesNs.remove(sentNs);
-        });
+        operator.call(method, request.getGroup(), request, result -> openMovesNs.remove(sentNs));
     }
 
     private void resume() {

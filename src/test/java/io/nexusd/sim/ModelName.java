@@ -129,7 +129,7 @@ final class ModelName {
         }
     }
 
-    void check(Reach servers, ReferenceModel.Findings findings) {
+    void check(Reach servers, ReferenceModel.Findings findings, Excuses excuses) {
         List<Publication> lost = publisher.confirmed().stream()
                 .filter(message -> !received.contains(message))
                 .toList();
@@ -138,7 +138,7 @@ final class ModelName {
                 lost.stream().filter(message -> lastGapNs < message.sentNs && message.origin.end == null));
         findings.report(
                 "messages lost without a cause for the name",
-                lost.stream().filter(message -> isKept(servers, message)));
+                lost.stream().filter(message -> !excuses.apply(Excuse.DURABLE_BUFFER_LOST, !isKept(servers, message))));
     }
 
     /** Whether a disk, running servers or the log of its origin have kept a message until a process could take it. */

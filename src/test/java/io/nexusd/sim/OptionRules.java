@@ -59,15 +59,13 @@ final class OptionRules {
                                 .anyMatch(ns -> pause.contains(ns)
                                         && ns > effectiveNs(pause.fromNs())
                                         && isPromised(pause.fromNs(), ns)
-                                        && !excuses.apply(
-                                                "pause: a server that had missed it returned alone",
-                                                !servers.isKnown(pause.fromNs(), ns)))));
+                                        && !excuses.apply(Excuse.PAUSE_MISSED, !servers.isKnown(pause.fromNs(), ns)))));
     }
 
     /** A holder that is cut off before its answer keeps the job, and the other side may have got the id from another publish. */
     private boolean hasHadTwoHolders(Publication job) {
         return excuses.apply(
-                "duplicate ran: a partition cut off the answer to its publish",
+                Excuse.DUPLICATE_IN_PARTITION,
                 sim.timeline.any(
                         span -> servers.isPartition(span)
                                 && span.fromNs >= job.sentNs - (span.isOneWay ? Reach.REDIAL_NS : 0),
@@ -152,22 +150,20 @@ final class OptionRules {
 
     /** The options hold without a partition, through the end of any sidecars, and of one server at a time or with disks of all. */
     private boolean isPromised(long fromNs, long toNs) {
-        return !excuses.apply("option or command: a partition", !servers.isUndivided(fromNs, toNs))
+        return !excuses.apply(Excuse.OPTIONS_IN_PARTITION, !servers.isUndivided(fromNs, toNs))
                 && !excuses.apply(
-                        "option or command: a server ended without a disk or a successor",
+                        Excuse.OPTIONS_WITHOUT_SUCCESSOR,
                         servers.ended(fromNs, toNs).stream()
                                 .anyMatch(ended -> !servers.hasSaved(ended) && !servers.hasSuccessor(ended)))
                 && !excuses.apply(
-                        "option or command: a server with an empty disk ran alone",
+                        Excuse.OPTIONS_ON_EMPTY_DISK,
                         servers.daemons().stream()
                                 .anyMatch(one -> one.startNs >= fromNs
                                         && one.startNs <= toNs
                                         && servers.hasStartedFromNothing(one)))
+                && !excuses.apply(Excuse.OPTIONS_ON_OUTDATED_DISK, servers.hasReturnedStale(fromNs, toNs))
                 && !excuses.apply(
-                        "option or command: of two servers, the one that was killed first returned alone",
-                        servers.hasReturnedStale(fromNs, toNs))
-                && !excuses.apply(
-                        "option or command: a move of spilled jobs was not completed",
+                        Excuse.MOVE_INCOMPLETE,
                         servers.daemons().stream().anyMatch(Daemon::maySpill) && model.openMovesNs.floor(toNs) != null);
     }
 }

@@ -2,7 +2,8 @@ package io.nexusd.sim;
 
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,7 +25,8 @@ final class Planting implements Callable<Integer> {
     @Parameters(description = "By default all: ${COMPLETION-CANDIDATES}.")
     private Set<PlantedFault> faults = EnumSet.allOf(PlantedFault.class);
 
-    private final Set<Long> passingSeeds = new HashSet<>();
+    /** By seed, whether it passes without a planted fault. */
+    private final Map<Long, Boolean> passes = new HashMap<>();
 
     @Override
     public Integer call() {
@@ -43,28 +45,31 @@ final class Planting implements Callable<Integer> {
         return found == faults.size() && (early >= FOUND_EARLY || found < PlantedFault.values().length) ? 0 : 1;
     }
 
+    /** Passes over the seeds that fail without any planted fault. */
     private long firstFailingSeed(PlantedFault fault) throws IOException {
-        long seed = 0;
-        Optional<String> failure = Optional.empty();
-        fault.plant();
-        while (failure.isEmpty() && seed < SEEDS) {
-            failure = failureOf(++seed);
+        for (long seed = 1; ; seed++) {
+            Optional<String> failure = Optional.empty();
+            fault.plant();
+            for (; seed <= SEEDS; seed++) {
+                failure = passes.getOrDefault(seed, true) ? failureOf(seed) : Optional.empty();
+                if (failure.isPresent()) {
+                    break;
+                }
+            }
+            fault.remove();
+            if (failure.isEmpty()) {
+                throw new IOException("no seed has failed");
+            }
+            if (passes.computeIfAbsent(seed, number -> failureOf(number).isEmpty())) {
+                System.out.println("found " + fault + " with seed " + seed + ": " + failure.get());
+                return seed;
+            }
         }
-        fault.remove();
-        if (failure.isEmpty()) {
-            throw new IOException("no seed has failed");
-        }
-        if (!passingSeeds.contains(seed) && failureOf(seed).isPresent()) {
-            throw new IOException("seed " + seed + " fails without it too");
-        }
-        passingSeeds.add(seed);
-        System.out.println("found " + fault + " with seed " + seed + ": " + failure.get());
-        return seed;
     }
 
     private static Optional<String> failureOf(long seed) {
         try {
-            Explore.run(seed, EnumSet.allOf(RandomRun.Step.class), false, new TreeMap<>());
+            Explore.run(seed, RandomRun.Step.usual(), false, new TreeMap<>());
             return Optional.empty();
         } catch (Throwable e) {
             return String.valueOf(e.getMessage()).lines().findFirst();

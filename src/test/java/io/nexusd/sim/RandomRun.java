@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -50,7 +51,16 @@ final class RandomRun {
         /** Drains a node, and kills any during the handover. */
         DRAIN_AND_KILL,
         /** Ends a node that has just confirmed something, or holds a running job or an absent session. */
-        AIMED
+        AIMED,
+        /** One of the {@link DiskLie}s. */
+        LYING_DISK,
+        /** Publishes more jobs than any bound of the daemon holds, in a run whose bounds are scaled down. */
+        FLOOD;
+
+        /** The steps that today's replication of jobs withstands. */
+        static Set<Step> usual() {
+            return EnumSet.complementOf(EnumSet.of(LYING_DISK, FLOOD));
+        }
     }
 
     /** Just below and above the times for a suspicion, a death, a drain, the linger, the log and a group without workers. */
@@ -64,15 +74,18 @@ final class RandomRun {
     /** The prefix of retained topics. */
     static final String STATE = "state/";
 
-    private static final Set<Step> OF_DISKS = Set.of(Step.BREAK_DISK, Step.LOSE_DISK, Step.LOSE_POWER);
+    private static final Set<Step> OF_DISKS = Set.of(Step.BREAK_DISK, Step.LOSE_DISK, Step.LOSE_POWER, Step.LYING_DISK);
 
     /** The steps of the first part of a run. */
-    private static final Set<Step> ENDS = Set.of(Step.AIMED, Step.LOSE_DISK, Step.LOSE_POWER);
+    private static final Set<Step> ENDS = Set.of(Step.AIMED, Step.LOSE_DISK, Step.LOSE_POWER, Step.LYING_DISK);
 
     private static final int LARGE_JOB_BYTES = 64 * 1024;
 
     /** About 20 jobs, so that those of each kind spill. */
     private static final int SMALL_BACKLOG_BYTES = 10_000;
+
+    /** The small jobs that fit into the default {@code jobs.backlog-bytes}. */
+    private static final int REAL_BACKLOG_JOBS = 100_000;
 
     final Simulation sim;
     private final SplittableRandom random;
@@ -82,6 +95,7 @@ final class RandomRun {
     private final int backlogPercent;
     private final int minCopies;
     private final int servers;
+    private final int boundDivisor;
     private ReferenceModel model;
     private Publisher withOptions;
     private Worker worker;
@@ -122,6 +136,9 @@ final class RandomRun {
         if (spills) {
             sim.set("jobs.backlog-bytes", SMALL_BACKLOG_BYTES);
         }
+        boolean isScaled = allowed.contains(Step.FLOOD) && backlogPercent == 0 && !spills;
+        boundDivisor = isScaled ? 128 << random.nextInt(3) : 1;
+        sim.scaleDown(boundDivisor);
         minCopies = random.nextInt(5) == 0 && servers > 1 ? 2 : 1;
         sim.set("jobs.min-copies", minCopies);
         steps = allowed.stream()
@@ -131,12 +148,14 @@ final class RandomRun {
                 .toList();
         sim.note(servers + " servers, " + (sim.nodes().size() - servers) + " sidecars, "
                 + (isSparse ? "sparse" : "full") + ", backlogs at " + backlogPercent + "%, "
-                + (sim.hasDisks() ? "disks, " : "") + (spills ? "spilling, " : "") + "jobs.min-copies " + minCopies);
+                + (sim.hasDisks() ? "disks, " : "") + (spills ? "spilling, " : "")
+                + (isScaled ? "bounds at 1/" + boundDivisor + ", " : "") + "jobs.min-copies " + minCopies);
     }
 
     /** Runs all steps, and returns the broken promises. */
     List<String> run() {
         begin();
+        flood();
         takeSingleSteps();
         for (int left = 2 + random.nextInt(7); left > 0; left--) {
             sim.run(pauseBetweenSteps());
@@ -160,6 +179,8 @@ final class RandomRun {
                 node.start();
             }
         }
+        sim.run(Checker.SETTLE.plusSeconds(1));
+        sim.copyRule.sample();
         sim.worker("later", UNATTENDED, anyOrder());
         sim.excuses.counts.clear();
         List<String> violations = sim.violations();
@@ -291,6 +312,8 @@ final class RandomRun {
                 aim();
                 losePower();
             }
+            case LYING_DISK -> any(node -> node.hasDisk() && node.isStarted()).ifPresent(this::lie);
+            case FLOOD -> flood();
             case ROLLOUT -> rollOut();
             case DRAIN_AND_KILL -> {
                 take(Step.DRAIN);
@@ -398,6 +421,24 @@ final class RandomRun {
             if (random.nextInt(4) == 0) {
                 losePower();
             }
+        }
+    }
+
+    private void lie(SimNode node) {
+        DiskLie lie = DiskLie.values()[random.nextInt(DiskLie.values().length)];
+        lie.inject(sim, node, random).ifPresent(this::limit);
+        if (!node.isUp()) {
+            restartLater(node);
+        }
+    }
+
+    /** The workers are busy with these jobs during the next steps. Only a disk takes more than one backlog. */
+    private void flood() {
+        if (boundDivisor > 1) {
+            int backlog = REAL_BACKLOG_JOBS / boundDivisor;
+            publishers
+                    .get(0)
+                    .publish("jobs/flood", random.nextInt(backlog / 2, sim.hasDisks() ? 4 * backlog : backlog));
         }
     }
 

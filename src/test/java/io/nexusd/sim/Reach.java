@@ -27,6 +27,9 @@ final class Reach {
     /** {@code discovery.peer-timeout-ms}, which counts from the last heartbeat before a freeze. */
     static final long FROZEN_NS = 4 * SECOND;
 
+    /** The part of a link that messages and gossip leave to the jobs of a drain. */
+    static final double SHARE_OF_JOBS = 0.9;
+
     private final Simulation sim;
     private final Timeline timeline;
     private final Collection<Daemon> daemons;
@@ -62,6 +65,24 @@ final class Reach {
     /** Whether there was no partition between two moments, nor shortly before. */
     boolean isUndivided(long fromNs, long toNs) {
         return !timeline.any(this::isPartition, fromNs - Checker.SETTLE.toNanos(), toNs);
+    }
+
+    /** Whether a daemon could have asked another one before a moment. The asking daemon must wait for the answer after its own start or freeze. */
+    boolean canAsk(Daemon asking, Daemon asked, long atNs) {
+        long sinceNs = atNs - redialNs(asked.ip, atNs - 3 * REDIAL_NS, atNs);
+        return asking.equals(asked)
+                ? asked.endNs >= atNs
+                : asked.openNs <= sinceNs && asked.stopNs > atNs && isConnected(asking, asked, atNs, atNs);
+    }
+
+    /** Whether no fault has kept a daemon from another one between two moments, nor during the time to dial before them. Its own freeze is no such fault. */
+    boolean isConnected(Daemon asking, Daemon asked, long fromNs, long toNs) {
+        return !timeline.any(
+                span -> span.kind == Kind.PAUSE
+                        ? span.touches(asked.ip) || (sim.isSparse() && isPartition(span))
+                        : span.kind == Kind.CUT && (sim.isSparse() || span.isBetween(asking.ip, asked.ip)),
+                fromNs - redialNs(asked.ip, fromNs - 3 * REDIAL_NS, toNs),
+                toNs);
     }
 
     /** When an exchange between nodes has ended that takes a second without slow links and freezes. */
@@ -103,7 +124,12 @@ final class Reach {
 
     /** Whether a daemon has ended with its state on a disk that worked and still exists. */
     boolean hasSaved(Daemon ended) {
-        return ended.keepsDisk()
+        return ended.keepsDisk() && hasWorkingDisk(ended);
+    }
+
+    /** Whether a daemon had a disk that worked while the daemon stopped. */
+    boolean hasWorkingDisk(Daemon ended) {
+        return ended.hasDisk
                 && !timeline.any(
                         span -> span.kind == Kind.DISK && span.touches(ended.ip),
                         ended.stopNs - REDIAL_NS,
@@ -232,32 +258,28 @@ final class Reach {
     }
 
     boolean isAloneFrom(long sinceNs, Daemon daemon) {
-        long lastNs = daemon.stopNs + DRAIN_NS - SECOND;
+        return daemons.stream().noneMatch(other -> isSuccessor(other, daemon, sinceNs));
+    }
+
+    /** Whether a daemon was in reach of a draining one for long enough, after a moment and within the time that a drain may take. */
+    boolean isSuccessor(Daemon other, Daemon draining, long sinceNs) {
+        long lastNs = draining.stopNs + DRAIN_NS - SECOND;
         for (long fromNs = sinceNs; fromNs + REDIAL_NS <= lastNs; fromNs += SECOND / 4) {
-            long beginNs = fromNs;
-            long endNs = fromNs + redialNs(daemon.ip, fromNs, fromNs + REDIAL_NS);
-            if (daemons.stream()
-                    .anyMatch(other -> !other.ip.equals(daemon.ip)
-                            && other.startNs <= beginNs
-                            && other.stopNs > endNs
-                            && !(other.startNs > daemon.stopNs && isDialing(other, daemon, beginNs, lastNs))
-                            && !isRejoining(other, daemon, lastNs)
-                            && !timeline.any(span -> span.separates(daemon.ip, other.ip), beginNs, endNs))) {
-                return false;
+            long endNs = fromNs + redialNs(draining.ip, fromNs, fromNs + REDIAL_NS);
+            if (!other.ip.equals(draining.ip)
+                    && other.startNs <= fromNs
+                    && other.stopNs > endNs
+                    && !(other.startNs > draining.stopNs && isDialing(other, draining, fromNs, lastNs))
+                    && !isRejoining(other, draining, lastNs)
+                    && !timeline.any(span -> span.separates(draining.ip, other.ip), fromNs, endNs)) {
+                return true;
             }
         }
-        return true;
+        return false;
     }
 
-    /** The most that the windows of TCP let a drain send to the daemons that ran at its end. */
-    double capacityBytes(Daemon drained) {
-        return daemons.stream()
-                .filter(heir -> heir.startNs < drained.endNs && heir.endNs > drained.endNs)
-                .mapToDouble(heir -> capacityBytes(drained, heir))
-                .sum();
-    }
-
-    private double capacityBytes(Daemon drained, Daemon heir) {
+    /** The most that the window of TCP lets a drain send to another daemon. */
+    double capacityBytes(Daemon drained, Daemon heir) {
         long roundTripNs = timeline.spans().stream()
                 .filter(span -> span.isBetween(drained.ip, heir.ip)
                         && span.fromNs <= drained.stopNs

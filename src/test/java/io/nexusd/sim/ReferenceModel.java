@@ -115,8 +115,8 @@ final class ReferenceModel {
         return last;
     }
 
-    void checkAbsences(Findings findings) {
-        name.check(new Reach(sim).ofServers(), findings);
+    void checkAbsences(Findings findings, Excuses excuses) {
+        name.check(new Reach(sim).ofServers(), findings, excuses);
     }
 
     void checkRuns(Findings findings, Excuses excuses) {

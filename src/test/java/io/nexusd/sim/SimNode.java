@@ -26,6 +26,8 @@ public final class SimNode {
     private final Map<String, String> settings = new TreeMap<>();
     private final List<Daemon> daemons = new ArrayList<>();
 
+    final StoredJobs stored;
+
     /** Null until it is used. */
     private GrpcClient client;
 
@@ -36,6 +38,8 @@ public final class SimNode {
         this.sim = sim;
         this.name = name;
         this.ip = ip;
+        stored = new StoredJobs(sim);
+        disk().observe(stored);
     }
 
     static String addresses(List<SimNode> nodes, int port) {
@@ -158,9 +162,23 @@ public final class SimNode {
     public SimNode loseDisk() {
         vanish();
         sim.note("destroy the disk of " + name);
-        disk().destroy();
-        daemons.stream().filter(Daemon::keepsDisk).forEach(daemon -> daemon.diskLostNs = sim.world.nowNs());
+        sim.copies.damage(this, disk()::destroy);
+        stored.forgetSince(0);
+        markDiskLost();
         return this;
+    }
+
+    /** Turns the machine off, and undoes the commits after a moment. For sessions and retained messages, the checker counts the disk as lost. */
+    SimNode rewindDisk(long toNs) {
+        vanish();
+        sim.note("rewind the disk of " + name + " to " + Duration.ofNanos(toNs));
+        sim.copies.damage(this, () -> stored.forgetSince(disk().rewind(toNs)));
+        markDiskLost();
+        return this;
+    }
+
+    private void markDiskLost() {
+        daemons.stream().filter(Daemon::keepsDisk).forEach(daemon -> daemon.diskLostNs = sim.world.nowNs());
     }
 
     boolean hasRun() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.Subscribe;
 import io.nexusd.config.KeyValues;
 import io.nexusd.sim.Timeline.Kind;
+import io.nexusd.sim.load.Bounds;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Host;
 import io.nexusd.sim.world.Journal;
@@ -39,6 +40,9 @@ public final class Simulation {
     final Map<String, String> settings = new TreeMap<>();
     final Map<String, Daemon> daemons = new LinkedHashMap<>();
     final Excuses excuses = new Excuses();
+    final JobCopies copies = new JobCopies(this);
+    final JobHistory history = new JobHistory(this);
+    final CopyRule copyRule = new CopyRule(this);
     long memoryBytes = Host.POD_BYTES;
 
     /** The first byte of the addresses of later applications. With 127, daemons take them for local callers. */
@@ -51,7 +55,8 @@ public final class Simulation {
     /** Creates machines without daemons. Each has all of them in {@code peers.static}; everything else has its default. */
     public Simulation(long seed, int size) {
         world = new World(seed);
-        timeline = new Timeline(world);
+        timeline = new Timeline(world, copyRule::sample);
+        world.observe(history);
         for (int i = 0; i < size; i++) {
             nodes.add(new SimNode(this, "n" + i, "10.0." + i / 250 + "." + (i % 250 + 1)));
         }
@@ -68,6 +73,13 @@ public final class Simulation {
     public Simulation memory(long bytes) {
         memoryBytes = bytes;
         return this;
+    }
+
+    /** Divides {@code jobs.backlog-bytes} and the {@link Bounds} of all daemons, so that a small backlog exceeds each bound as a real one does. */
+    Simulation scaleDown(int divisor) {
+        world.setBoundDivisor(divisor);
+        String key = "jobs.backlog-bytes";
+        return divisor == 1 ? this : set(key, Long.parseLong(KeyValues.defaultText(key)) / divisor);
     }
 
     /** Adds a group to {@code jobs.groups}. From now on, what is published on its topics must be done. */
@@ -89,6 +101,13 @@ public final class Simulation {
 
     public SimNode node(int index) {
         return nodes.get(index);
+    }
+
+    SimNode nodeOf(Daemon daemon) {
+        return nodes.stream()
+                .filter(node -> node.ip().equals(daemon.ip))
+                .findFirst()
+                .orElseThrow();
     }
 
     public List<SimNode> nodes() {
@@ -243,12 +262,6 @@ public final class Simulation {
     }
 
     Fault fault(String name, Timeline.Span span, Runnable repair) {
-        if (span.kind == Kind.CUT || span.kind == Kind.PAUSE) {
-            daemons.values().stream()
-                    .filter(daemon -> daemon.end == null && span.touches(daemon.ip))
-                    .forEach(daemon -> daemon.heldAtPartitions.addAll(
-                            Contents.of(this, daemon).messages()));
-        }
         Fault fault = new Fault(this, name, span, repair);
         faults.add(fault);
         return fault;

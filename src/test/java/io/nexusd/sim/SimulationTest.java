@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,7 @@ class SimulationTest {
     }
 
     private static long fingerprint(long seed) {
-        RandomRun run = new RandomRun(seed, EnumSet.allOf(RandomRun.Step.class));
+        RandomRun run = new RandomRun(seed, RandomRun.Step.usual());
         run.run();
         return run.sim.fingerprint();
     }
@@ -63,17 +62,18 @@ class SimulationTest {
     }
 
     @Test
-    void shouldFindJobsThatAreLostWithoutAStandby() {
+    void shouldFindJobsThatGetNoSecondCopy() {
         Simulation sim = new Simulation(1, 3)
                 .set("jobs.standby", false)
                 .declare("w", "j")
                 .up();
         sim.publisher(0).publish("j", 10).awaitConfirmed();
+        sim.run(Checker.SETTLE.plusSeconds(1));
 
         sim.node(0).kill();
         sim.worker("w", "j", 1);
 
-        assertThat(sim.violations()).singleElement().asString().startsWith("10 jobs lost");
+        assertThat(sim.violations()).singleElement().asString().startsWith("[jobs] 10 jobs without a second copy");
     }
 
     @Test

@@ -8,8 +8,6 @@ import io.nexusd.core.jobs.store.StoreInvariants;
 import io.nexusd.sim.world.SimDisk;
 import io.nexusd.sim.world.Stores;
 import io.nexusd.storage.Database;
-import java.util.HashSet;
-import java.util.Set;
 
 /** Checks the invariants of the job store of a daemon throughout its life, and fails the run at the first that is broken. */
 final class StoreWatch {
@@ -18,8 +16,6 @@ final class StoreWatch {
 
     private final Simulation sim;
     private final Daemon daemon;
-    /** The former standbys that it has told to forget their replicas. The store itself knows that only until its next change of standby. */
-    private final Set<Object> released = new HashSet<>();
 
     private long checkedVersion;
     private long credit;
@@ -29,22 +25,8 @@ final class StoreWatch {
         this.daemon = daemon;
     }
 
-    boolean hasReleased(Daemon holder) {
-        Stores.of(daemon.host, "JobStore").ifPresent(this::noteReleases);
-        return released.contains(holder.node().id());
-    }
-
-    private void noteReleases(Object store) {
-        Object standby = field(field(store, "replicator"), "standby");
-        if ((boolean) field(standby, "areFormerReleased")) {
-            released.addAll((Set<?>) field(standby, "former"));
-        }
-        released.remove(field(standby, "node"));
-    }
-
     void check() {
         JobStore store = (JobStore) Stores.of(daemon.host, "JobStore").orElseThrow();
-        noteReleases(store);
         long version = store.memory()
                 + store.lastRow()
                 + store.spilled()

@@ -21,6 +21,10 @@ final class Timeline {
         SLOW,
         /** A disk fails, hangs or is full. */
         DISK,
+        /** A fault has destroyed or changed rows of a disk. */
+        DAMAGE,
+        /** A disk works, but each operation is slow. */
+        SLOW_DISK,
         /** A worker was stopped, or has lost its connection. */
         WORKER
     }
@@ -90,14 +94,18 @@ final class Timeline {
     private final List<Span> spans = new ArrayList<>();
 
     private final World world;
+    private final Runnable beforeFault;
+
     /** The sum of all steps of wall clocks, whatever their direction. */
     long skewNs;
 
-    Timeline(World world) {
+    Timeline(World world, Runnable beforeFault) {
         this.world = world;
+        this.beforeFault = beforeFault;
     }
 
     Span begin(Kind kind, Set<String> one, Set<String> other) {
+        beforeFault.run();
         Span span = new Span(kind, one, other, world.nowNs());
         spans.add(span);
         return span;

@@ -14,16 +14,11 @@ import java.util.function.UnaryOperator;
 public final class Worker {
     private static final int CONCURRENCY = 8;
 
-    /**
-     * One call of the handler.
-     *
-     * @param holders the daemons that had the job at its start; empty for its first run
-     */
-    record Run(String worker, Daemon at, long startNs, long endNs, List<Daemon> holders) {
+    /** One call of the handler. */
+    record Run(String worker, Daemon at, long startNs, long endNs) {
         @Override
         public String toString() {
-            return String.format(
-                    Locale.ROOT, "%s at %s from %.4f to %.4f %s", worker, at, startNs / 1e9, endNs / 1e9, holders);
+            return String.format(Locale.ROOT, "%s at %s from %.4f to %.4f", worker, at, startNs / 1e9, endNs / 1e9);
         }
     }
 
@@ -79,12 +74,7 @@ public final class Worker {
         long timeNs = jobTime.apply(job).toNanos();
         started.add(job);
         List<Run> runs = group.runs.computeIfAbsent(job, first -> new ArrayList<>());
-        Run run = new Run(
-                application.host.name(),
-                application.daemon(),
-                startNs,
-                startNs + timeNs,
-                runs.isEmpty() ? List.of() : Contents.holders(sim, job));
+        Run run = new Run(application.host.name(), application.daemon(), startNs, startNs + timeNs);
         runs.add(run);
         application.host.after(timeNs, () -> {
             if (isHopeless.test(job)) {

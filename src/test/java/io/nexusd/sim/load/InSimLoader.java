@@ -1,5 +1,8 @@
 package io.nexusd.sim.load;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.function.Executable;
 
 /** Calls the copy of a test method that the {@link SimLoader} has loaded, and adds the events of its simulation to a failure. */
 public final class InSimLoader implements InvocationInterceptor {
@@ -20,10 +24,17 @@ public final class InSimLoader implements InvocationInterceptor {
             Invocation<Void> original, ReflectiveInvocationContext<Method> test, ExtensionContext context)
             throws Throwable {
         original.skip();
-        call(
+        Executable scenario = () -> call(
                 test.getTargetClass(),
                 test.getExecutable().getName(),
                 test.getArguments().toArray());
+        KnownFailure known = test.getExecutable().getAnnotation(KnownFailure.class);
+        if (known == null || Boolean.getBoolean(KnownFailure.PROPERTY)) {
+            scenario.execute();
+        } else {
+            assertThat(assertThrows(AssertionError.class, scenario, "the scenario passes, so remove its @KnownFailure"))
+                    .hasMessageContaining(known.value());
+        }
     }
 
     @Override

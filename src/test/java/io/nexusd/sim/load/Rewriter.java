@@ -6,6 +6,7 @@ import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
 import static org.objectweb.asm.Opcodes.ACC_STATIC;
 import static org.objectweb.asm.Opcodes.ACC_SYNTHETIC;
 import static org.objectweb.asm.Opcodes.ACC_TRANSIENT;
+import static org.objectweb.asm.Opcodes.ACONST_NULL;
 import static org.objectweb.asm.Opcodes.ALOAD;
 import static org.objectweb.asm.Opcodes.ATHROW;
 import static org.objectweb.asm.Opcodes.DUP;
@@ -18,6 +19,7 @@ import static org.objectweb.asm.Opcodes.INVOKESPECIAL;
 import static org.objectweb.asm.Opcodes.INVOKESTATIC;
 import static org.objectweb.asm.Opcodes.IRETURN;
 import static org.objectweb.asm.Opcodes.NEW;
+import static org.objectweb.asm.Opcodes.NEWARRAY;
 import static org.objectweb.asm.Opcodes.POP2;
 import static org.objectweb.asm.Opcodes.PUTFIELD;
 import static org.objectweb.asm.Opcodes.RETURN;
@@ -35,9 +37,12 @@ import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.FieldNode;
 import org.objectweb.asm.tree.FrameNode;
+import org.objectweb.asm.tree.InsnList;
 import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.IntInsnNode;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.LabelNode;
+import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TryCatchBlockNode;
@@ -112,13 +117,21 @@ final class Rewriter {
     private static final Pattern STORES = Pattern.compile(
             "io/nexusd/core/(jobs/store/JobStore|jobs/store/JobTable|jobs/replication/StandbyCopies|cluster/NoteExchange|replay/LogStore|retained/RetainedStore|roaming/Holdings|roaming/KeptSessions)");
 
+    /** The methods whose calls the checker observes. */
+    private static final Pattern OBSERVED = Pattern.compile(
+            "io/nexusd/core/jobs/(store/JobStore\\.(lease|complete|completeDetached)|dispatch/Leases\\.(accept|acceptClaimed|report))");
+
     private final ClassNode type = new ClassNode();
+
+    /** The values of the bounds that the class declares. The compiler has put them in the place of their names. */
+    private List<Object> bounds;
 
     private Rewriter() {}
 
     static byte[] rewrite(byte[] code) {
         Rewriter rewriter = new Rewriter();
         new ClassReader(code).accept(rewriter.type, 0);
+        rewriter.bounds = Bounds.valuesIn(rewriter.type.name);
         rewriter.type.fields.forEach(field -> field.desc = plainRandom(field.desc));
         rewriter.type.methods.forEach(rewriter::rewrite);
         rewriter.addHashCode();
@@ -130,14 +143,18 @@ final class Rewriter {
     private void rewrite(MethodNode method) {
         method.desc = plainRandom(method.desc);
         method.localVariables = null;
-        method.maxStack += 2;
+        method.maxStack += 3;
         if (BODIES.contains(type.name + "." + method.name + method.desc)) {
             replaceBody(method);
             return;
         }
         boolean isInitializer = method.name.equals("<clinit>");
         for (AbstractInsnNode step : method.instructions.toArray()) {
-            if (step instanceof MethodInsnNode call) {
+            if (bounds.contains(constantOf(step))) {
+                String kind = constantOf(step) instanceof Long ? "J" : "I";
+                method.instructions.insert(
+                        step, new MethodInsnNode(INVOKESTATIC, WORLD + "World", "bound", "(" + kind + ")" + kind));
+            } else if (step instanceof MethodInsnNode call) {
                 rewrite(method, call);
             } else if (step instanceof InvokeDynamicInsnNode lambda) {
                 rewrite(lambda);
@@ -161,6 +178,30 @@ final class Rewriter {
         if (isInitializer) {
             enterInitializer(method);
         }
+        if (OBSERVED.matcher(type.name + "." + method.name).matches()) {
+            reportCalls(method);
+        }
+    }
+
+    /** Null unless an instruction pushes a constant. */
+    private static Object constantOf(AbstractInsnNode step) {
+        if (step instanceof IntInsnNode small && step.getOpcode() != NEWARRAY) {
+            return small.operand;
+        }
+        return step instanceof LdcInsnNode large ? large.cst : null;
+    }
+
+    /** The first argument must be an object. The second is passed as null unless it is an object too. */
+    private void reportCalls(MethodNode method) {
+        Type[] arguments = Type.getArgumentTypes(method.desc);
+        boolean hasSecond = arguments.length > 1 && arguments[1].getSort() == Type.OBJECT;
+        InsnList report = new InsnList();
+        report.add(new LdcInsnNode(type.name.substring(type.name.lastIndexOf('/') + 1) + "." + method.name));
+        report.add(new VarInsnNode(ALOAD, 1));
+        report.add(hasSecond ? new VarInsnNode(ALOAD, 2) : new InsnNode(ACONST_NULL));
+        report.add(new MethodInsnNode(
+                INVOKESTATIC, WORLD + "Calls", "report", "(Ljava/lang/String;Ljava/lang/Object;Ljava/lang/Object;)V"));
+        method.instructions.insert(report);
     }
 
     /** Some initializers fail, such as those of native libraries. */

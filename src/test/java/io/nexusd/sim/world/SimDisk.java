@@ -4,25 +4,60 @@ import io.nexusd.bus.Storage;
 import io.nexusd.storage.Database;
 import io.nexusd.storage.StorageException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The data directory of a machine. An operation takes effect at the end of its latency, so a kill before that loses it. */
 public final class SimDisk implements Database {
     private static final long TOTAL_BYTES = 1L << 40;
 
-    private record Key(int table, String key, long number) {}
+    /** The most commits that {@link #rewind} can undo. */
+    private static final int UNDOABLE_COMMITS = 4096;
+
+    /** Gets each row that appears on the disk or disappears from it. */
+    public interface Observer {
+        /** Null stands for no row. */
+        void onChange(Entry before, Entry after);
+    }
+
+    private record Key(int table, String key, long number) {
+        static Key of(Entry entry) {
+            return new Key(entry.table(), entry.key(), entry.number());
+        }
+    }
+
+    /** The content of a row before a commit; null if the row did not exist. */
+    private record Before(Key key, Entry entry) {}
+
+    private record Commit(long atNs, long earlierAliveAtMs, List<Before> rows) {}
+
+    private final Deque<Commit> history = new ArrayDeque<>();
+
+    /** The rows that cannot be read, until they are deleted or written again. */
+    private final Set<Key> unreadable = new HashSet<>();
+
+    private Observer observer = (before, after) -> {};
 
     private final NavigableMap<Key, Entry> rows = new TreeMap<>(
             Comparator.comparingInt(Key::table).thenComparing(Key::key).thenComparingLong(Key::number));
 
     Duration latency = Duration.ofMillis(3);
+
+    private Duration delay = Duration.ZERO;
+
+    /** Operations end in their order, also when the delay falls. */
+    private long lastEndNs;
 
     private List<Storage.Extent> jobs = List.of();
     private long aliveAtMs = -1;
@@ -60,15 +95,22 @@ public final class SimDisk implements Database {
     /** Runs an operation of a process at the end of its latency. */
     void schedule(Host host, Runnable operation) {
         if (held == null) {
-            host.after(latency.toNanos(), operation);
+            long nowNs = World.current.nowNs();
+            lastEndNs = Math.max(lastEndNs, nowNs + latency.plus(delay).toNanos());
+            host.after(lastEndNs - nowNs, operation);
         } else {
             held.add(() -> schedule(host, operation));
         }
     }
 
-    /** Sets the time of each operation. Those that have begun must end first, so it is only raised, or set before a start. */
+    /** Sets the time of each later operation. */
     public void setLatency(Duration time) {
         latency = time;
+    }
+
+    /** Adds to the latency of later operations. */
+    public void setDelay(Duration time) {
+        delay = time;
     }
 
     public long rows(Storage.Table table) {
@@ -111,25 +153,46 @@ public final class SimDisk implements Database {
         if (isFailing) {
             throw new StorageException("disk I/O error");
         }
-        for (Storage.Range range : deletes) {
-            NavigableMap<Key, Entry> covered = rows.subMap(
-                    new Key(range.table().id(), range.key(), range.from()),
-                    true,
-                    new Key(range.table().id(), range.key(), range.to()),
-                    true);
-            covered.values().forEach(entry -> count(entry, -size(entry)));
-            covered.clear();
-        }
+        Commit commit = new Commit(World.current.nowNs(), aliveAtMs, new ArrayList<>());
+        // In this order, the observer does not see a job disappear that only changes its row.
+        List<Key> deleted = deletes.stream()
+                .flatMap(range -> rows
+                        .subMap(
+                                new Key(range.table().id(), range.key(), range.from()),
+                                true,
+                                new Key(range.table().id(), range.key(), range.to()),
+                                true)
+                        .keySet()
+                        .stream())
+                .collect(Collectors.toCollection(ArrayList::new));
+        Set<Key> written = new HashSet<>();
         for (Entry entry : puts) {
             writtenBytes += size(entry);
-            count(entry, size(entry) - size(rows.put(new Key(entry.table(), entry.key(), entry.number()), entry)));
+            written.add(Key.of(entry));
+            commit.rows.add(replace(Key.of(entry), entry));
+        }
+        deleted.removeIf(written::contains);
+        deleted.forEach(key -> commit.rows.add(replace(key, null)));
+        history.add(commit);
+        if (history.size() > UNDOABLE_COMMITS) {
+            history.remove();
         }
         commits++;
         aliveAtMs = Hooks.currentTimeMillis();
     }
 
+    /** Writes a row, or deletes it if the entry is null. */
+    private Before replace(Key key, Entry entry) {
+        Entry before = entry == null ? rows.remove(key) : rows.put(key, entry);
+        long change = size(entry) - size(before);
+        bytes += change;
+        shares.merge(Storage.Share.of(Storage.Table.withId(key.table()).orElseThrow(), key.key()), change, Long::sum);
+        observer.onChange(unreadable.remove(key) ? null : before, entry);
+        return new Before(key, before);
+    }
+
     @Override
-    public List<Entry> read(Storage.Read wanted) {
+    public List<Entry> read(Storage.Read wanted) throws StorageException {
         List<Entry> page = new ArrayList<>();
         long room = wanted.maxBytes();
         for (Entry entry : rows.tailMap(new Key(wanted.table().id(), wanted.key(), wanted.afterNumber()), false)
@@ -138,6 +201,9 @@ public final class SimDisk implements Database {
                     || entry.table() != wanted.table().id()
                     || (wanted.staysInKey() && !entry.key().equals(wanted.key()))) {
                 break;
+            }
+            if (unreadable.contains(Key.of(entry))) {
+                throw new StorageException("database disk image is malformed");
             }
             page.add(entry);
             room -= size(entry);
@@ -164,12 +230,6 @@ public final class SimDisk implements Database {
         return entry == null ? 0 : 64L + entry.key().length() + entry.state().length + entry.message().length;
     }
 
-    private void count(Entry entry, long change) {
-        bytes += change;
-        shares.merge(
-                Storage.Share.of(Storage.Table.withId(entry.table()).orElseThrow(), entry.key()), change, Long::sum);
-    }
-
     @Override
     public List<Storage.Extent> count(Storage.Keys keys) {
         return rows.keySet().stream()
@@ -181,12 +241,56 @@ public final class SimDisk implements Database {
                 .toList();
     }
 
+    public void observe(Observer changes) {
+        observer = changes;
+    }
+
     /** Replaces it by an empty one, while no process uses it. */
     public void destroy() {
-        rows.clear();
+        List.copyOf(rows.keySet()).forEach(key -> replace(key, null));
+        history.clear();
         shares.clear();
-        bytes = 0;
         aliveAtMs = -1;
+    }
+
+    /**
+     * Undoes the commits after a moment, as an earlier snapshot or a cut log does, while no process uses the disk. Returns the time of the first
+     * commit that was undone, or the present time if there is none.
+     */
+    public long rewind(long toNs) {
+        long firstNs = World.current.nowNs();
+        while (!history.isEmpty() && history.getLast().atNs > toNs) {
+            Commit undone = history.removeLast();
+            for (int i = undone.rows.size() - 1; i >= 0; i--) {
+                replace(undone.rows.get(i).key, undone.rows.get(i).entry);
+            }
+            aliveAtMs = undone.earlierAliveAtMs;
+            firstNs = undone.atNs;
+        }
+        return firstNs;
+    }
+
+    /** Removes the identity of the volume, as {@code nexusd backup} does. */
+    public void turnIntoBackup() {
+        int table = Storage.Table.VOLUMES.id();
+        List.copyOf(rows.subMap(new Key(table, "", Long.MIN_VALUE), true, new Key(table, "", Long.MAX_VALUE), true)
+                        .keySet())
+                .forEach(key -> replace(key, null));
+    }
+
+    /** The rows that meet a condition, in their order on the disk. */
+    public List<Entry> select(Predicate<Entry> condition) {
+        return rows.values().stream().filter(condition).toList();
+    }
+
+    /** Gives a row a wrong checksum, so that it is read without its content. */
+    public void damageRow(Entry row) {
+        replace(Key.of(row), new Entry(row.table(), row.key(), row.number(), new byte[0], new byte[0]));
+    }
+
+    /** Makes each read fail that reaches one of these rows. */
+    public void damagePage(List<Entry> page) {
+        page.stream().filter(row -> unreadable.add(Key.of(row))).forEach(row -> observer.onChange(row, null));
     }
 
     /** The size of all rows that it has ever written. */

@@ -40,9 +40,12 @@ public final class World {
     private final Map<String, SimDisk> disks = new HashMap<>();
     private long nowNs;
     private long scheduled;
+    private int boundDivisor = 1;
 
     /** The loop whose task runs; null for the script. */
     Loop running;
+
+    Calls.Observer observer = (process, method, first, second) -> {};
 
     /** Begins a simulation, which ends the previous one. */
     public World(long seed) {
@@ -83,6 +86,23 @@ public final class World {
     /** The disk of the machine with this address. */
     public SimDisk disk(String ip) {
         return disks.computeIfAbsent(ip, machine -> new SimDisk());
+    }
+
+    public void setBoundDivisor(int divisor) {
+        boundDivisor = divisor;
+    }
+
+    /** Returns the value of a bound in the present simulation. The rewriter passes each use of a bound through it. */
+    public static long bound(long real) {
+        return current == null ? real : Math.min(real, Math.max(2, real / current.boundDivisor));
+    }
+
+    public static int bound(int real) {
+        return (int) bound((long) real);
+    }
+
+    public void observe(Calls.Observer calls) {
+        observer = calls;
     }
 
     public Network network() {

@@ -1,0 +1,105 @@
+package io.nexusd.sim;
+
+import io.nexusd.core.jobs.store.Job;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.Packed;
+import io.nexusd.sim.world.Calls;
+import io.nexusd.sim.world.Host;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** When each job was granted, and which daemons had its lease or its end. With {@link Contents}, the only part of the job rules that knows classes of the daemon. */
+final class JobHistory implements Calls.Observer {
+    /** Something that a daemon has had from a moment on. */
+    record Held(Daemon by, long sinceNs) {}
+
+    /**
+     * An owner has given a job to the node of a worker.
+     *
+     * @param ends the servers that had the end of the job at this moment
+     */
+    record Grant(Daemon owner, String node, long atNs, List<Held> ends) {}
+
+    /** The events of one job in one group, each list in the order of time. */
+    static final class Events {
+        final List<Grant> grants = new ArrayList<>();
+
+        /** The nodes of workers that got the job, by a grant or a claim. */
+        final List<Held> leases = new ArrayList<>();
+
+        /** The nodes at which a worker has acknowledged the job. */
+        final List<Held> acknowledgements = new ArrayList<>();
+
+        /** The owners that have learned of the end. */
+        final List<Held> completions = new ArrayList<>();
+
+        /** The other daemons that had the job in memory when an owner learned of the end. */
+        private final List<Held> replicas = new ArrayList<>();
+    }
+
+    private record Key(Ledger.Group group, Publication job) {}
+
+    private final Simulation sim;
+    private final Map<Key, Events> byJob = new HashMap<>();
+    private final Map<JobId, Events> byId = new HashMap<>();
+
+    JobHistory(Simulation sim) {
+        this.sim = sim;
+    }
+
+    Events of(Ledger.Group group, Publication job) {
+        return byJob.computeIfAbsent(new Key(group, job), first -> new Events());
+    }
+
+    @Override
+    public void onCall(Host process, String method, Object first, Object second) {
+        Held now = new Held(sim.daemons.get(process.name()), sim.world.nowNs());
+        if (first instanceof Job job && second instanceof NodeId node) {
+            onGrant(now, job, node);
+        } else if (first instanceof Job job) {
+            onCompletion(now, job);
+        } else if (second instanceof JobCopy job) {
+            of(job.id(), job.message()).leases.add(now);
+        } else if (second instanceof JobOutcome outcome
+                && outcome.result() == JobOutcome.Result.DONE
+                && byId.containsKey(outcome.job())) {
+            byId.get(outcome.job()).acknowledgements.add(now);
+        }
+    }
+
+    private Events of(JobId id, Packed message) {
+        return byId.computeIfAbsent(id, first -> of(sim.ledger.group(id.group()), sim.ledger.find(message.unpack())));
+    }
+
+    private void onCompletion(Held now, Job job) {
+        Events events = of(job.id, job.message());
+        events.completions.add(now);
+        sim.daemons.values().stream()
+                .filter(other -> other.end == null && !other.equals(now.by) && Contents.hasJob(other, job.id))
+                .forEach(other -> events.replicas.add(new Held(other, now.sinceNs)));
+    }
+
+    /** A replica has the end once it has deleted its copy after the completion, and a disk keeps that knowledge for the next process. */
+    private void onGrant(Held now, Job job, NodeId node) {
+        Events events = of(job.id, job.message());
+        List<Held> ends = new ArrayList<>(events.completions);
+        if (!ends.isEmpty()) {
+            events.replicas.stream()
+                    .filter(replica -> !Contents.hasJob(replica.by, job.id) && !replica.by.hasDisk)
+                    .forEach(ends::add);
+            Publication publication = sim.ledger.find(job.message().unpack());
+            long completedNs = ends.get(0).sinceNs;
+            sim.nodes().stream()
+                    .filter(SimNode::isUp)
+                    .forEach(machine -> machine.stored.deletedNs(publication).stream()
+                            .filter(deletedNs -> deletedNs >= completedNs)
+                            .forEach(deletedNs -> ends.add(new Held(machine.daemon(), deletedNs))));
+        }
+        events.grants.add(new Grant(now.by, node.value(), now.sinceNs, ends));
+    }
+}

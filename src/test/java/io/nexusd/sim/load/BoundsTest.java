@@ -1,0 +1,87 @@
+package io.nexusd.sim.load;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Lists the bounds of the code for jobs, so that no new bound stays out of the reach of random runs unnoticed. */
+class BoundsTest {
+    /** A backlog cannot exceed these. They count nodes, groups, calls or characters, are floors, or divide a backlog into parts. */
+    private static final List<String> NOT_SCALED = List.of(
+            "jobs/dispatch/Pollers.POLL_BYTES",
+            "jobs/groups/GroupIndex.CACHED_TOPICS",
+            "jobs/groups/GroupIndex.MAX_IDLE",
+            "jobs/groups/GroupTable.MAX_GROUPS",
+            "jobs/groups/Pauses.MAX_ENTRIES",
+            "jobs/groups/Rosters.MAX_NODES",
+            "jobs/groups/Workers.WORKER_BYTES",
+            "jobs/operations/GroupCensus.MAX_OPEN",
+            "jobs/replication/Takeovers.MAX_OWNERS",
+            "jobs/segment/Segment.JOBS",
+            "jobs/service/JobMeters.MAX_GROUPS",
+            "jobs/service/JobService.STRANDED_PER_TICK",
+            "jobs/store/ErrorTexts.MIN_LIMIT_BYTES",
+            "jobs/store/Job.NOTE_ERROR_CHARS");
+
+    /** A random run exceeds a smaller constant as it is. */
+    private static final long SMALL = 128;
+
+    /** An estimate of the memory of one object is at most this. */
+    private static final long OBJECT_BYTES = 1024;
+
+    /** Times, ratios, and numbers that are part of a format. */
+    private static final Pattern NO_BOUND =
+            Pattern.compile(".*_(NS|MS|DIVISOR)|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|FNV_PRIME|UNCOUNTED");
+
+    @Test
+    void shouldListEveryLargeConstant() throws IOException {
+        List<String> found = new ArrayList<>();
+        for (String type : classes()) {
+            Bounds.constantsOf(Bounds.CORE + type).forEach((name, value) -> {
+                if (value instanceof Number number
+                        && number.longValue() > (name.endsWith("_BYTES") ? OBJECT_BYTES : SMALL)
+                        && !NO_BOUND.matcher(name).matches()) {
+                    found.add(type + "." + name);
+                }
+            });
+        }
+        assertThat(found)
+                .as("add a bound that a backlog can exceed to Bounds.SCALED, and any other to NOT_SCALED")
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(Bounds.SCALED.stream(), NOT_SCALED.stream())
+                        .toList());
+    }
+
+    /** The rewriter recognizes a bound by its value. */
+    @Test
+    void shouldScaleNoOtherConstant() throws IOException {
+        for (String type : classes()) {
+            List<Object> scaled = Bounds.valuesIn(Bounds.CORE + type);
+            for (Map.Entry<String, Object> constant :
+                    Bounds.constantsOf(Bounds.CORE + type).entrySet()) {
+                assertThat(scaled.contains(constant.getValue()))
+                        .as("%s of %s is scaled", constant, type)
+                        .isEqualTo(Bounds.SCALED.contains(type + "." + constant.getKey()));
+            }
+        }
+    }
+
+    private static List<String> classes() throws IOException {
+        Path core = Path.of("src/main/java", Bounds.CORE);
+        try (Stream<Path> files = Files.walk(core.resolve("jobs"))) {
+            return Stream.concat(
+                            files.map(file -> core.relativize(file).toString().replace('\\', '/'))
+                                    .filter(name -> name.endsWith(".java") && !name.contains("package-info"))
+                                    .map(name -> name.substring(0, name.indexOf('.'))),
+                            Stream.of("cluster/Standby", "cluster/Transfer"))
+                    .toList();
+        }
+    }
+}
