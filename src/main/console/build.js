@@ -1,4 +1,5 @@
 // Bundles the console. Usage: node build.js DIRECTORY
+// esbuild is one package and runs on Node.js 18, so the jar gets its console with the Node.js of any distribution.
 import { build } from "esbuild";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

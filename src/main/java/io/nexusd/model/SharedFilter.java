@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * A filter whose messages are shared by the members of a group. Nodes exchange it as part of their interest in the form
- * {@code $share/group/filter}, which matches no topic that can be published to.
+ * {@code $share/group/filter}, which matches no topic that can be published to. The hash of the interest thereby covers groups.
  *
  * @param group a valid group name
  * @param filter a valid filter

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * The numbers of dropped messages by topic and reason, for the topics that have lost messages most recently. Further topics are forgotten;
- * their messages remain in the counters of {@link Meters}. Thread-safe.
+ * their messages remain in the counters of {@link Meters}. A label for each topic could exhaust the memory. Thread-safe.
  */
 public final class DroppedTopics {
     /** The largest number of topics. An entry has some 200 bytes. */

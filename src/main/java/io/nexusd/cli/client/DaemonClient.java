@@ -36,7 +36,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A blocking client of one daemon, on one connection. Every failure is a {@link CliException}. */
+/**
+ * A blocking client of one daemon, on one connection. Every failure is a {@link CliException}. It serves the AdminService and the health check,
+ * whose protobuf types the Java client does not expose; commands for messages use the Java client.
+ */
 public final class DaemonClient implements AutoCloseable {
     private static final int CLOSE_WITHIN_MS = 200;
     private static final int MAX_MESSAGE_BYTES = 512 * 1024 * 1024;

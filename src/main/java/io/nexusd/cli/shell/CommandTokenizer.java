@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Splits a line into words at white space. Single or double quotes group a word; a backslash escapes the next character, except in
- * single quotes.
+ * single quotes. The prompt and scripts both use it instead of the parser of JLine, which a script would otherwise have to load.
  */
 public final class CommandTokenizer {
     private CommandTokenizer() {}
