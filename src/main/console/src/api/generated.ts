@@ -173,6 +173,7 @@ export interface ExplainzMessage {
   payload_bytes: number;
   content_type: string;
   source: string;
+  holder?: string;
 }
 
 export interface Explanation {
@@ -184,7 +185,7 @@ export interface Explanation {
   groups: ReceivingGroup[];
   groups_not_shown?: number;
   peers_if_retained: number;
-  retained?: Message;
+  retained?: RetainedMessage;
 }
 
 export interface FilterInterest {
@@ -782,6 +783,7 @@ export interface RetainedMessage {
   headers?: Record<string, string>;
   payload?: string;
   remaining_ms?: number;
+  holder?: string;
 }
 
 export interface RetainedPage {

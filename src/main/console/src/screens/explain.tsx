@@ -81,6 +81,7 @@ function Receivers({ found }: { found: Explanation }) {
         {found.retained !== undefined && (
           <li>
             {bytes(found.retained.payload_bytes)} {found.retained.content_type} from {moment(found.retained.timestamp_ms, Date.now())}. New subscriptions get it at once.{" "}
+            {found.retained.holder !== undefined && `It lasts while the client ${found.retained.holder} is connected. `}
             <a href={link("topics", { topic: found.topic })}>Show it</a>
           </li>
         )}

@@ -42,6 +42,7 @@ function Content({ message, mayClear }: { message: RetainedMessage; mayClear: bo
         <span>
           Retained message of {moment(message.timestamp_ms, Date.now())}, {bytes(message.payload_bytes)}
           {message.content_type && `, ${message.content_type}`}
+          {message.holder !== undefined && `, held by the client ${message.holder}`}
           {message.remaining_ms !== undefined && `, expires in ${duration(message.remaining_ms)}`}
         </span>
         <label>
@@ -52,7 +53,8 @@ function Content({ message, mayClear }: { message: RetainedMessage; mayClear: bo
             <option value="hex">hex</option>
           </select>
         </label>
-        {mayClear ? <Clear topic={message.topic} /> : <span class="hint">You may not clear it, as that needs the rights to publish and to retain on this topic.</span>}
+        {message.holder !== undefined && <span class="hint">It ends when that client disconnects.</span>}
+        {message.holder === undefined && (mayClear ? <Clear topic={message.topic} /> : <span class="hint">You may not clear it, as that needs the rights to publish and to retain on this topic.</span>)}
       </div>
       <pre tabIndex={0}>{render(payload, format)}</pre>
       {payload.length < message.payload_bytes && <p class="hint">The first {bytes(payload.length)} are shown.</p>}

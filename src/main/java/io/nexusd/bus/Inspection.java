@@ -42,9 +42,7 @@ public final class Inspection {
     public static final Query<Void, NodeView> HOLDINGS = new Query<>("inspection.holdings");
 
     /** Requests the router's state of one topic. */
-    @Flow(
-            from = {FRONTEND_ADMIN, FRONTEND_GRPC},
-            to = CORE_ROUTING)
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<InspectTopic, TopicHoldings> TOPIC = new Query<>("inspection.topic");
 
     /** Requests retained messages. Their payloads are not copied. */

@@ -2,6 +2,7 @@ package io.nexusd.core.retained;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
+import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Storage;
@@ -16,6 +17,8 @@ import io.nexusd.core.memory.Shares;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.PresentValues;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Audit;
@@ -90,6 +93,8 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     private final RetainedRelay relay;
     private final RetainedCommits commits;
     private final RetainedKeeper keeper;
+    private final RetainedCatchUp catchUp;
+    private final PresenceHosts hosts;
     private final NoteExchange notes;
     private final Consumer<Envelope> beforeFound;
     /** Handles of the subscriptions that get retained messages. */
@@ -152,6 +157,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 topic -> !subscriptionsOfTopic.apply(topic).isEmpty(),
                 this::onFetched);
         commits = new RetainedCommits(peers);
+        catchUp = new RetainedCatchUp(peers, sync);
+        hosts = new PresenceHosts(peers.self().value());
+        store.refuseHosts(hosts::isGone);
         keeper = new RetainedKeeper(peers, store, relay, directory, bus.memory());
         meters.gauge(MeterId.RETAINED_MESSAGES, count);
         meters.gauge(MeterId.RETAINED_BYTES, bytes);
@@ -166,8 +174,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         bus.answer(Retention.RESTORE, stored -> Future.succeededFuture(restore(stored.envelopes())));
         bus.answer(
                 Retention.MESSAGES,
-                wanted ->
-                        Future.succeededFuture(new Retention.Messages(store.some(wanted.topics(), System.nanoTime()))));
+                wanted -> Future.succeededFuture(forPeers(store.some(wanted.topics(), System.nanoTime()))));
     }
 
     /**
@@ -202,6 +209,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                     }
                     if (store.size() > 0) {
                         LOG.info("retained messages loaded messages={}", store.size());
+                        catchUp.onLoaded();
                         Promise<Void> compared = Promise.promise();
                         checked = compared.future();
                         joined.get().onSuccess(any -> check(System.nanoTime() + CHECK_NS, compared));
@@ -221,6 +229,18 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     /** Completes when the loaded messages may be delivered: the peers have had their turn to clear or replace them. */
     public Future<Void> checked() {
         return checked;
+    }
+
+    /** The reason why this node may lack retained messages of its mesh; empty if it has caught up. */
+    Optional<String> lag() {
+        return checked.isComplete() ? catchUp.lag() : Optional.of("it is still checking its stored messages");
+    }
+
+    /** Begins the next comparison that {@link #lag} waits for; returns whether there is any. */
+    boolean catchUp() {
+        List<NodeId> due = catchUp.due();
+        sync.compareWithAny(due, hash, System.nanoTime());
+        return !due.isEmpty();
     }
 
     /** Ends a burst of publishes. Completes when they are on the disk and at the keeper, as far as this node has these. */
@@ -246,6 +266,10 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 && store.exceedsLimit(List.of(envelope.publishedAt(envelope.timestampMs())))) {
             return Optional.of(audit.retainedLimitReached(envelope.sender()));
         }
+        if (PresentValues.isMarked(envelope.messageId())) {
+            limitStore();
+            return envelope.payload().isEmpty() ? Optional.empty() : store.refusalOfPresent(envelope);
+        }
         // Clearing a topic makes room.
         return disk == null || (envelope.payload().isEmpty() && !disk.isFailing())
                 ? Optional.empty()
@@ -262,11 +286,27 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 fitting.add(envelope);
             }
         }
-        return new Retention.Messages(fitting);
+        return forPeers(fitting);
+    }
+
+    /** A node of an older release knows no hosts, and drops a present value only when its lifetime ends. */
+    private Retention.Messages forPeers(List<Envelope> messages) {
+        long nowNs = System.nanoTime();
+        return new Retention.Messages(messages.stream()
+                .map(message -> PresentValues.isValue(message)
+                        ? PresentValues.lasting(message, hosts.leaseMs(message.source(), nowNs), nowNs)
+                        : message)
+                .toList());
     }
 
     @Override
     public Envelope onPublish(Envelope envelope) {
+        if (PresentValues.isMarked(envelope.messageId())) {
+            // It has its version already, and no disk stores it.
+            offer(envelope);
+            changed();
+            return envelope;
+        }
         Envelope newest = envelope.publishedAt(store.timestampFor(envelope.topic(), envelope.timestampMs()));
         offer(newest);
         commits.onPublish(newest);
@@ -277,6 +317,10 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     @Override
     public List<Long> onPeerMessage(Envelope envelope, List<Long> subscriptions) {
         RetainedStore.OfferResult offered = offer(envelope);
+        if (offered == RetainedStore.OfferResult.OLDER && PresentValues.isMarked(envelope.messageId())) {
+            // Nothing would follow to correct a late departure, or a value of a removed host.
+            return List.of();
+        }
         if (offered == RetainedStore.OfferResult.SAME && fetchedIds.contains(envelope.messageId())) {
             return subscriptions.stream()
                     .filter(handle -> !wanting.contains(handle))
@@ -317,10 +361,24 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         long tombstoneBytes = disk == null
                 ? 0
                 : (long) RetainedTombstones.BYTES * store.tombstones().size();
-        memory.set(store.bytes() + (long) INDEX_BYTES * store.size() + store.shareBytes() + tombstoneBytes);
+        memory.set(store.bytes()
+                + (long) INDEX_BYTES * store.size()
+                + store.shareBytes()
+                + tombstoneBytes
+                + (long) RetainedTombstones.BYTES * store.tombstones().departures());
     }
 
     private RetainedStore.OfferResult offer(Envelope envelope) {
+        if (!PresentValues.isValue(envelope)) {
+            return keep(envelope);
+        }
+        long nowNs = System.nanoTime();
+        return hosts.admits(envelope, nowNs)
+                ? keep(PresentValues.lasting(envelope, 0, nowNs))
+                : RetainedStore.OfferResult.OLDER;
+    }
+
+    private RetainedStore.OfferResult keep(Envelope envelope) {
         limitStore();
         long evictedBefore = store.evicted();
         RetainedStore.OfferResult offered = store.offer(envelope, System.nanoTime());
@@ -353,6 +411,42 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     @Override
     public void onReset(NodeId peer) {
         commits.onReset(peer);
+        sync.onReset(peer);
+    }
+
+    @Override
+    public void onUp(NodeIdentity peer) {
+        if (hosts.onUp(peer.id().value())) {
+            // Its present values were refused, and it may be no neighbour.
+            sync.clearIgnored();
+        }
+    }
+
+    @Override
+    public void onDown(Membership.PeerDown down) {
+        hosts.onDown(down.id().value(), down.reason(), System.nanoTime());
+        dropHosts();
+    }
+
+    @Override
+    public void tick() {
+        for (String host : store.present().hosts()) {
+            if (!host.isEmpty()
+                    && host.length() <= NodeId.MAX_LENGTH
+                    && notes.peers().isDraining(new NodeId(host))) {
+                hosts.onDraining(host, System.nanoTime());
+            }
+        }
+        dropHosts();
+    }
+
+    private void dropHosts() {
+        for (String host : hosts.takeDue(System.nanoTime())) {
+            for (Retention.Version dropped : store.dropHost(host)) {
+                deliver(RetainedSync.clearing(dropped), false);
+                changed();
+            }
+        }
     }
 
     @Override
@@ -435,7 +529,10 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     }
 
     private Retention.Version restore(Envelope envelope) {
-        onFetched(envelope);
+        // Only its client can bring a present value back.
+        if (!PresentValues.isMarked(envelope.messageId())) {
+            onFetched(envelope);
+        }
         return store.versionAfter(envelope);
     }
 
@@ -467,6 +564,12 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         if (!envelope.messageId().isEmpty()) {
             fetchedIds.add(envelope.messageId());
         }
+        deliver(
+                PresentValues.isValue(envelope) ? PresentValues.lasting(envelope, 0, System.nanoTime()) : envelope,
+                first);
+    }
+
+    private void deliver(Envelope envelope, boolean first) {
         List<Long> receivers = new ArrayList<>();
         for (Long handle : subscriptionsOfTopic.apply(envelope.topic())) {
             if (wanting.contains(handle)) {

@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.PresentValues;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,6 +41,11 @@ final class RetainedRows {
         List<Envelope> cleared = new ArrayList<>();
         return disk.load(Table.RETAINED, row -> {
                     Envelope message = row.message().orElseThrow();
+                    if (PresentValues.isMarked(message.messageId())) {
+                        // An older release has stored it.
+                        disk.delete(Table.RETAINED, message.topic(), 0, 0);
+                        return;
+                    }
                     if (message.payload().isEmpty()) {
                         cleared.add(message);
                         return;

@@ -3,8 +3,12 @@ package io.nexusd.core.retained;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retention.Digest;
 import io.nexusd.bus.Retention.Version;
+import io.nexusd.bus.SharedState;
+import io.nexusd.bus.SharedState.Change;
+import io.nexusd.bus.SharedState.Kind;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.PresentValues;
 import io.nexusd.model.Sender;
 import io.nexusd.model.Topic;
 import io.nexusd.model.TopicTrie;
@@ -16,9 +20,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The retained messages by topic: for each the newest one ({@link VersionOrder}), whatever the order of arrival, so that all nodes converge.
@@ -31,6 +37,15 @@ public final class RetainedStore {
      * cross a slow link within a second.
      */
     private static final int MAX_RESPONSE_BYTES = 256 * 1024;
+
+    /** Maximum size of a page for an application, unless its first message alone is larger. */
+    static final int MAX_PAGE_BYTES = 512 * 1024;
+
+    /** The receiver of the changes of values. It must not change the store. */
+    interface Listener {
+        /** A repeat is a new version of a present value with the same content. */
+        void onChange(Change change, boolean isRepeat);
+    }
 
     /** The result of offering a message. */
     enum OfferResult {
@@ -48,6 +63,13 @@ public final class RetainedStore {
 
     private final TreeMap<String, Envelope> held = new TreeMap<>(Utf8Order.INSTANCE);
     private final RetainedShares shares = new RetainedShares();
+    private final PresentIndex present = new PresentIndex();
+
+    /** The hash of each bucket. A sum does not depend on the order, and a topic is in a bucket once. */
+    private final long[] bucketHashes = new long[Retention.BUCKETS];
+
+    private Listener listener = (change, isRepeat) -> {};
+    private Predicate<String> isHostGone = host -> false;
     private final RetainedTombstones tombstones = new RetainedTombstones();
     private Consumer<String> watcher = topic -> {};
     private int maxMessages;
@@ -62,10 +84,23 @@ public final class RetainedStore {
         this.maxBytes = maxBytes;
     }
 
-    /** Sets the listener that is called after a topic has gained or lost its message or its tombstone. */
+    /** Sets the listener that is called after a topic has gained or lost its message or its tombstone, except for present values. */
     void watch(Consumer<String> newWatcher) {
         watcher = newWatcher;
         tombstones.watch(newWatcher);
+    }
+
+    void onChange(Listener newListener) {
+        listener = newListener;
+    }
+
+    /** Sets the test for the hosts whose present values are not wanted. */
+    void refuseHosts(Predicate<String> isGone) {
+        isHostGone = isGone;
+    }
+
+    PresentIndex present() {
+        return present;
     }
 
     RetainedTombstones tombstones() {
@@ -80,7 +115,12 @@ public final class RetainedStore {
     /** The timestamp of a publish that makes it newer than the known version of its topic. */
     long timestampFor(String topic, long nowMs) {
         Version known = known(topic);
-        return known == null || known.timestampMs() < nowMs ? nowMs : known.timestampMs() + 1;
+        if (known == null) {
+            return nowMs;
+        }
+        // The millisecond after a present value belongs to its departure.
+        boolean isPresent = !known.cleared() && PresentValues.isMarked(known.messageId());
+        return Math.max(nowMs, known.timestampMs() + (isPresent ? 2 : 1));
     }
 
     /** Stores a retained message if it is newer than the known version. A message without payload clears its topic. */
@@ -93,24 +133,50 @@ public final class RetainedStore {
         Envelope before = drop(version.topic());
         if (envelope.payload().isEmpty()) {
             tombstones.add(version, nowNs);
+            removed(before, PresentValues.isMarked(version.messageId()) ? Kind.LEFT : Kind.CLEARED, version);
             return OfferResult.NEWER;
         }
         tombstones.remove(version.topic());
         if (envelope.expiredAt(nowNs)) {
             tombstones.add(version, nowNs);
+            removed(before, Kind.EXPIRED, version);
             return OfferResult.OLDER;
         }
         if (envelope.memoryBytes() > maxBytes) {
             // Evicting other messages would not help. The topic is cleared, because an older message would be wrong.
             tombstones.add(version, nowNs);
+            removed(before, Kind.EVICTED, version);
             return OfferResult.NO_ROOM;
         }
         hold(envelope, version);
+        listener.onChange(new Change(Kind.SET, envelope), before != null && PresentValues.repeats(envelope, before));
         evictExcess();
         if (!held.containsKey(version.topic())) {
             return OfferResult.NO_ROOM;
         }
         return before == null ? OfferResult.FIRST : OfferResult.NEWER;
+    }
+
+    private void removed(Envelope before, Kind kind, Version version) {
+        if (before != null) {
+            listener.onChange(new Change(kind, RetainedSync.clearing(version)), false);
+        }
+    }
+
+    /** Removes the present values of a host without tombstones, so that the values can return with the host. */
+    List<Version> dropHost(String host) {
+        List<Version> dropped = new ArrayList<>();
+        for (String topic : present.topicsOf(host)) {
+            Envelope value = drop(topic);
+            dropped.add(version(value));
+            removed(value, Kind.LEFT, version(value));
+        }
+        return dropped;
+    }
+
+    /** The reason to refuse a present value; empty if it fits. */
+    Optional<String> refusalOfPresent(Envelope value) {
+        return present.refusal(value, held.get(value.topic()), maxMessages, maxBytes);
     }
 
     /** Whether messages of one sender would take it beyond its limit. It may always replace its messages with ones that are no larger. */
@@ -129,13 +195,13 @@ public final class RetainedStore {
             growth += size.getValue() - (isOwn ? replaced.memoryBytes() : 0);
         }
         return growth > 0
-                && shares.bytesOf(sender.principal()) + growth
+                && shares.bytesOf(sender.principal()) + present.shares().bytesOf(sender.principal()) + growth
                         > sender.retained().bytes();
     }
 
     /** The memory for the accounts of principals. */
     long shareBytes() {
-        return shares.memoryBytes();
+        return shares.memoryBytes() + present.memoryBytes();
     }
 
     /** The principal of the message that was evicted last; empty if it is not known. */
@@ -160,6 +226,7 @@ public final class RetainedStore {
         for (Envelope envelope : expired) {
             drop(envelope.topic());
             tombstones.add(version(envelope), nowNs);
+            removed(envelope, Kind.EXPIRED, version(envelope));
         }
         return !expired.isEmpty();
     }
@@ -211,6 +278,31 @@ public final class RetainedStore {
         return found;
     }
 
+    /** The retained messages of a topic or a filter that follow a topic, as many as fit into a page. */
+    SharedState.Page page(String filter, String after, int limit, long maxPageBytes, long nowNs) {
+        if (!Topic.hasWildcard(filter)) {
+            Envelope only = Utf8Order.INSTANCE.compare(filter, after) > 0 ? get(filter, nowNs) : null;
+            return new SharedState.Page(only == null ? List.of() : List.of(only), false, Optional.empty());
+        }
+        String prefix = Topic.literalPrefix(filter);
+        boolean isFirst = Utf8Order.INSTANCE.compare(after, prefix) < 0;
+        List<Envelope> found = new ArrayList<>();
+        long size = 0;
+        for (Envelope envelope : held.tailMap(isFirst ? prefix : after, isFirst).values()) {
+            if (!envelope.topic().startsWith(prefix)) {
+                break;
+            }
+            if (Topic.matches(filter, envelope.topic()) && !envelope.expiredAt(nowNs)) {
+                size += envelope.memoryBytes();
+                if (found.size() == limit || (size > maxPageBytes && !found.isEmpty())) {
+                    return new SharedState.Page(found, true, Optional.empty());
+                }
+                found.add(envelope);
+            }
+        }
+        return new SharedState.Page(found, false, Optional.empty());
+    }
+
     /** As many of the requested messages as fit into a response. */
     List<Envelope> some(Collection<String> topics, long nowNs) {
         List<Envelope> found = new ArrayList<>();
@@ -241,10 +333,7 @@ public final class RetainedStore {
 
     /** The hash of each bucket of topics. */
     List<Long> bucketHashes() {
-        long[] hashes = new long[Retention.BUCKETS];
-        // A sum does not depend on the order, and a topic is in a bucket once.
-        held.forEach((topic, envelope) -> hashes[bucket(topic)] += Crc64.ofLines(List.of(topic, envelope.messageId())));
-        return Arrays.stream(hashes).boxed().toList();
+        return Arrays.stream(bucketHashes).boxed().toList();
     }
 
     /** The versions in the buckets whose hashes differ, in one response. */
@@ -259,6 +348,9 @@ public final class RetainedStore {
      */
     Digest digest(List<Long> otherHashes, int fromBucket, int maxVersions) {
         List<Long> own = bucketHashes();
+        if (own.equals(otherHashes)) {
+            return new Digest(List.of(), 0);
+        }
         int[] sizes = new int[Retention.BUCKETS];
         held.keySet().forEach(topic -> sizes[bucket(topic)]++);
         tombstones.versions().forEach(version -> sizes[bucket(version.topic())]++);
@@ -289,7 +381,11 @@ public final class RetainedStore {
     /** Whether a version of another node would be stored here. */
     boolean wants(Version version) {
         Version known = known(version.topic());
-        boolean older = shares.wouldGoFirst(version);
+        boolean isPresent = !version.cleared() && PresentValues.isMarked(version.messageId());
+        if (isPresent && isHostGone.test(version.source())) {
+            return false;
+        }
+        boolean older = !isPresent && shares.wouldGoFirst(version);
         boolean full = held.size() >= maxMessages;
         return (known == null || VersionOrder.isNewer(version, known)) && !(known == null && full && older);
     }
@@ -322,8 +418,13 @@ public final class RetainedStore {
 
     private void hold(Envelope envelope, Version version) {
         held.put(version.topic(), envelope);
-        shares.add(envelope, version);
-        watcher.accept(version.topic());
+        bucketHashes[bucket(version.topic())] += hashOf(envelope);
+        if (PresentValues.isValue(envelope)) {
+            present.add(envelope, version);
+        } else {
+            shares.add(envelope, version);
+            watcher.accept(version.topic());
+        }
         bytes += envelope.memoryBytes();
         withTtl += envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
     }
@@ -331,8 +432,13 @@ public final class RetainedStore {
     private Envelope drop(String topic) {
         Envelope envelope = held.remove(topic);
         if (envelope != null) {
-            shares.remove(envelope, version(envelope));
-            watcher.accept(topic);
+            bucketHashes[bucket(topic)] -= hashOf(envelope);
+            if (PresentValues.isValue(envelope)) {
+                present.remove(envelope, version(envelope));
+            } else {
+                shares.remove(envelope, version(envelope));
+                watcher.accept(topic);
+            }
             bytes -= envelope.memoryBytes();
             withTtl -= envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
         }
@@ -341,8 +447,12 @@ public final class RetainedStore {
 
     private void evictExcess() {
         while (held.size() > maxMessages || bytes > maxBytes) {
-            lastLoser = drop(shares.nextToEvict(bytes > maxBytes)).sender().principal();
+            // A present value is old because its client is healthy, so its age is no reason to evict it.
+            boolean takesPresent = present.size() == held.size() || present.exceeds(maxMessages, maxBytes);
+            Envelope loser = drop((takesPresent ? present.shares() : shares).nextToEvict(bytes > maxBytes));
+            lastLoser = loser.sender().principal();
             evicted++;
+            removed(loser, Kind.EVICTED, version(loser));
         }
     }
 
@@ -353,6 +463,10 @@ public final class RetainedStore {
                 envelope.source(),
                 envelope.messageId(),
                 envelope.payload().isEmpty());
+    }
+
+    private static long hashOf(Envelope envelope) {
+        return Crc64.ofLines(List.of(envelope.topic(), envelope.messageId()));
     }
 
     private static int bucket(String topic) {

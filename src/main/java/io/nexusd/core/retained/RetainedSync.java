@@ -18,6 +18,7 @@ import io.nexusd.telemetry.FetchLog;
 import io.nexusd.telemetry.Meters.Fetched;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,13 @@ final class RetainedSync {
     private final Map<NodeId, Comparison> comparisons = new HashMap<>();
     private final Map<NodeId, FetchAttempts> attempts = new HashMap<>();
     private final Set<String> ignored = BoundedMap.newSet(MAX_IGNORED);
+
+    /** The peers with which a whole comparison has begun and ended since messages from them may last have been lost. */
+    private final Set<NodeId> compared = new HashSet<>();
+
+    /** Whether messages from the peer of the current transfer may have been lost since the transfer began. */
+    private boolean isOutdated;
+
     private boolean busy;
     /** The peer of the current transfer. Null without a transfer, and after that peer was removed. */
     private NodeId current;
@@ -99,8 +107,34 @@ final class RetainedSync {
         return !busy;
     }
 
+    /** Begins a comparison with one of these peers, unless one is running. */
+    void compareWithAny(Collection<NodeId> peers, long ownHash, long nowNs) {
+        if (!busy) {
+            peers.stream()
+                    .filter(peer -> mayBegin(peer, nowNs))
+                    .findFirst()
+                    .ifPresent(peer -> new Transfer(new PeerRetained(peer, 0), ownHash, nowNs).begin());
+        }
+    }
+
+    boolean isCompared(NodeId peer) {
+        return compared.contains(peer);
+    }
+
+    /** A single failure is common: a link broke. */
+    boolean keepsFailing(NodeId peer) {
+        return attempts.containsKey(peer) && attempts.get(peer).failures() > 1;
+    }
+
+    /** Messages from a peer may have been lost. */
+    void onReset(NodeId peer) {
+        compared.remove(peer);
+        isOutdated |= peer.equals(current);
+    }
+
     /** Removes the state of a peer. When it returns, it is compared at once. */
     void forget(NodeId id) {
+        compared.remove(id);
         comparisons.remove(id);
         attempts.remove(id);
         if (id.equals(current)) {
@@ -120,6 +154,8 @@ final class RetainedSync {
         ignored.clear();
         // The hashes of the peers are unchanged; without this, no comparison would follow.
         comparisons.clear();
+        compared.clear();
+        isOutdated = true;
     }
 
     private boolean mayBegin(NodeId id, long nowNs) {
@@ -164,6 +200,7 @@ final class RetainedSync {
 
         void begin() {
             busy = true;
+            isOutdated = false;
             current = peer.id();
             fetchVersions();
         }
@@ -239,7 +276,8 @@ final class RetainedSync {
 
         private void done() {
             busy = false;
-            if (peer.id().equals(current)) {
+            if (peer.id().equals(current) && !isOutdated) {
+                compared.add(peer.id());
                 comparisons.put(peer.id(), new Comparison(peer.hash(), ownHash, peer.hash(), ownHash, startedNs));
             }
             if (fetched > 0) {

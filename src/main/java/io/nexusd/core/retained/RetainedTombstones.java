@@ -1,9 +1,13 @@
 package io.nexusd.core.retained;
 
 import io.nexusd.bus.Retention.Version;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.PresentValues;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The tombstones of retained messages that were cleared or have expired. They keep an older copy on another node from returning. Bounded by
@@ -21,9 +25,16 @@ final class RetainedTombstones {
     /** The approximate memory of a tombstone. */
     static final int BYTES = 300;
 
+    /** The host of a value repeats a departure that a node has missed, so few are enough. */
+    static final int MAX_DEPARTURES = 4096;
+
     private record Tombstone(Version version, long createdNs) {}
 
     private final LinkedHashMap<String, Tombstone> byTopic = new LinkedHashMap<>();
+
+    /** The ends of present values. They are not stored, and clients that come and go must not displace the other tombstones. */
+    private final Map<String, Tombstone> departures = new BoundedMap<>(MAX_DEPARTURES);
+
     private Consumer<String> watcher = topic -> {};
     private int keptLong;
 
@@ -40,11 +51,19 @@ final class RetainedTombstones {
         return byTopic.size();
     }
 
+    int departures() {
+        return departures.size();
+    }
+
     /** Adds a tombstone in place of the message of this version. */
     void add(Version version, long nowNs) {
         Version clearing =
                 new Version(version.topic(), version.timestampMs(), version.source(), version.messageId(), true);
         remove(version.topic());
+        if (PresentValues.isMarked(version.messageId())) {
+            departures.put(version.topic(), new Tombstone(clearing, nowNs));
+            return;
+        }
         byTopic.put(version.topic(), new Tombstone(clearing, nowNs));
         watcher.accept(version.topic());
         if (byTopic.size() > MAX_TOMBSTONES) {
@@ -54,6 +73,7 @@ final class RetainedTombstones {
 
     /** Removes the tombstone of a topic that has a message again. */
     void remove(String topic) {
+        departures.remove(topic);
         if (byTopic.remove(topic) != null) {
             watcher.accept(topic);
         }
@@ -61,17 +81,23 @@ final class RetainedTombstones {
 
     /** The version of the tombstone of a topic, or null. */
     Version get(String topic) {
-        Tombstone tombstone = byTopic.get(topic);
+        Tombstone tombstone = byTopic.getOrDefault(topic, departures.get(topic));
         return tombstone == null ? null : tombstone.version();
     }
 
-    /** The versions of all tombstones, the oldest first. */
+    /** The versions of all tombstones, the oldest first, and then those of the departures. */
     List<Version> versions() {
-        return byTopic.values().stream().map(Tombstone::version).toList();
+        return Stream.concat(byTopic.values().stream(), departures.values().stream())
+                .map(Tombstone::version)
+                .toList();
     }
 
     /** Removes old tombstones. */
     void reap(long nowNs) {
+        while (!departures.isEmpty()
+                && nowNs - departures.values().iterator().next().createdNs() > KEEP_NS) {
+            departures.remove(departures.keySet().iterator().next());
+        }
         while (!byTopic.isEmpty()) {
             Tombstone oldest = byTopic.values().iterator().next();
             if (nowNs - oldest.createdNs() <= (byTopic.size() > keptLong ? KEEP_NS : KEEP_LONG_NS)) {

@@ -2,6 +2,7 @@ package io.nexusd.core.retained;
 
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.PresentValues;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.admin.GetRetainedRequest;
 import io.nexusd.proto.admin.GetRetainedResponse;
@@ -38,7 +39,8 @@ public record RetainedView(RetainedStore store) {
                 .setTimestampMs(message.timestampMs())
                 .setPayloadBytes(message.payload().size())
                 .setContentType(message.contentType())
-                .setSourceNodeId(message.source());
+                .setSourceNodeId(message.source())
+                .setHolder(PresentValues.holder(message));
         if (message.expiresNs() != Envelope.NEVER) {
             info.setRemainingMs(Math.max(1, (message.expiresNs() - nowNs) / 1_000_000));
         }

@@ -17,6 +17,7 @@ import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.PresentValues;
 import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,7 +114,7 @@ final class Dispatch {
             if (envelope.retain() && refusal.isEmpty()) {
                 int index = i;
                 refusal = retained.refusal(envelope).map(reason -> new Refused(index, reason, Refused.Cause.NO_ROOM));
-                if (refusal.isEmpty()) {
+                if (refusal.isEmpty() && !PresentValues.isMarked(envelope.messageId())) {
                     batch.addRetained(i, envelope.topic());
                 }
             }

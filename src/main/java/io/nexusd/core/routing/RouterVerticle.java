@@ -42,6 +42,7 @@ import io.nexusd.core.replay.StoreMemory;
 import io.nexusd.core.retained.RetainedDrain;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.core.retained.RetainedStore;
+import io.nexusd.core.retained.SharedStateService;
 import io.nexusd.core.roaming.RoamingService;
 import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
@@ -55,6 +56,7 @@ import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The router. Owns the interest of the local subscriptions ({@link LocalSubscriptions}) and of every peer, the history and the retained
@@ -78,6 +80,7 @@ public final class RouterVerticle extends VerticleBase {
     private final Forwarder forwarder;
     private Settings settings;
     private RetainedMessages retained;
+    private SharedStateService state;
     private Disk disk;
     private MessageTap tap;
     private Dispatch dispatch;
@@ -168,7 +171,9 @@ public final class RouterVerticle extends VerticleBase {
         UnreachablePeers unreachable = new UnreachablePeers(
                 notes.peers(), new UnreachableReports(meters, replay.node(), subscriptions.interest()));
         RoamingService roaming = new RoamingService(bus, notes, disk);
-        notes.listen(List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), retained, unreachable));
+        state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
+        notes.listen(
+                List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), retained, state, unreachable));
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx);
@@ -291,6 +296,7 @@ public final class RouterVerticle extends VerticleBase {
                 notes.retryRefused();
                 interests.onRulesChanged();
                 retained.compareAgain();
+                state.onRulesChanged();
             }
         });
         bus.on(Membership.PEER_DOWN, down -> retained.onPeerRemoved(down.id()));
@@ -425,5 +431,17 @@ public final class RouterVerticle extends VerticleBase {
 
     private void redeliver(List<Redelivery> messages) {
         groupMessages.redeliver(messages, settings.history().lingerMs());
+    }
+
+    private final class OwnPublishes implements SharedStateService.Publishing {
+        @Override
+        public <T> Future<T> whenOpen(Supplier<Future<T>> action) {
+            return gate.pass(action);
+        }
+
+        @Override
+        public Future<Published> route(Envelope message) {
+            return onPublish(new Publish(List.of(message)));
+        }
     }
 }

@@ -1,22 +1,16 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Inspection;
-import io.nexusd.bus.Inspection.InspectTopic;
-import io.nexusd.bus.Inspection.TopicHoldings;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.OverflowCount;
 import io.nexusd.bus.Routing.Published;
 import io.nexusd.codec.BoundedResponse;
 import io.nexusd.codec.GrpcStatusException;
-import io.nexusd.codec.RefusalStatus;
 import io.nexusd.core.publish.SinglePublishes;
 import io.nexusd.frontend.PublishRules;
 import io.nexusd.frontend.SidecarQueries;
-import io.nexusd.model.Envelope;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseToken;
 import io.nexusd.proto.jobs.LeaseVerdict;
@@ -138,19 +132,5 @@ public final class ApplicationCalls {
     Future<JsonObject> peers(Caller caller, boolean withTopics) {
         return queries.peers(caller, withTopics)
                 .map(found -> ProtoJson.write(BoundedResponse.fit(found, BoundedResponse.CLIENT_MESSAGE_BYTES)));
-    }
-
-    /** A caller may read what a new subscription would get. */
-    Future<Optional<Envelope>> retained(Caller caller, String topic) {
-        Optional<String> problem = Topic.problemWithTopic(topic);
-        if (problem.isPresent()) {
-            return Future.failedFuture(new GrpcStatusException(GrpcStatus.INVALID_ARGUMENT, problem.get()));
-        }
-        Optional<Refusal> refusal = access.get().subscription(caller, List.of(topic), "");
-        if (refusal.isPresent()) {
-            audit.refused(caller, refusal.get());
-            return Future.failedFuture(RefusalStatus.of(refusal.get()));
-        }
-        return bus.request(Inspection.TOPIC, new InspectTopic(topic)).map(TopicHoldings::retained);
     }
 }

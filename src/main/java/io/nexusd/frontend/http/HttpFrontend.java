@@ -1,6 +1,7 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.frontend.StateCalls;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.grpc.Admission;
@@ -47,14 +48,19 @@ public final class HttpFrontend {
      * @param grpc the dispatcher of the same event loop
      */
     public HttpFrontend(
-            CallDispatcher grpc, ApplicationCalls calls, Subscriptions subscriptions, Supplier<HttpRules> rules) {
+            CallDispatcher grpc,
+            ApplicationCalls calls,
+            StateCalls state,
+            Subscriptions subscriptions,
+            Supplier<HttpRules> rules) {
         this.grpc = grpc;
         this.admission = grpc.admission();
         this.rules = rules;
         JsonMessages encoder = new JsonMessages();
         webSockets = new WebSockets(calls, subscriptions, admission, encoder, rules);
         workers = new WorkerRoutes(calls, subscriptions, admission, encoder);
-        routes = new HttpRoutes(calls, subscriptions, admission, encoder, rules).with(webSockets, workers);
+        routes = new HttpRoutes(calls, subscriptions, admission, encoder, rules)
+                .with(webSockets, workers, new StateRoutes(state, admission, encoder, rules));
     }
 
     /** Refuses new requests, and closes WebSockets as soon as their subscriptions have ended. */

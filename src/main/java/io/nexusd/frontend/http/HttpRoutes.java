@@ -5,7 +5,6 @@ import static io.nexusd.codec.GrpcStatusException.invalid;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.Bytes;
-import io.nexusd.model.Envelope;
 import io.nexusd.security.Refusal;
 import io.nexusd.security.Requirement;
 import io.nexusd.telemetry.SafeText;
@@ -74,7 +73,7 @@ final class HttpRoutes {
     }
 
     /** Returns the whole table. */
-    Router<Handler> with(WebSockets webSockets, WorkerRoutes jobs) {
+    Router<Handler> with(WebSockets webSockets, WorkerRoutes jobs, StateRoutes state) {
         return new Router<Handler>()
                 .add(HttpMethod.POST, "/v1/publish/{topic}", Requirement.PUBLISH, this::publish)
                 .add(HttpMethod.GET, "/v1/subscribe", Requirement.SUBSCRIBE, this::subscribe)
@@ -82,7 +81,11 @@ final class HttpRoutes {
                 .add(HttpMethod.POST, "/v1/leases/{lease}/ack", Requirement.SUBSCRIBE, jobs::acknowledge)
                 .add(HttpMethod.POST, "/v1/leases/{lease}/extend", Requirement.SUBSCRIBE, jobs::extend)
                 .add(HttpMethod.POST, "/v1/leases/{lease}/reject", Requirement.SUBSCRIBE, jobs::reject)
-                .add(HttpMethod.GET, "/v1/retained/{topic}", Requirement.SUBSCRIBE, this::retained)
+                .add(HttpMethod.GET, "/v1/retained/{topic}", Requirement.SUBSCRIBE, state::get)
+                .add(HttpMethod.GET, "/v1/retained", Requirement.SUBSCRIBE, state::list)
+                .add(HttpMethod.GET, "/v1/watch", Requirement.SUBSCRIBE, state::watch)
+                .add(HttpMethod.PUT, "/v1/presence/{topic}", Requirement.PUBLISH, state::announce)
+                .add(HttpMethod.DELETE, "/v1/presence/{topic}", Requirement.PUBLISH, state::withdraw)
                 .add(HttpMethod.DELETE, "/v1/retained/{topic}", Requirement.PUBLISH, this::clear)
                 .add(HttpMethod.GET, "/v1/topics", Requirement.READ_TOPICS, this::topics)
                 .add(HttpMethod.GET, "/v1/peers", Requirement.READ_TOPICS, this::peers)
@@ -166,7 +169,7 @@ final class HttpRoutes {
         subscriptions.open(exchange.caller(), () -> options, lastEventId, writer, EventLoops.on(loop));
     }
 
-    private static String withoutAdditions(String query) {
+    static String withoutAdditions(String query) {
         return query == null
                 ? null
                 : Stream.of(query.split("&", -1))
@@ -180,26 +183,6 @@ final class HttpRoutes {
             case "base64" -> JsonMessages.Payload.BASE64;
             default -> throw invalid("payload must be base64, or absent for text where it is possible");
         };
-    }
-
-    private void retained(HttpExchange exchange, String topic) {
-        exchange.reportIgnoredQuery();
-        exchange.respond(
-                calls.retained(exchange.caller(), topic),
-                found -> found.ifPresentOrElse(
-                        message -> send(exchange, message),
-                        () -> exchange.refuse(Problem.of(
-                                GrpcStatus.NOT_FOUND, "the topic '" + topic + "' has no retained message"))));
-    }
-
-    private static void send(HttpExchange exchange, Envelope message) {
-        MessageHeaders.write(message, exchange::put);
-        // A publisher must not be able to run scripts in the browsers of others.
-        exchange.put("content-security-policy", "sandbox; default-src 'none'")
-                .put("x-content-type-options", "nosniff")
-                .put("cache-control", "no-store");
-        String type = HttpExchange.latin1(message.contentType()).strip();
-        exchange.end(type.isEmpty() ? "application/octet-stream" : type, message.payload());
     }
 
     private void clear(HttpExchange exchange, String topic) {

@@ -88,11 +88,9 @@ final class JsonMessages {
         return kept.fields;
     }
 
-    private static String fields(StreamEvent.Message message, Payload form) {
-        Envelope envelope = message.envelope();
-        JsonObject json = new JsonObject()
-                .put("kind", message.kind().name().toLowerCase(Locale.ROOT))
-                .put("topic", envelope.topic());
+    /** Returns a message without the fields that belong to a subscription. */
+    static JsonObject object(String kind, Envelope envelope, Payload form) {
+        JsonObject json = new JsonObject().put("kind", kind).put("topic", envelope.topic());
         if (form != Payload.SEPARATE) {
             String text = form == Payload.AUTO ? text(envelope.payload()) : null;
             if (text == null) {
@@ -111,6 +109,11 @@ final class JsonMessages {
             envelope.headers().forEach(headers::put);
             json.put("headers", headers);
         }
+        return json;
+    }
+
+    private static String fields(StreamEvent.Message message, Payload form) {
+        JsonObject json = object(message.kind().name().toLowerCase(Locale.ROOT), message.envelope(), form);
         if (message.sequence() != 0) {
             json.put("sequence_number", message.sequence());
         }

@@ -103,6 +103,18 @@ final class SseWriter implements EventWriter, OpenCall {
         return writes.size() == 1 ? writes.get(0) : Future.all(writes).mapEmpty();
     }
 
+    /** Writes whole events. */
+    Future<Void> writeEncoded(Buffer events) {
+        if (isOver) {
+            return Future.succeededFuture();
+        }
+        if (response.headWritten()) {
+            return response.write(events);
+        }
+        begin();
+        return response.write(Buffer.buffer(RETRY).appendBuffer(events));
+    }
+
     @Override
     public JsonMessages.Payload payloadForm() {
         return payload;

@@ -8,8 +8,10 @@ import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.PublishCoalescer;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.publish.SinglePublishes;
+import io.nexusd.frontend.StateCalls;
 import io.nexusd.frontend.admin.AdminCalls;
 import io.nexusd.frontend.grpc.ConnectionCalls;
+import io.nexusd.frontend.grpc.RetainedCalls;
 import io.nexusd.frontend.http.ApplicationCalls;
 import io.nexusd.frontend.http.HttpFrontend;
 import io.nexusd.frontend.http.HttpRules;
@@ -65,6 +67,7 @@ final class ConnectionWorker {
     private final Executor loop;
     private final ConnectionCalls grpc;
     private final SinglePublishes singlePublishes;
+    private final StateCalls state;
     private final List<GrpcMethod> methods;
     private final CallDispatcher calls;
     private final HttpFrontend http;
@@ -106,12 +109,15 @@ final class ConnectionWorker {
         singlePublishes = new SinglePublishes(shared.bus(), coalescer, publisher);
         methods = new ArrayList<>(shared.verticleMethods());
         methods.addAll(grpc.methods());
+        state = new StateCalls(shared.bus(), publisher, () -> this.access, shared.audit());
+        methods.addAll(new RetainedCalls(state).methods());
         methods.addAll(shared.admin().unary(() -> this.readiness));
         calls = new CallDispatcher(
                 methods, () -> this.access, shared.audit(), () -> this.settings, verticleLoop, CallObserver.NONE);
         http = new HttpFrontend(
                 calls,
                 new ApplicationCalls(shared.bus(), singlePublishes, () -> this.access, shared.audit()),
+                state,
                 shared.subscriptions(),
                 this::httpRules);
         calls.offerHeartbeats(shared.self());
@@ -161,6 +167,7 @@ final class ConnectionWorker {
             settings = changed;
             access = changedAccess;
             calls.judgeStreams();
+            state.judge();
         });
     }
 
@@ -178,6 +185,7 @@ final class ConnectionWorker {
         loop.execute(() -> {
             calls.drain();
             http.drain();
+            state.drain();
             grpc.halt();
         });
     }

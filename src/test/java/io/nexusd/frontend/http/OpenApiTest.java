@@ -44,7 +44,10 @@ class OpenApiTest {
                         .fieldNames()
                         .forEach(method -> described.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
         List<Route<HttpRoutes.Handler>> routes = new HttpRoutes(null, null, null, null, null)
-                .with(new WebSockets(null, null, null, null, null), new WorkerRoutes(null, null, null, null))
+                .with(
+                        new WebSockets(null, null, null, null, null),
+                        new WorkerRoutes(null, null, null, null),
+                        new StateRoutes(null, null, null, null))
                 .routes();
         assertThat(routes.stream().map(route -> route.method() + " " + route.path()))
                 .containsExactlyInAnyOrderElementsOf(described);
@@ -68,6 +71,10 @@ class OpenApiTest {
     void shouldDescribeTheParametersAndHeadersThatAreAccepted() {
         assertThat(parameters("/v1/subscribe", "get", "query")).isEqualTo(HttpRoutes.SUBSCRIBE_PARAMETERS);
         assertThat(parameters("/v1/publish/{topic}", "post", "query")).isEqualTo(PublishQuery.PARAMETERS);
+        assertThat(parameters("/v1/retained", "get", "query")).isEqualTo(StateRoutes.LIST_PARAMETERS);
+        assertThat(parameters("/v1/watch", "get", "query")).isEqualTo(StateRoutes.WATCH_PARAMETERS);
+        assertThat(parameters("/v1/presence/{topic}", "put", "query")).isEqualTo(StateRoutes.ANNOUNCE_PARAMETERS);
+        assertThat(parameters("/v1/presence/{topic}", "delete", "query")).isEqualTo(StateRoutes.WITHDRAW_PARAMETERS);
         assertThat(parameters("/v1/jobs/take", "post", "query")).isEqualTo(WorkerRoutes.TAKE_PARAMETERS);
         assertThat(parameters("/v1/leases/{lease}/extend", "post", "query")).isEqualTo(WorkerRoutes.EXTEND_PARAMETERS);
         assertThat(parameters("/v1/leases/{lease}/reject", "post", "query")).isEqualTo(WorkerRoutes.REJECT_PARAMETERS);

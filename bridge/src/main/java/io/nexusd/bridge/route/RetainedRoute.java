@@ -14,6 +14,7 @@ import io.nexusd.client.RetainedVersion;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.model.PresentValues;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -121,7 +122,8 @@ public final class RetainedRoute implements Route, TableReader.Listener {
     }
 
     private void onMessage(ReceivedMessage received) {
-        if (!received.isRetained()) {
+        // A present value must not outlast its client.
+        if (!received.isRetained() || PresentValues.isMarked(received.id())) {
             ledger.matched();
             ledger.skipped(Skipped.FILTER);
         } else {

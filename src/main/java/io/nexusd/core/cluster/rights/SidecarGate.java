@@ -152,4 +152,9 @@ public final class SidecarGate {
         Member member = members.get(id);
         return member == null || member.sidecar().rights().mayRead(topic);
     }
+
+    public boolean mayRetain(NodeId id, String topic) {
+        Member member = members.get(id);
+        return member == null || member.sidecar().rights().mayRetain(topic);
+    }
 }

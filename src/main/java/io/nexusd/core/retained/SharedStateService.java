@@ -1,0 +1,153 @@
+package io.nexusd.core.retained;
+
+import io.nexusd.bus.Bus;
+import io.nexusd.bus.Membership;
+import io.nexusd.bus.Routing;
+import io.nexusd.bus.SharedState;
+import io.nexusd.bus.SharedState.Page;
+import io.nexusd.core.cluster.NoteExchange;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Topic;
+import io.nexusd.proto.notes.Wire.Note;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Serves the applications that read or watch retained messages, or hold present values. Lives on the event loop of the router. */
+public final class SharedStateService implements NoteExchange.Protocol {
+    /** The longest time for which a read waits until this node has caught up. */
+    private static final long READ_WAIT_NS = 3_000_000_000L;
+
+    /** The way of a publish through the router. */
+    public interface Publishing {
+        /** Runs an action when this node routes publishes. */
+        <T> Future<T> whenOpen(Supplier<Future<T>> action);
+
+        /** Routes a message at once. */
+        Future<Routing.Published> route(Envelope message);
+    }
+
+    private record WaitingRead(SharedState.Read request, long untilNs, Promise<Page> reply) {}
+
+    private final NoteExchange notes;
+    private final RetainedMessages retained;
+    private final RetainedStore store;
+    private final RetainedWatches watches;
+    private final PresenceHolders holders;
+
+    /** The oldest first. The open calls bound them. */
+    private final ArrayDeque<WaitingRead> reads = new ArrayDeque<>();
+
+    /** Creates the service, and registers the handlers of its requests. */
+    public SharedStateService(
+            Vertx vertx,
+            Bus bus,
+            NoteExchange notes,
+            RetainedMessages retained,
+            RetainedStore store,
+            Publishing publishing) {
+        this.notes = notes;
+        this.retained = retained;
+        this.store = store;
+        watches = new RetainedWatches(store, bus.memory(), action -> vertx.runOnContext(v -> action.run()));
+        holders = new PresenceHolders(vertx, bus, notes, store, publishing);
+        store.onChange((change, isRepeat) -> {
+            holders.onChange(change.message());
+            if (!isRepeat) {
+                watches.onChange(change);
+            }
+        });
+        bus.answer(SharedState.READ, this::read);
+        bus.answer(SharedState.WATCH, request -> Future.succeededFuture(watches.open(request)));
+        bus.answer(SharedState.NEXT_CHANGES, this::nextChanges);
+        bus.on(SharedState.UNWATCH, watches::close);
+        bus.answer(SharedState.ANNOUNCE, request -> publishing.whenOpen(() -> holders.announce(request.value())));
+        bus.answer(SharedState.AWAIT_END, holders::ended);
+        bus.on(SharedState.RELEASE, holders::release);
+    }
+
+    /** The access rules have changed. */
+    public void onRulesChanged() {
+        holders.onRulesChanged();
+    }
+
+    private Future<Page> read(SharedState.Read request) {
+        if (isFound(request) || retained.lag().isEmpty()) {
+            return Future.succeededFuture(page(request));
+        }
+        WaitingRead read = new WaitingRead(request, System.nanoTime() + READ_WAIT_NS, Promise.promise());
+        reads.add(read);
+        notes.wake();
+        return read.reply().future();
+    }
+
+    /** A node that is cut off goes on serving the values that it has. */
+    private boolean isFound(SharedState.Read request) {
+        return !Topic.hasWildcard(request.filter())
+                && retained.checked().isComplete()
+                && store.get(request.filter(), System.nanoTime()) != null;
+    }
+
+    private Page page(SharedState.Read request) {
+        return store.page(
+                request.filter(), request.after(), request.limit(), RetainedStore.MAX_PAGE_BYTES, System.nanoTime());
+    }
+
+    private Future<SharedState.Changes> nextChanges(SharedState.Handle handle) {
+        Future<SharedState.Changes> next = watches.next(handle);
+        if (watches.areStarting()) {
+            notes.wake();
+        }
+        return next;
+    }
+
+    @Override
+    public boolean advance() {
+        holders.advance();
+        if (reads.isEmpty() && !watches.areStarting()) {
+            return false;
+        }
+        Optional<String> lag = retained.lag();
+        long nowNs = System.nanoTime();
+        while (!reads.isEmpty() && (lag.isEmpty() || reads.element().untilNs() - nowNs <= 0)) {
+            WaitingRead read = reads.remove();
+            read.reply()
+                    .complete(
+                            lag.isEmpty() || isFound(read.request())
+                                    ? page(read.request())
+                                    : new Page(List.of(), false, lag));
+        }
+        if (lag.isEmpty()) {
+            watches.start();
+            return false;
+        }
+        // A watch may wait for a server for hours, during which the tick is enough.
+        return retained.catchUp() || !reads.isEmpty();
+    }
+
+    @Override
+    public void tick() {
+        holders.tick(System.nanoTime());
+    }
+
+    @Override
+    public void onUp(NodeIdentity peer) {
+        holders.onUp(peer);
+    }
+
+    @Override
+    public void onDown(Membership.PeerDown down) {
+        holders.onDown(down.id());
+    }
+
+    @Override
+    public void onNote(NodeId from, Note note) {
+        // Present values travel as retained messages.
+    }
+}
