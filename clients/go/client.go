@@ -25,6 +25,9 @@ type Client struct {
 	requests  *requests
 	log       *logQueue
 	endLife   context.CancelFunc
+	// The parent of the calls that hold present values.
+	presences   context.Context
+	withdrawAll context.CancelFunc
 	// Closed when every message has its outcome after the end of life.
 	published chan struct{}
 
@@ -49,6 +52,7 @@ func New(config Config) (*Client, error) {
 	}
 	life, endLife := context.WithCancel(context.Background())
 	c := &Client{config: config, endLife: endLife, published: make(chan struct{}), subscriptions: map[*Subscription]bool{}}
+	c.presences, c.withdrawAll = context.WithCancel(life)
 	c.log = &logQueue{target: config.Logger.Handler()}
 	c.config.Logger = slog.New(queuedHandler{queue: c.log})
 	c.connector = &connector{life: life, config: &c.config, addresses: addresses, tokens: tokens}
@@ -130,6 +134,8 @@ func (c *Client) Shutdown(ctx context.Context) error { return c.end(ctx, discard
 func (c *Client) Drain(ctx context.Context) error { return c.end(ctx, draining) }
 
 func (c *Client) end(ctx context.Context, mode closeMode) error {
+	// Watchers should stop sending work to this client before its handlers end.
+	c.withdrawAll()
 	c.mu.Lock()
 	c.isClosing = true
 	subscriptions := slices.Collect(maps.Keys(c.subscriptions))

@@ -58,6 +58,12 @@ func (c *connector) explain() string {
 	return fmt.Sprintf("the daemon at %s does not answer", c.addresses[c.next])
 }
 
+func (c *connector) isConnected() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.current != nil
+}
+
 // acquire waits for the connection, which the caller has to release. It returns nil when that is no longer needed.
 func (c *connector) acquire(ctx context.Context, isNeeded func() bool) *link {
 	for ctx.Err() == nil && isNeeded() {

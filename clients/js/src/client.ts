@@ -6,10 +6,14 @@ import { Credentials, type TlsOptions } from './credentials.js';
 import { NexusdError } from './errors.js';
 import { filterHint } from './filter-hint.js';
 import type { Message } from './message.js';
+import { type AnnounceOptions, Presence } from './presence.js';
 import { JSON_TYPE, toJson, toRequest } from './publish.js';
 import type { Payload, PublishOptions, PublishReceipt, PublishStatistics } from './publish.js';
 import { Publisher } from './publisher.js';
 import { type JsonResponder, type RequestOptions, Requests, type Responder, replying } from './requests.js';
+import type { Change } from './retained-values.js';
+import { type ListOptions, RetainedMap, getRetained, listRetained } from './retained.js';
+import { StandingCalls } from './standing.js';
 import type { SubscribeOptions } from './subscribe.js';
 import { type CloseOptions, type Handler, Subscription, type SubscriptionLifecycle, deadlineOf } from './subscription.js';
 import { LAST_CALL_MS, after, endsBy } from './timers.js';
@@ -103,6 +107,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   readonly #publisher: Publisher;
   readonly #subscriptions = new Set<Subscription>();
   readonly #requests: Requests;
+  readonly #standing: StandingCalls;
   readonly #timeoutMs: number;
   readonly #traces: boolean;
   /** While it is closing, running handlers may still publish. */
@@ -143,6 +148,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
       whenFull: options.whenOutboxFull ?? 'fail',
     });
     this.#timeoutMs = options.timeoutMs ?? 30_000;
+    this.#standing = new StandingCalls(this.#connector, this.#timeoutMs, () => this.#checkOpen());
     this.#requests = new Requests(
       this.#connector,
       this.#publisher,
@@ -203,6 +209,34 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
     checks.callable('the responder', responder);
     const encoding: Responder = async (request) => toJson((await responder(request.json() as Value, request)) ?? null);
     return this.#respond(filters, encoding, options, JSON_TYPE);
+  }
+
+  /** Returns the retained message of a topic, or undefined if the mesh has none. */
+  getRetained(topic: string): Promise<Message | undefined> {
+    return getRetained(this.#standing, topic);
+  }
+
+  /** Returns the retained messages of a filter, or a page of them, in the order of their topics. */
+  listRetained(filter: string, options: ListOptions = {}): Promise<Message[]> {
+    return listRetained(this.#standing, filter, options);
+  }
+
+  /** Loads the retained messages of a filter into a map that follows their changes. The listener also gets the changes of the first load. */
+  async watchRetained(filter: string, listener?: (change: Change) => void): Promise<RetainedMap> {
+    if (listener !== undefined) {
+      checks.callable('the listener', listener);
+    }
+    const map = new RetainedMap(this.#standing, filter);
+    await (listener === undefined ? map : map.on('change', listener)).loaded;
+    return map;
+  }
+
+  /** Sets a retained message that lasts as long as this client is connected. */
+  async announce(topic: string, payload: Payload, options: AnnounceOptions = {}): Promise<Presence> {
+    if (this.#closed !== undefined) {
+      throw closed();
+    }
+    return Presence.announce(this.#standing, topic, payload, options);
   }
 
   /** Returns when the outbox has room for another message. */
@@ -271,6 +305,8 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   }
 
   async #close(deadlineMs: number, drains: boolean): Promise<void> {
+    // Watchers should stop sending work to this client before its handlers end.
+    this.#standing.cancel('Announce');
     const subscriptions = [...this.#subscriptions];
     this.#isClosed = !drains && !subscriptions.some((subscription) => subscription.hasWorkers);
     const ended = subscriptions.map((subscription) => subscription.closeBy(deadlineMs, drains));
@@ -284,6 +320,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
 
   #disconnect(): void {
     this.#isClosed = true;
+    this.#standing.cancel();
     this.#publisher.close(closed());
     this.#connector.close();
   }

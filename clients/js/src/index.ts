@@ -2,8 +2,11 @@ export { type ClientEvents, type ClientOptions, type ConnectionState, type Disco
 export type { TlsOptions } from './credentials.js';
 export { type ErrorCode, NexusdError } from './errors.js';
 export type { Message, MessageKind, Outcome } from './message.js';
+export type { AnnounceOptions, Presence, PresenceEvents, PresenceOptions } from './presence.js';
 export type { NodeReceipt, Payload, PublishOptions, PublishReceipt, PublishStatistics } from './publish.js';
 export type { JsonResponder, RequestOptions, Responder } from './requests.js';
+export type { Change, ChangeKind } from './retained-values.js';
+export type { ListOptions, RetainedMap, RetainedMapEvents } from './retained.js';
 export type { AcknowledgeOptions, HandlerOptions, SubscribeOptions, WhenQueueFull } from './subscribe.js';
 export type {
   CloseOptions,

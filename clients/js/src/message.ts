@@ -95,6 +95,12 @@ export class Message {
     return this.#raw.sourceNodeId as string;
   }
 
+  /** The name of the client that holds this present value; empty for another message. */
+  get holder(): string {
+    // The id of a present value has this letter at the place of the variant of a UUID.
+    return (this.id[19] === 'e' && this.headers['nexusd-holder']) || '';
+  }
+
   /** Its number on its topic on the node of the subscriber; 0 if it has none. */
   get sequence(): bigint {
     return toBigInt(this.#raw.sequenceNumber as Int64);

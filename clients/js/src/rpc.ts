@@ -74,6 +74,12 @@ export function resume(
   );
 }
 
+/** Makes a call with one encoded request, whose responses stay encoded. */
+export function readEncoded(client: Client, method: string, request: Uint8Array, metadata: Metadata): ClientReadableStream<Buffer | Heartbeat> {
+  const asItIs = (bytes: Buffer): Buffer => bytes;
+  return client.makeServerStreamRequest(`${SERVICE}${method}`, asItIs, orHeartbeat(asItIs), request as Buffer, metadata);
+}
+
 /** Begins a call with one response. */
 export type Question<T> = (client: Client, metadata: Metadata, onAnswer: requestCallback<T>) => ClientUnaryCall;
 

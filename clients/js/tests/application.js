@@ -81,6 +81,43 @@ class Role {
     }, PUBLISH_INTERVAL_MS);
   }
 
+  async get() {
+    try {
+      const value = await this.client.getRetained(this.options.topic);
+      this.#print('value', value?.text() ?? 'none');
+      this.#print('holder', value?.holder);
+    } catch (error) {
+      this.#print('problem', error);
+    }
+  }
+
+  async page() {
+    const { topic, after, limit } = this.options;
+    (await this.client.listRetained(topic, { after, limit })).forEach((value) => this.#print('listed', value.topic));
+  }
+
+  async watch() {
+    this.map = await this.client.watchRetained(this.options.topic, ({ kind, topic, value }) =>
+      this.#print('change', `${kind.replace('-', '_')} ${topic} ${value?.text() ?? ''}`.trim()),
+    );
+  }
+
+  show() {
+    for (const [topic, value] of this.map) this.#print('entry', `${topic} ${value.text()}`);
+  }
+
+  async announce() {
+    this.presence = await this.client.announce(this.options.topic, 'first');
+  }
+
+  update() {
+    return this.presence.update('second');
+  }
+
+  withdraw() {
+    return this.presence.withdraw();
+  }
+
   async close() {
     clearInterval(this.publishing);
     await this.lastPublish;

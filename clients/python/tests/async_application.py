@@ -56,6 +56,28 @@ class Role(BaseRole):
     async def publish(self) -> None:
         self._publishing = [asyncio.create_task(self._publish()), asyncio.create_task(self._confirm())]
 
+    async def get(self) -> None:
+        self.on_value(await self._client.get_retained(self.topic))
+
+    async def page(self) -> None:
+        for value in await self._client.list_retained(self.topic, after=self.after, limit=self.limit):
+            self.print("listed", value.topic)
+
+    async def watch(self) -> None:
+        self._map = await self._client.watch_retained(self.topic, self.on_change)
+
+    async def show(self) -> None:
+        self.print_entries(self._map)
+
+    async def announce(self) -> None:
+        self._presence = await self._client.announce(self.topic, "first")
+
+    async def update(self) -> None:
+        await self._presence.update("second")
+
+    async def withdraw(self) -> None:
+        await self._presence.withdraw()
+
     async def close(self) -> None:
         self.is_closing = True
         await asyncio.gather(*self._publishing)

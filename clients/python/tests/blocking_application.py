@@ -53,6 +53,28 @@ class Role(BaseRole):
         self._confirming.start()
         threading.Thread(target=self._publish).start()
 
+    def get(self) -> None:
+        self.on_value(self._client.get_retained(self.topic))
+
+    def page(self) -> None:
+        for value in self._client.list_retained(self.topic, after=self.after, limit=self.limit):
+            self.print("listed", value.topic)
+
+    def watch(self) -> None:
+        self._map = self._client.watch_retained(self.topic, self.on_change)
+
+    def show(self) -> None:
+        self.print_entries(self._map)
+
+    def announce(self) -> None:
+        self._presence = self._client.announce(self.topic, "first")
+
+    def update(self) -> None:
+        self._presence.update("second")
+
+    def withdraw(self) -> None:
+        self._presence.withdraw()
+
     def close(self) -> None:
         self.is_closing = True
         if self._confirming is not None:

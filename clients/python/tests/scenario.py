@@ -3,6 +3,7 @@
 import os
 import signal
 import time
+from collections.abc import Mapping
 from datetime import datetime, timedelta, timezone
 
 import nexusd
@@ -16,6 +17,8 @@ class BaseRole:
         self.options = dict(word.split("=", 1) for word in words)
         self.topic = self.options["topic"]
         self.job_text = self.options.get("text", "0,sleep,0").replace(",", " ")
+        self.after = self.options.get("after", "")
+        self.limit = self._number("limit")
         self.is_closing = False
         self._fault_end: float | None = None
 
@@ -61,6 +64,17 @@ class BaseRole:
 
     def on_message(self, message: nexusd.Message) -> None:
         self.print("got", f"{message.text()} {time.time_ns() // 1_000_000}")
+
+    def on_value(self, value: nexusd.Message | None) -> None:
+        self.print("value", value.text() if value else "none")
+        self.print("holder", value and value.holder)
+
+    def on_change(self, change: nexusd.Change) -> None:
+        self.print("change", f"{change.kind} {change.topic} {change.value.text() if change.value else ''}".strip())
+
+    def print_entries(self, values: Mapping[str, nexusd.Message]) -> None:
+        for topic, value in values.items():
+            self.print("entry", f"{topic} {value.text()}")
 
     def on_failed_request(self, error: nexusd.NexusdError) -> None:
         names = {nexusd.NoRespondersError: "NO_RESPONDERS", nexusd.ResponderFailedError: "RESPONDER_FAILED"}

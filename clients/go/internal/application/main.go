@@ -30,6 +30,8 @@ type role struct {
 	isClosing  atomic.Bool
 	// Held while it publishes.
 	publishing sync.Mutex
+	values     atomic.Pointer[nexusd.RetainedMap]
+	presence   atomic.Pointer[nexusd.Presence]
 }
 
 func main() {
@@ -78,11 +80,62 @@ func (r *role) run(ctx context.Context, command string) {
 		err = r.client.Close()
 	case "drain":
 		err = r.client.Drain(ctx)
+	default:
+		err = r.runState(ctx, command, topic)
 	}
 	if err != nil {
 		r.print("problem", err)
 	}
 	r.print("did", command)
+}
+
+// runState has the commands for retained messages and present values.
+func (r *role) runState(ctx context.Context, command, topic string) error {
+	switch command {
+	case "get":
+		value, found, err := r.client.GetRetained(ctx, topic)
+		if found {
+			r.print("value", string(value.Payload))
+			r.print("holder", value.Holder())
+		} else if err == nil {
+			r.print("value", "none")
+		}
+		return err
+	case "page":
+		limit, _ := strconv.Atoi(r.options["limit"])
+		values, err := r.client.ListRetained(ctx, topic, r.options["after"], limit)
+		for _, value := range values {
+			r.print("listed", value.Topic)
+		}
+		return err
+	case "watch":
+		values, err := r.client.WatchRetained(ctx, topic, r.onChange)
+		r.values.Store(values)
+		return err
+	case "show":
+		for name, value := range r.values.Load().All() {
+			r.print("entry", name+" "+string(value.Payload))
+		}
+		return nil
+	case "announce":
+		presence, err := r.client.Announce(ctx, nexusd.Message{Topic: topic, Payload: []byte("first")})
+		r.presence.Store(presence)
+		return err
+	case "update":
+		return r.presence.Load().Update(ctx, nexusd.Message{Payload: []byte("second")})
+	case "withdraw":
+		return r.presence.Load().Withdraw(ctx)
+	default:
+		return fmt.Errorf("the command %q is unknown", command)
+	}
+}
+
+func (r *role) onChange(change nexusd.Change) {
+	line := string(change.Kind) + " " + change.Topic
+	if change.Value != nil {
+		line += " " + string(change.Value.Payload)
+	}
+	r.print("change", strings.TrimSpace(line))
 }
 
 func (r *role) subscribeOptions() []nexusd.Option {

@@ -279,6 +279,69 @@ func (GapRecoveryMode) EnumDescriptor() ([]byte, []int) {
 	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
 }
 
+type ChangeKind int32
+
+const (
+	// The value existed when the watch began.
+	ChangeKind_CHANGE_CURRENT ChangeKind = 0
+	ChangeKind_CHANGE_SET     ChangeKind = 1
+	// A publisher has cleared the topic.
+	ChangeKind_CHANGE_CLEARED ChangeKind = 2
+	// The lifetime of the value has ended.
+	ChangeKind_CHANGE_EXPIRED ChangeKind = 3
+	// The node has no room for the value.
+	ChangeKind_CHANGE_EVICTED ChangeKind = 4
+	// The holder of a present value has withdrawn it, or is gone.
+	ChangeKind_CHANGE_LEFT ChangeKind = 5
+)
+
+// Enum value maps for ChangeKind.
+var (
+	ChangeKind_name = map[int32]string{
+		0: "CHANGE_CURRENT",
+		1: "CHANGE_SET",
+		2: "CHANGE_CLEARED",
+		3: "CHANGE_EXPIRED",
+		4: "CHANGE_EVICTED",
+		5: "CHANGE_LEFT",
+	}
+	ChangeKind_value = map[string]int32{
+		"CHANGE_CURRENT": 0,
+		"CHANGE_SET":     1,
+		"CHANGE_CLEARED": 2,
+		"CHANGE_EXPIRED": 3,
+		"CHANGE_EVICTED": 4,
+		"CHANGE_LEFT":    5,
+	}
+)
+
+func (x ChangeKind) Enum() *ChangeKind {
+	p := new(ChangeKind)
+	*p = x
+	return p
+}
+
+func (x ChangeKind) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ChangeKind) Descriptor() protoreflect.EnumDescriptor {
+	return file_nexusd_generated_sidecar_proto_enumTypes[5].Descriptor()
+}
+
+func (ChangeKind) Type() protoreflect.EnumType {
+	return &file_nexusd_generated_sidecar_proto_enumTypes[5]
+}
+
+func (x ChangeKind) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ChangeKind.Descriptor instead.
+func (ChangeKind) EnumDescriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{5}
+}
+
 // Extension.
 type RenewTokenRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2859,6 +2922,503 @@ func (x *PeerInfo) GetStatus() string {
 	return ""
 }
 
+// Extension.
+type GetRetainedRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Topic         string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetRetainedRequest) Reset() {
+	*x = GetRetainedRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetRetainedRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetRetainedRequest) ProtoMessage() {}
+
+func (x *GetRetainedRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetRetainedRequest.ProtoReflect.Descriptor instead.
+func (*GetRetainedRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{30}
+}
+
+func (x *GetRetainedRequest) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+// Extension.
+type GetRetainedResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Not set if the topic has no retained message.
+	Message       *Message `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GetRetainedResponse) Reset() {
+	*x = GetRetainedResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GetRetainedResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GetRetainedResponse) ProtoMessage() {}
+
+func (x *GetRetainedResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GetRetainedResponse.ProtoReflect.Descriptor instead.
+func (*GetRetainedResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *GetRetainedResponse) GetMessage() *Message {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+// Extension.
+type ListRetainedRequest struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Filter string                 `protobuf:"bytes,1,opt,name=filter,proto3" json:"filter,omitempty"`
+	// The last topic of the previous page; empty for the first page.
+	After string `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`
+	// The largest number of messages in the page; 0: 1000. A page also ends at about 512 KiB.
+	Limit         int32 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListRetainedRequest) Reset() {
+	*x = ListRetainedRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListRetainedRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListRetainedRequest) ProtoMessage() {}
+
+func (x *ListRetainedRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListRetainedRequest.ProtoReflect.Descriptor instead.
+func (*ListRetainedRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{32}
+}
+
+func (x *ListRetainedRequest) GetFilter() string {
+	if x != nil {
+		return x.Filter
+	}
+	return ""
+}
+
+func (x *ListRetainedRequest) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+func (x *ListRetainedRequest) GetLimit() int32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+// Extension.
+type ListRetainedResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// In the byte order of their topics.
+	Messages []*Message `protobuf:"bytes,1,rep,name=messages,proto3" json:"messages,omitempty"`
+	// Whether another page follows.
+	More          bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListRetainedResponse) Reset() {
+	*x = ListRetainedResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListRetainedResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListRetainedResponse) ProtoMessage() {}
+
+func (x *ListRetainedResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListRetainedResponse.ProtoReflect.Descriptor instead.
+func (*ListRetainedResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *ListRetainedResponse) GetMessages() []*Message {
+	if x != nil {
+		return x.Messages
+	}
+	return nil
+}
+
+func (x *ListRetainedResponse) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+// Extension.
+type WatchRetainedRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Filter        string                 `protobuf:"bytes,1,opt,name=filter,proto3" json:"filter,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WatchRetainedRequest) Reset() {
+	*x = WatchRetainedRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WatchRetainedRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WatchRetainedRequest) ProtoMessage() {}
+
+func (x *WatchRetainedRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WatchRetainedRequest.ProtoReflect.Descriptor instead.
+func (*WatchRetainedRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *WatchRetainedRequest) GetFilter() string {
+	if x != nil {
+		return x.Filter
+	}
+	return ""
+}
+
+// Extension.
+type WatchRetainedResponse struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Changes []*RetainedChange      `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`
+	// These changes were the last of the kind CHANGE_CURRENT. Set in one response of each call.
+	CaughtUp      bool `protobuf:"varint,2,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WatchRetainedResponse) Reset() {
+	*x = WatchRetainedResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WatchRetainedResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WatchRetainedResponse) ProtoMessage() {}
+
+func (x *WatchRetainedResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WatchRetainedResponse.ProtoReflect.Descriptor instead.
+func (*WatchRetainedResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *WatchRetainedResponse) GetChanges() []*RetainedChange {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
+func (x *WatchRetainedResponse) GetCaughtUp() bool {
+	if x != nil {
+		return x.CaughtUp
+	}
+	return false
+}
+
+// Extension.
+type RetainedChange struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Kind  ChangeKind             `protobuf:"varint,1,opt,name=kind,proto3,enum=nexusd.client.ChangeKind" json:"kind,omitempty"`
+	// The new value. For a removal it has no payload, but the topic and the version: timestamp_ms, source_node_id and message_id.
+	Message       *Message `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RetainedChange) Reset() {
+	*x = RetainedChange{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RetainedChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RetainedChange) ProtoMessage() {}
+
+func (x *RetainedChange) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RetainedChange.ProtoReflect.Descriptor instead.
+func (*RetainedChange) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *RetainedChange) GetKind() ChangeKind {
+	if x != nil {
+		return x.Kind
+	}
+	return ChangeKind_CHANGE_CURRENT
+}
+
+func (x *RetainedChange) GetMessage() *Message {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+// Extension.
+type AnnounceRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Topic string                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
+	// Empty: withdraws the value of holder_id, and the call ends after its response.
+	Payload     []byte            `protobuf:"bytes,2,opt,name=payload,proto3" json:"payload,omitempty"`
+	ContentType string            `protobuf:"bytes,3,opt,name=content_type,json=contentType,proto3" json:"content_type,omitempty"`
+	Headers     map[string]string `protobuf:"bytes,4,rep,name=headers,proto3" json:"headers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// A name for the client, of at most 256 characters. The value has it in the header nexusd-holder. Empty: the address of the caller.
+	Holder string `protobuf:"bytes,5,opt,name=holder,proto3" json:"holder,omitempty"`
+	// At most 64 characters that are unique to this holder, and equal in each of its calls. The value has them in the header
+	// nexusd-holder-id. Empty: no other call can change or withdraw the value.
+	HolderId      string `protobuf:"bytes,6,opt,name=holder_id,json=holderId,proto3" json:"holder_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AnnounceRequest) Reset() {
+	*x = AnnounceRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnnounceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnnounceRequest) ProtoMessage() {}
+
+func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
+func (*AnnounceRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *AnnounceRequest) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+func (x *AnnounceRequest) GetPayload() []byte {
+	if x != nil {
+		return x.Payload
+	}
+	return nil
+}
+
+func (x *AnnounceRequest) GetContentType() string {
+	if x != nil {
+		return x.ContentType
+	}
+	return ""
+}
+
+func (x *AnnounceRequest) GetHeaders() map[string]string {
+	if x != nil {
+		return x.Headers
+	}
+	return nil
+}
+
+func (x *AnnounceRequest) GetHolder() string {
+	if x != nil {
+		return x.Holder
+	}
+	return ""
+}
+
+func (x *AnnounceRequest) GetHolderId() string {
+	if x != nil {
+		return x.HolderId
+	}
+	return ""
+}
+
+// Extension.
+type AnnounceResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of the value. Empty in a heartbeat, and in the confirmation of a withdrawal.
+	MessageId     string `protobuf:"bytes,1,opt,name=message_id,json=messageId,proto3" json:"message_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AnnounceResponse) Reset() {
+	*x = AnnounceResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnnounceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnnounceResponse) ProtoMessage() {}
+
+func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
+func (*AnnounceResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *AnnounceResponse) GetMessageId() string {
+	if x != nil {
+		return x.MessageId
+	}
+	return ""
+}
+
 var File_nexusd_generated_sidecar_proto protoreflect.FileDescriptor
 
 const file_nexusd_generated_sidecar_proto_rawDesc = "" +
@@ -3091,7 +3651,39 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"cluster_id\x18\x04 \x01(\tR\tclusterId\x12(\n" +
 	"\x10topic_state_hash\x18\x05 \x01(\x04R\x0etopicStateHash\x12\x16\n" +
 	"\x06topics\x18\x06 \x03(\tR\x06topics\x12\x16\n" +
-	"\x06status\x18\a \x01(\tR\x06status*0\n" +
+	"\x06status\x18\a \x01(\tR\x06status\"*\n" +
+	"\x12GetRetainedRequest\x12\x14\n" +
+	"\x05topic\x18\x01 \x01(\tR\x05topic\"G\n" +
+	"\x13GetRetainedResponse\x120\n" +
+	"\amessage\x18\x01 \x01(\v2\x16.nexusd.client.MessageR\amessage\"Y\n" +
+	"\x13ListRetainedRequest\x12\x16\n" +
+	"\x06filter\x18\x01 \x01(\tR\x06filter\x12\x14\n" +
+	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
+	"\x05limit\x18\x03 \x01(\x05R\x05limit\"^\n" +
+	"\x14ListRetainedResponse\x122\n" +
+	"\bmessages\x18\x01 \x03(\v2\x16.nexusd.client.MessageR\bmessages\x12\x12\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\".\n" +
+	"\x14WatchRetainedRequest\x12\x16\n" +
+	"\x06filter\x18\x01 \x01(\tR\x06filter\"m\n" +
+	"\x15WatchRetainedResponse\x127\n" +
+	"\achanges\x18\x01 \x03(\v2\x1d.nexusd.client.RetainedChangeR\achanges\x12\x1b\n" +
+	"\tcaught_up\x18\x02 \x01(\bR\bcaughtUp\"q\n" +
+	"\x0eRetainedChange\x12-\n" +
+	"\x04kind\x18\x01 \x01(\x0e2\x19.nexusd.client.ChangeKindR\x04kind\x120\n" +
+	"\amessage\x18\x02 \x01(\v2\x16.nexusd.client.MessageR\amessage\"\x9c\x02\n" +
+	"\x0fAnnounceRequest\x12\x14\n" +
+	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x18\n" +
+	"\apayload\x18\x02 \x01(\fR\apayload\x12!\n" +
+	"\fcontent_type\x18\x03 \x01(\tR\vcontentType\x12E\n" +
+	"\aheaders\x18\x04 \x03(\v2+.nexusd.client.AnnounceRequest.HeadersEntryR\aheaders\x12\x16\n" +
+	"\x06holder\x18\x05 \x01(\tR\x06holder\x12\x1b\n" +
+	"\tholder_id\x18\x06 \x01(\tR\bholderId\x1a:\n" +
+	"\fHeadersEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"1\n" +
+	"\x10AnnounceResponse\x12\x1d\n" +
+	"\n" +
+	"message_id\x18\x01 \x01(\tR\tmessageId*0\n" +
 	"\aWaitFor\x12\x11\n" +
 	"\rWAIT_ACCEPTED\x10\x00\x12\x12\n" +
 	"\x0eWAIT_DELIVERED\x10\x01*l\n" +
@@ -3111,7 +3703,17 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0fGapRecoveryMode\x12\x15\n" +
 	"\x11GAP_RECOVERY_NONE\x10\x00\x12\x1e\n" +
 	"\x1aGAP_RECOVERY_RETAINED_ONLY\x10\x01\x12\x1e\n" +
-	"\x1aGAP_RECOVERY_REPLAY_BUFFER\x10\x022\xde\a\n" +
+	"\x1aGAP_RECOVERY_REPLAY_BUFFER\x10\x02*}\n" +
+	"\n" +
+	"ChangeKind\x12\x12\n" +
+	"\x0eCHANGE_CURRENT\x10\x00\x12\x0e\n" +
+	"\n" +
+	"CHANGE_SET\x10\x01\x12\x12\n" +
+	"\x0eCHANGE_CLEARED\x10\x02\x12\x12\n" +
+	"\x0eCHANGE_EXPIRED\x10\x03\x12\x12\n" +
+	"\x0eCHANGE_EVICTED\x10\x04\x12\x0f\n" +
+	"\vCHANGE_LEFT\x10\x052\xba\n" +
+	"\n" +
 	"\x0eSidecarService\x12H\n" +
 	"\aPublish\x12\x1d.nexusd.client.PublishRequest\x1a\x1e.nexusd.client.PublishResponse\x12K\n" +
 	"\tSubscribe\x12\x1f.nexusd.client.SubscribeRequest\x1a\x1b.nexusd.client.MessageEvent0\x01\x12W\n" +
@@ -3125,7 +3727,11 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x11AcknowledgeStream\x12\x19.nexusd.client.AckRequest\x1a\x1a.nexusd.client.AckResponse(\x010\x01\x12P\n" +
 	"\x0fRestoreRetained\x12\x1d.nexusd.client.RestoreRequest\x1a\x1e.nexusd.client.RestoreResponse\x12Q\n" +
 	"\n" +
-	"RenewToken\x12 .nexusd.client.RenewTokenRequest\x1a!.nexusd.client.RenewTokenResponseB\x1b\n" +
+	"RenewToken\x12 .nexusd.client.RenewTokenRequest\x1a!.nexusd.client.RenewTokenResponse\x12T\n" +
+	"\vGetRetained\x12!.nexusd.client.GetRetainedRequest\x1a\".nexusd.client.GetRetainedResponse\x12W\n" +
+	"\fListRetained\x12\".nexusd.client.ListRetainedRequest\x1a#.nexusd.client.ListRetainedResponse\x12\\\n" +
+	"\rWatchRetained\x12#.nexusd.client.WatchRetainedRequest\x1a$.nexusd.client.WatchRetainedResponse0\x01\x12M\n" +
+	"\bAnnounce\x12\x1e.nexusd.client.AnnounceRequest\x1a\x1f.nexusd.client.AnnounceResponse0\x01B\x1b\n" +
 	"\x17io.nexusd.proto.sidecarP\x01b\x06proto3"
 
 var (
@@ -3140,109 +3746,134 @@ func file_nexusd_generated_sidecar_proto_rawDescGZIP() []byte {
 	return file_nexusd_generated_sidecar_proto_rawDescData
 }
 
-var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
+var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
+var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
 var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(WaitFor)(0),                   // 0: nexusd.client.WaitFor
 	(ReceiptOutcome)(0),            // 1: nexusd.client.ReceiptOutcome
 	(AckMode)(0),                   // 2: nexusd.client.AckMode
 	(Backpressure)(0),              // 3: nexusd.client.Backpressure
 	(GapRecoveryMode)(0),           // 4: nexusd.client.GapRecoveryMode
-	(*RenewTokenRequest)(nil),      // 5: nexusd.client.RenewTokenRequest
-	(*RenewTokenResponse)(nil),     // 6: nexusd.client.RenewTokenResponse
-	(*PublishRequest)(nil),         // 7: nexusd.client.PublishRequest
-	(*NodeReceipt)(nil),            // 8: nexusd.client.NodeReceipt
-	(*PublishResponse)(nil),        // 9: nexusd.client.PublishResponse
-	(*SubscribeRequest)(nil),       // 10: nexusd.client.SubscribeRequest
-	(*ResumeSubscribeRequest)(nil), // 11: nexusd.client.ResumeSubscribeRequest
-	(*MessageEvent)(nil),           // 12: nexusd.client.MessageEvent
-	(*SubscriptionInfo)(nil),       // 13: nexusd.client.SubscriptionInfo
-	(*Message)(nil),                // 14: nexusd.client.Message
-	(*RestoreRequest)(nil),         // 15: nexusd.client.RestoreRequest
-	(*RestoreResponse)(nil),        // 16: nexusd.client.RestoreResponse
-	(*RetainedVersion)(nil),        // 17: nexusd.client.RetainedVersion
-	(*AckRequest)(nil),             // 18: nexusd.client.AckRequest
-	(*JobClaim)(nil),               // 19: nexusd.client.JobClaim
-	(*AckResponse)(nil),            // 20: nexusd.client.AckResponse
-	(*PublishBatch)(nil),           // 21: nexusd.client.PublishBatch
-	(*PublishBatchResponse)(nil),   // 22: nexusd.client.PublishBatchResponse
-	(*MessageBatch)(nil),           // 23: nexusd.client.MessageBatch
-	(*Heartbeat)(nil),              // 24: nexusd.client.Heartbeat
-	(*Gap)(nil),                    // 25: nexusd.client.Gap
-	(*ReplayComplete)(nil),         // 26: nexusd.client.ReplayComplete
-	(*BackpressureWarning)(nil),    // 27: nexusd.client.BackpressureWarning
-	(*UnsubscribeRequest)(nil),     // 28: nexusd.client.UnsubscribeRequest
-	(*UnsubscribeResponse)(nil),    // 29: nexusd.client.UnsubscribeResponse
-	(*GetTopicsRequest)(nil),       // 30: nexusd.client.GetTopicsRequest
-	(*GetTopicsResponse)(nil),      // 31: nexusd.client.GetTopicsResponse
-	(*GetPeersRequest)(nil),        // 32: nexusd.client.GetPeersRequest
-	(*GetPeersResponse)(nil),       // 33: nexusd.client.GetPeersResponse
-	(*PeerInfo)(nil),               // 34: nexusd.client.PeerInfo
-	nil,                            // 35: nexusd.client.PublishRequest.HeadersEntry
-	nil,                            // 36: nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
-	nil,                            // 37: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	nil,                            // 38: nexusd.client.Message.HeadersEntry
-	nil,                            // 39: nexusd.client.GetTopicsResponse.TopicsEntry
+	(ChangeKind)(0),                // 5: nexusd.client.ChangeKind
+	(*RenewTokenRequest)(nil),      // 6: nexusd.client.RenewTokenRequest
+	(*RenewTokenResponse)(nil),     // 7: nexusd.client.RenewTokenResponse
+	(*PublishRequest)(nil),         // 8: nexusd.client.PublishRequest
+	(*NodeReceipt)(nil),            // 9: nexusd.client.NodeReceipt
+	(*PublishResponse)(nil),        // 10: nexusd.client.PublishResponse
+	(*SubscribeRequest)(nil),       // 11: nexusd.client.SubscribeRequest
+	(*ResumeSubscribeRequest)(nil), // 12: nexusd.client.ResumeSubscribeRequest
+	(*MessageEvent)(nil),           // 13: nexusd.client.MessageEvent
+	(*SubscriptionInfo)(nil),       // 14: nexusd.client.SubscriptionInfo
+	(*Message)(nil),                // 15: nexusd.client.Message
+	(*RestoreRequest)(nil),         // 16: nexusd.client.RestoreRequest
+	(*RestoreResponse)(nil),        // 17: nexusd.client.RestoreResponse
+	(*RetainedVersion)(nil),        // 18: nexusd.client.RetainedVersion
+	(*AckRequest)(nil),             // 19: nexusd.client.AckRequest
+	(*JobClaim)(nil),               // 20: nexusd.client.JobClaim
+	(*AckResponse)(nil),            // 21: nexusd.client.AckResponse
+	(*PublishBatch)(nil),           // 22: nexusd.client.PublishBatch
+	(*PublishBatchResponse)(nil),   // 23: nexusd.client.PublishBatchResponse
+	(*MessageBatch)(nil),           // 24: nexusd.client.MessageBatch
+	(*Heartbeat)(nil),              // 25: nexusd.client.Heartbeat
+	(*Gap)(nil),                    // 26: nexusd.client.Gap
+	(*ReplayComplete)(nil),         // 27: nexusd.client.ReplayComplete
+	(*BackpressureWarning)(nil),    // 28: nexusd.client.BackpressureWarning
+	(*UnsubscribeRequest)(nil),     // 29: nexusd.client.UnsubscribeRequest
+	(*UnsubscribeResponse)(nil),    // 30: nexusd.client.UnsubscribeResponse
+	(*GetTopicsRequest)(nil),       // 31: nexusd.client.GetTopicsRequest
+	(*GetTopicsResponse)(nil),      // 32: nexusd.client.GetTopicsResponse
+	(*GetPeersRequest)(nil),        // 33: nexusd.client.GetPeersRequest
+	(*GetPeersResponse)(nil),       // 34: nexusd.client.GetPeersResponse
+	(*PeerInfo)(nil),               // 35: nexusd.client.PeerInfo
+	(*GetRetainedRequest)(nil),     // 36: nexusd.client.GetRetainedRequest
+	(*GetRetainedResponse)(nil),    // 37: nexusd.client.GetRetainedResponse
+	(*ListRetainedRequest)(nil),    // 38: nexusd.client.ListRetainedRequest
+	(*ListRetainedResponse)(nil),   // 39: nexusd.client.ListRetainedResponse
+	(*WatchRetainedRequest)(nil),   // 40: nexusd.client.WatchRetainedRequest
+	(*WatchRetainedResponse)(nil),  // 41: nexusd.client.WatchRetainedResponse
+	(*RetainedChange)(nil),         // 42: nexusd.client.RetainedChange
+	(*AnnounceRequest)(nil),        // 43: nexusd.client.AnnounceRequest
+	(*AnnounceResponse)(nil),       // 44: nexusd.client.AnnounceResponse
+	nil,                            // 45: nexusd.client.PublishRequest.HeadersEntry
+	nil,                            // 46: nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
+	nil,                            // 47: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	nil,                            // 48: nexusd.client.Message.HeadersEntry
+	nil,                            // 49: nexusd.client.GetTopicsResponse.TopicsEntry
+	nil,                            // 50: nexusd.client.AnnounceRequest.HeadersEntry
 }
 var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
-	35, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
+	45, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
 	0,  // 1: nexusd.client.PublishRequest.wait_for:type_name -> nexusd.client.WaitFor
 	1,  // 2: nexusd.client.NodeReceipt.outcome:type_name -> nexusd.client.ReceiptOutcome
-	8,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
+	9,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
 	2,  // 4: nexusd.client.SubscribeRequest.ack_mode:type_name -> nexusd.client.AckMode
 	3,  // 5: nexusd.client.SubscribeRequest.backpressure:type_name -> nexusd.client.Backpressure
-	36, // 6: nexusd.client.ResumeSubscribeRequest.last_sequence_per_topic:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
+	46, // 6: nexusd.client.ResumeSubscribeRequest.last_sequence_per_topic:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
 	4,  // 7: nexusd.client.ResumeSubscribeRequest.gap_recovery_mode:type_name -> nexusd.client.GapRecoveryMode
-	10, // 8: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
-	37, // 9: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	13, // 10: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
-	14, // 11: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
-	14, // 12: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
-	24, // 13: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
-	14, // 14: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
-	26, // 15: nexusd.client.MessageEvent.replay_complete:type_name -> nexusd.client.ReplayComplete
-	27, // 16: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
-	23, // 17: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
-	25, // 18: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
-	25, // 19: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
-	38, // 20: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
-	14, // 21: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
-	17, // 22: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
-	19, // 23: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
-	7,  // 24: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
-	9,  // 25: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
-	14, // 26: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
-	39, // 27: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
-	34, // 28: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
-	7,  // 29: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
-	10, // 30: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
-	11, // 31: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
-	28, // 32: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
-	30, // 33: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
-	32, // 34: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
-	7,  // 35: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
-	21, // 36: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
-	18, // 37: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
-	18, // 38: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
-	15, // 39: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
-	5,  // 40: nexusd.client.SidecarService.RenewToken:input_type -> nexusd.client.RenewTokenRequest
-	9,  // 41: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
-	12, // 42: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
-	12, // 43: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
-	29, // 44: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
-	31, // 45: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
-	33, // 46: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
-	9,  // 47: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
-	22, // 48: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
-	20, // 49: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
-	20, // 50: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
-	16, // 51: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
-	6,  // 52: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
-	41, // [41:53] is the sub-list for method output_type
-	29, // [29:41] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	11, // 8: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
+	47, // 9: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	14, // 10: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
+	15, // 11: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
+	15, // 12: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
+	25, // 13: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
+	15, // 14: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
+	27, // 15: nexusd.client.MessageEvent.replay_complete:type_name -> nexusd.client.ReplayComplete
+	28, // 16: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
+	24, // 17: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
+	26, // 18: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
+	26, // 19: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
+	48, // 20: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	15, // 21: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
+	18, // 22: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
+	20, // 23: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
+	8,  // 24: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
+	10, // 25: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
+	15, // 26: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
+	49, // 27: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	35, // 28: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
+	15, // 29: nexusd.client.GetRetainedResponse.message:type_name -> nexusd.client.Message
+	15, // 30: nexusd.client.ListRetainedResponse.messages:type_name -> nexusd.client.Message
+	42, // 31: nexusd.client.WatchRetainedResponse.changes:type_name -> nexusd.client.RetainedChange
+	5,  // 32: nexusd.client.RetainedChange.kind:type_name -> nexusd.client.ChangeKind
+	15, // 33: nexusd.client.RetainedChange.message:type_name -> nexusd.client.Message
+	50, // 34: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
+	8,  // 35: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
+	11, // 36: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
+	12, // 37: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
+	29, // 38: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
+	31, // 39: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
+	33, // 40: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
+	8,  // 41: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
+	22, // 42: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
+	19, // 43: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
+	19, // 44: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
+	16, // 45: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
+	6,  // 46: nexusd.client.SidecarService.RenewToken:input_type -> nexusd.client.RenewTokenRequest
+	36, // 47: nexusd.client.SidecarService.GetRetained:input_type -> nexusd.client.GetRetainedRequest
+	38, // 48: nexusd.client.SidecarService.ListRetained:input_type -> nexusd.client.ListRetainedRequest
+	40, // 49: nexusd.client.SidecarService.WatchRetained:input_type -> nexusd.client.WatchRetainedRequest
+	43, // 50: nexusd.client.SidecarService.Announce:input_type -> nexusd.client.AnnounceRequest
+	10, // 51: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	13, // 52: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	13, // 53: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	30, // 54: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	32, // 55: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	34, // 56: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	10, // 57: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	23, // 58: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	21, // 59: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	21, // 60: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	17, // 61: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
+	7,  // 62: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
+	37, // 63: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
+	39, // 64: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
+	41, // 65: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
+	44, // 66: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
+	51, // [51:67] is the sub-list for method output_type
+	35, // [35:51] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_nexusd_generated_sidecar_proto_init() }
@@ -3268,8 +3899,8 @@ func file_nexusd_generated_sidecar_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)),
-			NumEnums:      5,
-			NumMessages:   35,
+			NumEnums:      6,
+			NumMessages:   45,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -620,5 +620,133 @@ export namespace nexusd {
             public static encode(message: nexusd.sidecar.IPeerInfo, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PeerInfo;
         }
+
+        interface IGetRetainedRequest {
+            topic?: (string|null);
+        }
+
+        class GetRetainedRequest implements IGetRetainedRequest {
+            constructor(properties?: nexusd.sidecar.IGetRetainedRequest);
+            public topic: string;
+            public static encode(message: nexusd.sidecar.IGetRetainedRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetRetainedRequest;
+        }
+
+        interface IGetRetainedResponse {
+            message?: (nexusd.sidecar.IMessage|null);
+        }
+
+        class GetRetainedResponse implements IGetRetainedResponse {
+            constructor(properties?: nexusd.sidecar.IGetRetainedResponse);
+            public message?: (nexusd.sidecar.IMessage|null);
+            public static encode(message: nexusd.sidecar.IGetRetainedResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetRetainedResponse;
+        }
+
+        interface IListRetainedRequest {
+            filter?: (string|null);
+            after?: (string|null);
+            limit?: (number|null);
+        }
+
+        class ListRetainedRequest implements IListRetainedRequest {
+            constructor(properties?: nexusd.sidecar.IListRetainedRequest);
+            public filter: string;
+            public after: string;
+            public limit: number;
+            public static encode(message: nexusd.sidecar.IListRetainedRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListRetainedRequest;
+        }
+
+        interface IListRetainedResponse {
+            messages?: (nexusd.sidecar.IMessage[]|null);
+            more?: (boolean|null);
+        }
+
+        class ListRetainedResponse implements IListRetainedResponse {
+            constructor(properties?: nexusd.sidecar.IListRetainedResponse);
+            public messages: nexusd.sidecar.IMessage[];
+            public more: boolean;
+            public static encode(message: nexusd.sidecar.IListRetainedResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListRetainedResponse;
+        }
+
+        interface IWatchRetainedRequest {
+            filter?: (string|null);
+        }
+
+        class WatchRetainedRequest implements IWatchRetainedRequest {
+            constructor(properties?: nexusd.sidecar.IWatchRetainedRequest);
+            public filter: string;
+            public static encode(message: nexusd.sidecar.IWatchRetainedRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchRetainedRequest;
+        }
+
+        interface IWatchRetainedResponse {
+            changes?: (nexusd.sidecar.IRetainedChange[]|null);
+            caughtUp?: (boolean|null);
+        }
+
+        class WatchRetainedResponse implements IWatchRetainedResponse {
+            constructor(properties?: nexusd.sidecar.IWatchRetainedResponse);
+            public changes: nexusd.sidecar.IRetainedChange[];
+            public caughtUp: boolean;
+            public static encode(message: nexusd.sidecar.IWatchRetainedResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchRetainedResponse;
+        }
+
+        interface IRetainedChange {
+            kind?: (nexusd.sidecar.ChangeKind|null);
+            message?: (nexusd.sidecar.IMessage|null);
+        }
+
+        class RetainedChange implements IRetainedChange {
+            constructor(properties?: nexusd.sidecar.IRetainedChange);
+            public kind: nexusd.sidecar.ChangeKind;
+            public message?: (nexusd.sidecar.IMessage|null);
+            public static encode(message: nexusd.sidecar.IRetainedChange, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RetainedChange;
+        }
+
+        enum ChangeKind {
+            CHANGE_CURRENT = 0,
+            CHANGE_SET = 1,
+            CHANGE_CLEARED = 2,
+            CHANGE_EXPIRED = 3,
+            CHANGE_EVICTED = 4,
+            CHANGE_LEFT = 5
+        }
+
+        interface IAnnounceRequest {
+            topic?: (string|null);
+            payload?: (Uint8Array|null);
+            contentType?: (string|null);
+            headers?: ({ [k: string]: string }|null);
+            holder?: (string|null);
+            holderId?: (string|null);
+        }
+
+        class AnnounceRequest implements IAnnounceRequest {
+            constructor(properties?: nexusd.sidecar.IAnnounceRequest);
+            public topic: string;
+            public payload: Uint8Array;
+            public contentType: string;
+            public headers: { [k: string]: string };
+            public holder: string;
+            public holderId: string;
+            public static encode(message: nexusd.sidecar.IAnnounceRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AnnounceRequest;
+        }
+
+        interface IAnnounceResponse {
+            messageId?: (string|null);
+        }
+
+        class AnnounceResponse implements IAnnounceResponse {
+            constructor(properties?: nexusd.sidecar.IAnnounceResponse);
+            public messageId: string;
+            public static encode(message: nexusd.sidecar.IAnnounceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AnnounceResponse;
+        }
     }
 }

@@ -19,12 +19,17 @@ from ._errors import (
 from ._events import Dropped, Ended, Event, Gap, Resumed
 from ._message import Message, NodeReceipt, Payload, Receipt
 from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions, Tls
+from ._presence import AsyncPresence, Presence
+from ._retained import AsyncRetainedMap, Change, RetainedMap
 from ._status import ConnectionState, Statistics
 
 __all__ = [
     "AsyncClient",
     "AsyncPendingPublish",
+    "AsyncPresence",
+    "AsyncRetainedMap",
     "AsyncSubscription",
+    "Change",
     "Client",
     "ClientOptions",
     "ClosedError",
@@ -42,12 +47,14 @@ __all__ = [
     "OutboxFullError",
     "Payload",
     "PendingPublish",
+    "Presence",
     "PublishOptions",
     "Receipt",
     "RefusedError",
     "RequestOptions",
     "ResponderFailedError",
     "Resumed",
+    "RetainedMap",
     "Statistics",
     "SubscribeOptions",
     "Subscription",

@@ -7,13 +7,13 @@ import contextlib
 import inspect
 import math
 import sys
-from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Sequence
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Mapping, Sequence
 from time import monotonic
 from types import CoroutineType
 from typing import TYPE_CHECKING
 
 from . import _checks as checks
-from . import _tracing
+from . import _retained, _tracing
 from ._consumer import Consumer, enter_trace
 from ._core import Core
 from ._errors import ClosedError, NexusdError
@@ -21,7 +21,9 @@ from ._inbox import Inbox
 from ._message import Message, Payload, Receipt, encode
 from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
+from ._presence import AsyncPresence
 from ._requests import REPLY_TO, send_reply
+from ._retained import AsyncRetainedMap, Change
 from ._status import ConnectionState, Statistics
 from ._waiting import run_async
 
@@ -110,6 +112,35 @@ class AsyncClient:
         consumer.drains = True
         _serve(consumer, answer, self._core.traces)
         return AsyncSubscription(self._core, consumer)
+
+    async def get_retained(self, topic: str) -> Message | None:
+        """Returns the retained message of a topic, or None if the mesh has none."""
+        return await run_async(_retained.get(self._core.standing, topic))
+
+    async def list_retained(self, topic_filter: str, *, after: str = "", limit: int | None = None) -> list[Message]:
+        """Returns retained messages in the order of their topics. `after` is the last topic of the previous page."""
+        return await run_async(_retained.list_all(self._core.standing, topic_filter, after, limit))
+
+    async def watch_retained(
+        self, topic_filter: str, on_change: Callable[[Change], object] | None = None
+    ) -> AsyncRetainedMap:
+        """Loads retained messages into a map that follows their changes.
+
+        `on_change` gets the current values, `caught_up`, and then each change. It may be a coroutine function.
+        """
+        if on_change is not None:
+            checks.function("on_change", on_change)
+        values = AsyncRetainedMap(self._core.standing, topic_filter, on_change)
+        await run_async(values._load())
+        return values
+
+    async def announce(
+        self, topic: str, payload: Payload, *, content_type: str = "", headers: Mapping[str, str] | None = None
+    ) -> AsyncPresence:
+        """Sets a retained message that lasts as long as this client is connected."""
+        hold = self._core.hold(topic)
+        await run_async(hold.set(payload, content_type, headers))
+        return AsyncPresence(hold)
 
     async def close(self, timeout: float | None = None) -> None:
         """As `Client.close`. Handlers that exceed the time are cancelled."""

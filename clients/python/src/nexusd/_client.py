@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import math
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from time import monotonic
 from typing import TYPE_CHECKING
 
 from . import _checks as checks
-from . import _tracing
+from . import _retained, _tracing
 from ._consumer import Consumer, enter_trace
 from ._core import Core
 from ._errors import ClosedError, NexusdError
 from ._message import Message, Payload, Receipt, encode
 from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
+from ._presence import Presence
 from ._requests import REPLY_TO, send_reply
+from ._retained import Change, RetainedMap
 from ._status import ConnectionState, Statistics
 from ._waiting import run, start_thread
 
@@ -100,6 +102,33 @@ class Client:
         consumer.drains = True
         _serve(consumer, answer, self._core.traces)
         return Subscription(self._core, consumer)
+
+    def get_retained(self, topic: str) -> Message | None:
+        """Returns the retained message of a topic, or None if the mesh has none."""
+        return run(_retained.get(self._core.standing, topic))
+
+    def list_retained(self, topic_filter: str, *, after: str = "", limit: int | None = None) -> list[Message]:
+        """Returns retained messages in the order of their topics. `after` is the last topic of the previous page."""
+        return run(_retained.list_all(self._core.standing, topic_filter, after, limit))
+
+    def watch_retained(self, topic_filter: str, on_change: Callable[[Change], object] | None = None) -> RetainedMap:
+        """Loads retained messages into a map that follows their changes.
+
+        `on_change` gets the current values, `caught_up`, and then each change. It runs on a thread of the map.
+        """
+        if on_change is not None:
+            checks.plain_function("on_change", on_change)
+        values = RetainedMap(self._core.standing, topic_filter, on_change)
+        run(values._load())
+        return values
+
+    def announce(
+        self, topic: str, payload: Payload, *, content_type: str = "", headers: Mapping[str, str] | None = None
+    ) -> Presence:
+        """Sets a retained message that lasts as long as this client is connected."""
+        hold = self._core.hold(topic)
+        run(hold.set(payload, content_type, headers))
+        return Presence(hold)
 
     def close(self, timeout: float | None = None) -> None:
         """Ends all subscriptions, lets running handlers finish, sends the outbox, and disconnects.

@@ -25,9 +25,11 @@ from ._options import (
     SubscribeOptions,
     subscribe_request,
 )
+from ._presence import Hold
 from ._publisher import Publisher
 from ._receipts import AwaitedPublish
 from ._requests import Requests
+from ._standing import StandingCalls
 from ._status import ConnectionState, Statistics
 from ._waiting import Latch, Steps, new_lock, run, start_closing
 
@@ -55,6 +57,7 @@ class Core:
         self.outbox = self._publisher.outbox
         reply_topic = options.get("reply_topic") or "replies"
         self._requests = Requests(self._connector, self.outbox, reply_topic, self._subscribe_to_replies)
+        self.standing = StandingCalls(self._connector, self._timeout_s, self._check_open)
         self._lock = new_lock()
         self._consumers: set[Consumer] = set()
         self._closing = Latch()
@@ -114,6 +117,11 @@ class Core:
             options = {**options, "headers": _tracing.with_context(options.get("headers"))}
         return self._requests.send(topic, payload, self._timeout_s if timeout_s is None else timeout_s, options)
 
+    def hold(self, topic: str) -> Hold:
+        if self._closing.is_set:
+            raise ClosedError("the client is closed")
+        return Hold(self.standing, topic, self._client_id)
+
     def close_timeout_s(self, given: float | None) -> float:
         checks.options({"timeout": given}, {"timeout": checks.limit})
         return self._close_timeout_s if given is None else given
@@ -124,6 +132,8 @@ class Core:
             consumers = list(self._consumers)
             is_first = self._closing.set()
         if is_first:
+            # Watchers should stop sending work to this client before its handlers end.
+            self.standing.cancel("Announce")
             for consumer in consumers:
                 consumer.begin_closing(deadline, drains)
             start_closing(lambda: self._close(consumers, deadline))
@@ -180,6 +190,7 @@ class Core:
         self._disconnect()
 
     def _disconnect(self) -> None:
+        self.standing.cancel()
         self._publisher.close()
         self._connector.close()
         _log.flush()

@@ -188,6 +188,12 @@ class Message:
         return self._raw.retained
 
     @property
+    def holder(self) -> str:
+        """The name of the client that holds this present value; empty for another message."""
+        # The id of a present value has this letter at the place of the variant of a UUID.
+        return self._raw.headers.get("nexusd-holder", "") if self._raw.message_id[19:20] == "e" else ""
+
+    @property
     def delivery_count(self) -> int:
         """How often an acknowledged subscription has had it, this time included; otherwise 0."""
         return self._raw.delivery_count

@@ -10,6 +10,12 @@ BACKPRESSURE_BLOCK: Backpressure
 BACKPRESSURE_DEFAULT: Backpressure
 BACKPRESSURE_DROP_NEWEST: Backpressure
 BACKPRESSURE_DROP_OLDEST: Backpressure
+CHANGE_CLEARED: ChangeKind
+CHANGE_CURRENT: ChangeKind
+CHANGE_EVICTED: ChangeKind
+CHANGE_EXPIRED: ChangeKind
+CHANGE_LEFT: ChangeKind
+CHANGE_SET: ChangeKind
 DESCRIPTOR: _descriptor.FileDescriptor
 GAP_RECOVERY_NONE: GapRecoveryMode
 GAP_RECOVERY_REPLAY_BUFFER: GapRecoveryMode
@@ -63,6 +69,35 @@ class AckResponse(_message.Message):
     unknown: int
     def __init__(self, accepted: _Optional[int] = ..., unknown: _Optional[int] = ..., last: bool = ...) -> None: ...
 
+class AnnounceRequest(_message.Message):
+    __slots__ = ["content_type", "headers", "holder", "holder_id", "payload", "topic"]
+    class HeadersEntry(_message.Message):
+        __slots__ = ["key", "value"]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        key: str
+        value: str
+        def __init__(self, key: _Optional[str] = ..., value: _Optional[str] = ...) -> None: ...
+    CONTENT_TYPE_FIELD_NUMBER: _ClassVar[int]
+    HEADERS_FIELD_NUMBER: _ClassVar[int]
+    HOLDER_FIELD_NUMBER: _ClassVar[int]
+    HOLDER_ID_FIELD_NUMBER: _ClassVar[int]
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    content_type: str
+    headers: _containers.ScalarMap[str, str]
+    holder: str
+    holder_id: str
+    payload: bytes
+    topic: str
+    def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., holder: _Optional[str] = ..., holder_id: _Optional[str] = ...) -> None: ...
+
+class AnnounceResponse(_message.Message):
+    __slots__ = ["message_id"]
+    MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
+    message_id: str
+    def __init__(self, message_id: _Optional[str] = ...) -> None: ...
+
 class BackpressureWarning(_message.Message):
     __slots__ = ["messages_dropped", "messages_expired", "oldest_message_age_ms", "queue_depth", "queue_limit", "reason"]
     MESSAGES_DROPPED_FIELD_NUMBER: _ClassVar[int]
@@ -105,6 +140,18 @@ class GetPeersResponse(_message.Message):
     peers: _containers.RepeatedCompositeFieldContainer[PeerInfo]
     def __init__(self, peers: _Optional[_Iterable[_Union[PeerInfo, _Mapping]]] = ..., omitted: _Optional[int] = ...) -> None: ...
 
+class GetRetainedRequest(_message.Message):
+    __slots__ = ["topic"]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    topic: str
+    def __init__(self, topic: _Optional[str] = ...) -> None: ...
+
+class GetRetainedResponse(_message.Message):
+    __slots__ = ["message"]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    message: Message
+    def __init__(self, message: _Optional[_Union[Message, _Mapping]] = ...) -> None: ...
+
 class GetTopicsRequest(_message.Message):
     __slots__ = ["include_counts"]
     INCLUDE_COUNTS_FIELD_NUMBER: _ClassVar[int]
@@ -145,6 +192,24 @@ class JobClaim(_message.Message):
     source_node_id: str
     source_sequence: int
     def __init__(self, source_node_id: _Optional[str] = ..., source_sequence: _Optional[int] = ..., delivery_count: _Optional[int] = ..., rejected: bool = ...) -> None: ...
+
+class ListRetainedRequest(_message.Message):
+    __slots__ = ["after", "filter", "limit"]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    FILTER_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    after: str
+    filter: str
+    limit: int
+    def __init__(self, filter: _Optional[str] = ..., after: _Optional[str] = ..., limit: _Optional[int] = ...) -> None: ...
+
+class ListRetainedResponse(_message.Message):
+    __slots__ = ["messages", "more"]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    MORE_FIELD_NUMBER: _ClassVar[int]
+    messages: _containers.RepeatedCompositeFieldContainer[Message]
+    more: bool
+    def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., more: bool = ...) -> None: ...
 
 class Message(_message.Message):
     __slots__ = ["content_type", "correlation_id", "delivery_count", "delivery_id", "headers", "message_id", "payload", "retained", "sequence_number", "source_node_id", "source_sequence", "timestamp_ms", "topic", "ttl_ms"]
@@ -392,6 +457,14 @@ class ResumeSubscribeRequest(_message.Message):
     topics: _containers.RepeatedScalarFieldContainer[str]
     def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., last_message_id: _Optional[str] = ..., last_sequence_per_topic: _Optional[_Mapping[str, int]] = ..., gap_recovery_mode: _Optional[_Union[GapRecoveryMode, str]] = ..., receive_retained: bool = ..., options: _Optional[_Union[SubscribeRequest, _Mapping]] = ..., position: _Optional[str] = ..., last_sequence_per_source: _Optional[_Mapping[str, int]] = ...) -> None: ...
 
+class RetainedChange(_message.Message):
+    __slots__ = ["kind", "message"]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    kind: ChangeKind
+    message: Message
+    def __init__(self, kind: _Optional[_Union[ChangeKind, str]] = ..., message: _Optional[_Union[Message, _Mapping]] = ...) -> None: ...
+
 class RetainedVersion(_message.Message):
     __slots__ = ["cleared", "message_id", "source_node_id", "timestamp_ms"]
     CLEARED_FIELD_NUMBER: _ClassVar[int]
@@ -492,6 +565,20 @@ class UnsubscribeResponse(_message.Message):
     success: bool
     def __init__(self, success: bool = ..., error_message: _Optional[str] = ..., pause_ttl_ms: _Optional[int] = ...) -> None: ...
 
+class WatchRetainedRequest(_message.Message):
+    __slots__ = ["filter"]
+    FILTER_FIELD_NUMBER: _ClassVar[int]
+    filter: str
+    def __init__(self, filter: _Optional[str] = ...) -> None: ...
+
+class WatchRetainedResponse(_message.Message):
+    __slots__ = ["caught_up", "changes"]
+    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    caught_up: bool
+    changes: _containers.RepeatedCompositeFieldContainer[RetainedChange]
+    def __init__(self, changes: _Optional[_Iterable[_Union[RetainedChange, _Mapping]]] = ..., caught_up: bool = ...) -> None: ...
+
 class WaitFor(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
@@ -505,4 +592,7 @@ class Backpressure(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
 class GapRecoveryMode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class ChangeKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []

@@ -58,6 +58,10 @@ final class Connections implements Link.Owner {
     private final Set<Link> open = new HashSet<>();
 
     private int windowBytes = HttpClients.APPLICATION_WINDOW_BYTES;
+
+    // The largest numbers so far.
+    private int subscriptions;
+    private int standingCalls;
     /** Whether there was a connection. */
     private boolean isUsed;
 
@@ -132,10 +136,19 @@ final class Connections implements Link.Owner {
      * stop others.
      */
     void streams(int number) {
-        long needed = (number + 2L) * HttpClients.APPLICATION_WINDOW_BYTES;
+        subscriptions = Math.max(subscriptions, number);
+        long needed = (subscriptions + standingCalls + 2L) * HttpClients.APPLICATION_WINDOW_BYTES;
         windowBytes = (int) Math.max(windowBytes, Math.min(Integer.MAX_VALUE, needed));
         if (current != null) {
             current.windowBytes(windowBytes);
+        }
+    }
+
+    /** As {@link #streams}, for the streams that are no subscriptions. */
+    void standingCalls(int number) {
+        if (number > standingCalls) {
+            standingCalls = number;
+            streams(subscriptions);
         }
     }
 

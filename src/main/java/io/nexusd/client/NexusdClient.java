@@ -3,6 +3,7 @@ package io.nexusd.client;
 import io.nexusd.client.NexusdException.Reason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -42,6 +44,7 @@ public final class NexusdClient implements AutoCloseable {
     private final HandlerThreads threads = new HandlerThreads();
     private final Executor handlers;
     private final Subscriptions subscriptions;
+    private final RetainedCalls retained;
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
     private final CompletableFuture<Void> connectedStage = loop.stages().relay(connected);
     private final Set<RestoreCall> restores = ConcurrentHashMap.newKeySet();
@@ -57,6 +60,7 @@ public final class NexusdClient implements AutoCloseable {
         subscriptions = new Subscriptions(loop, connections, settings, counters, true);
         requests = new Requests(this, new Subscriptions(loop, connections, settings, counters, false));
         handlers = settings.handlers().orElse(threads);
+        retained = new RetainedCalls(loop, connections, settings);
         loop.run(() -> connections.start(this::failed));
         loop.run(publisher::start);
         loop.run(() -> connections.whenConnected(link -> connected.complete(null)));
@@ -192,6 +196,72 @@ public final class NexusdClient implements AutoCloseable {
     }
 
     /**
+     * Returns the retained message of a topic; empty if the mesh has none.
+     *
+     * @throws NexusdException if no daemon that has caught up with its mesh answers in time
+     */
+    public Optional<ReceivedMessage> getRetained(String topic) {
+        return loop.await(() -> retained.get(topic));
+    }
+
+    /** As {@link #getRetained}. */
+    public CompletionStage<Optional<ReceivedMessage>> getRetainedAsync(String topic) {
+        return loop.stages().relay(retained.get(topic));
+    }
+
+    /** Returns all retained messages of a filter, in the order of their topics. */
+    public List<ReceivedMessage> listRetained(String filter) {
+        return listRetained(filter, "", Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns a page of the retained messages of a filter. A page with fewer messages than the limit is the last.
+     *
+     * @param after the last topic of the previous page; empty for the first page
+     */
+    public List<ReceivedMessage> listRetained(String filter, String after, int limit) {
+        return loop.await(() -> retained.list(filter, after, limit));
+    }
+
+    /** As {@link #listRetained(String, String, int)}. */
+    public CompletionStage<List<ReceivedMessage>> listRetainedAsync(String filter, String after, int limit) {
+        return loop.stages().relay(retained.list(filter, after, limit));
+    }
+
+    /** Loads the retained messages of a filter into a map, which follows their changes until it is closed. */
+    public RetainedMap watchRetained(String filter) {
+        return loop.await(() -> retained.watch(filter, change -> {}, Runnable::run));
+    }
+
+    /**
+     * As {@link #watchRetained(String)}, with a listener that gets the current values, {@link RetainedChange.Kind#CAUGHT_UP}, and then each
+     * change. The listener runs like a handler, and the map waits for it.
+     */
+    public RetainedMap watchRetained(String filter, Consumer<RetainedChange> listener) {
+        return loop.await(() -> retained.watch(filter, listener, handlers));
+    }
+
+    /** As {@link #watchRetained(String, Consumer)}. */
+    public CompletionStage<RetainedMap> watchRetainedAsync(String filter, Consumer<RetainedChange> listener) {
+        return loop.stages().relay(retained.watch(filter, listener, handlers));
+    }
+
+    /** Sets a text as a present value, and waits for the confirmation. */
+    public Presence announce(String topic, String text) {
+        return announce(Message.of(topic, text));
+    }
+
+    /** Sets a retained message that lasts as long as this client is connected, and waits for the confirmation. */
+    public Presence announce(Message value) {
+        return loop.await(() -> retained.announce(value));
+    }
+
+    /** As {@link #announce(Message)}. */
+    public CompletionStage<Presence> announceAsync(Message value) {
+        return loop.stages().relay(retained.announce(value));
+    }
+
+    /**
      * Adds retained messages of the past, unless their topics have newer ones. Does not try again when the connection breaks.
      *
      * @param messages at most 1000; together at most as large as a single message may be
@@ -280,6 +350,8 @@ public final class NexusdClient implements AutoCloseable {
         if (!closing.compareAndSet(false, true)) {
             return result;
         }
+        // Watchers should stop sending work to this client before its handlers end.
+        loop.run(retained::withdrawAll);
         if (drains) {
             loop.run(() -> subscriptions.drain(this::disconnect));
         } else {
@@ -290,6 +362,7 @@ public final class NexusdClient implements AutoCloseable {
     }
 
     private void disconnect() {
+        retained.end(new NexusdException(Reason.CLOSED, "the client is closed"));
         outbox.close();
         requests.end(new NexusdException(Reason.CLOSED, "the client was closed before the reply"));
         publisher.flush(CLOSE_WITHIN_MS, () -> {
@@ -312,6 +385,7 @@ public final class NexusdClient implements AutoCloseable {
         subscriptions.end(failure);
         publisher.close(Reason.UNAVAILABLE, reason);
         requests.end(failure);
+        retained.end(failure);
         restores.forEach(call -> call.completeExceptionally(failure));
     }
 

@@ -181,6 +181,12 @@ public final class ReceivedMessage {
         return retained;
     }
 
+    /** The name of the client that holds this {@link Presence present value}; empty for another message. */
+    public String holder() {
+        // The id of a present value has this letter at the place of the variant of a UUID.
+        return id.startsWith("e", 19) ? headers.getOrDefault("nexusd-holder", "") : "";
+    }
+
     /** The lifetime of a retained message in milliseconds, from its publish; 0 for none. */
     public long ttlMs() {
         return ttlMs;

@@ -72,6 +72,10 @@ class LeaksIT {
             Map.entry("JOBS RETRY", List.of("workers", RED)),
             Map.entry("JOBS DELETE", List.of("workers", RED)),
             Map.entry("JOBS MOVE", List.of("workers", RED)),
+            Map.entry("GET", List.of(TOPIC)),
+            Map.entry("LIST", List.of("#")),
+            Map.entry("WATCH", List.of("#", "--count", "1")),
+            Map.entry("ANNOUNCE", List.of(TOPIC + "/present", RED, "--timeout", "300")),
             Map.entry("MONITOR", List.of("--count", "1")),
             Map.entry(
                     "WORK", List.of(TOPIC, "--group", "programs", "--count", "1", "--", "sh", "-c", "cat >&2; exit 1")),

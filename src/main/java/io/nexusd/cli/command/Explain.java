@@ -54,7 +54,8 @@ final class Explain extends Subcommand {
                     "retained",
                     "later subscribers",
                     Text.bytes(retained.getPayloadBytes()) + " of " + Instant.ofEpochMilli(retained.getTimestampMs())
-                            + ", " + retained.getMessageId(),
+                            + ", " + retained.getMessageId()
+                            + (retained.getHolder().isEmpty() ? "" : ", held by " + retained.getHolder()),
                     List.of());
         }
         int waiting = waiting(response);

@@ -5,9 +5,12 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.NexusdException;
 import io.nexusd.client.NoRespondersException;
+import io.nexusd.client.Presence;
 import io.nexusd.client.Receipt;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.ResponderFailedException;
+import io.nexusd.client.RetainedChange;
+import io.nexusd.client.RetainedMap;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.client.UnreadableMessageException;
@@ -19,7 +22,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,6 +44,9 @@ final class JavaApplication {
     private final NexusdClient client;
     private final AtomicLong faultEndMs = new AtomicLong();
     private final ScheduledExecutorService publishing = Executors.newSingleThreadScheduledExecutor();
+
+    private volatile RetainedMap map;
+    private volatile Presence presence;
 
     private JavaApplication(String name, Map<String, String> options) {
         this.name = name;
@@ -85,11 +93,34 @@ final class JavaApplication {
             case "request" -> print("reply", request());
             case "job" -> print("outcome", job());
             case "publish" -> publish();
+            case "get" -> get();
+            case "page" ->
+                client.listRetained(
+                                options.get("topic"),
+                                options.getOrDefault("after", ""),
+                                number("limit", Integer.MAX_VALUE))
+                        .forEach(value -> print("listed", value.topic()));
+            case "watch" -> map = client.watchRetained(options.get("topic"), this::onChange);
+            case "show" -> map.forEach((topic, value) -> print("entry", topic + " " + value.text()));
+            case "announce" -> presence = client.announce(options.get("topic"), "first");
+            case "update" -> presence.update("second");
+            case "withdraw" -> presence.close();
             case "close" -> close();
             case "drain" -> client.drain();
             default -> throw new IllegalArgumentException(command);
         }
         print("did", command);
+    }
+
+    private void get() {
+        Optional<ReceivedMessage> value = client.getRetained(options.get("topic"));
+        print("value", value.map(ReceivedMessage::text).orElse("none"));
+        value.ifPresent(found -> print("holder", found.holder()));
+    }
+
+    private void onChange(RetainedChange change) {
+        String text = change.value().map(ReceivedMessage::text).orElse("");
+        print("change", (change.kind().name().toLowerCase(Locale.ROOT) + " " + change.topic() + " " + text).strip());
     }
 
     private Subscribe subscription() {

@@ -1,0 +1,185 @@
+"""Calls with one request that are made again whenever they break."""
+
+import logging
+import random
+from collections.abc import Callable
+from time import monotonic
+
+from grpc import StatusCode
+
+from ._connector import Connector
+from ._errors import ClosedError, NexusdError, RefusedError, UnavailableError, fresh
+from ._link import CALL_ERRORS, OK, Link, Status, Stream
+from ._waiting import Latch, Signal, Steps, new_lock, start_thread
+
+log = logging.getLogger("nexusd")
+
+_FIRST_DELAY_S = 0.05
+_MAX_DELAY_S = 2.0
+
+# After an answer these may pass: a limit, a renewed token, or a daemon of an older release during an upgrade.
+_LATER = (StatusCode.RESOURCE_EXHAUSTED, StatusCode.ABORTED, StatusCode.UNAUTHENTICATED, StatusCode.UNIMPLEMENTED)
+
+Receiver = Callable[[bytes, bool], object]
+"""Gets a response, and whether it is the first one of its attempt."""
+
+
+class StandingCall:
+    """Has a thread from `start` until it is cancelled or refused for good."""
+
+    def __init__(self, connector: Connector, method: str, request: bytes, receiver: Receiver) -> None:
+        self.method = method
+        self.failure: NexusdError | None = None
+        self.ended = Latch()
+        self.on_break: Callable[[], object] = lambda: None
+        self.on_end: Callable[[], object] = lambda: None
+        self.is_single = False
+        """Whether the call has one response, and ends with it."""
+        self._connector = connector
+        self._request = request
+        self._receiver = receiver
+        self._is_answered = False
+        self._settled = Latch()
+        self._closing = Latch()
+        self._lock = new_lock()
+        self._resumed = Signal(self._lock)
+        self._is_suspended = False
+        self._stream: Stream | None = None
+        self._delay_s = 0.0
+        self._problem = ""
+
+    @property
+    def is_cancelled(self) -> bool:
+        return self._closing.is_set
+
+    def start(self, timeout_s: float) -> Steps[None]:
+        """Waits for the first response. The call ends without one, also if the wait is interrupted."""
+        start_thread("state", self._run)
+        is_confirmed = False
+        try:
+            if not (yield from self._settled.wait(monotonic() + timeout_s)):
+                waits = "the daemon has not caught up with its mesh" if self._stream else self._connector.explain()
+                raise UnavailableError(f"no answer within {timeout_s} s: {self._problem or waits}")
+            if not self._is_answered:
+                raise fresh(self.failure or ClosedError("the client is closed"))
+            is_confirmed = True
+        finally:
+            if not is_confirmed:
+                self.cancel()
+
+    def suspend(self, suspends: bool) -> None:
+        """While the call is suspended, an attempt that ends is not replaced."""
+        with self._lock:
+            self._is_suspended = suspends
+            self._resumed.wake_all()
+
+    def cancel(self) -> None:
+        self._closing.set()
+        self.suspend(False)
+        if (stream := self._stream) is not None:
+            stream.cancel()
+
+    def _run(self) -> None:
+        try:
+            self._repeat()
+        except NexusdError as error:
+            self.failure = error
+        except Exception as error:
+            log.exception("the call %s has failed", self.method)
+            self.failure = NexusdError(f"the call has failed: {error!r}")
+        self.on_end()
+        self.ended.set()
+        self._settled.set()
+
+    def _repeat(self) -> None:
+        while link := self._connector.acquire(lambda: not self._closing.is_set):
+            try:
+                status = None if self._is_suspended else self._attempt(link)
+            finally:
+                link.release()
+            if self._closing.is_set or (self.is_single and self._is_answered):
+                return
+            if status is not None:
+                self._judge(link, status)
+                self._closing.sleep(random.uniform(self._delay_s / 2, self._delay_s))
+                self._delay_s = min(_MAX_DELAY_S, max(_FIRST_DELAY_S, 2 * self._delay_s))
+            self._resumed.block(lambda: not self._is_suspended or self._closing.is_set)
+
+    def _judge(self, link: Link, status: Status) -> None:
+        """Raises the reason unless another attempt may succeed."""
+        self._problem = status.text
+        if status.is_passing:
+            self._connector.retire(link, status)
+        elif status.code is StatusCode.UNIMPLEMENTED and not self._is_answered:
+            raise RefusedError(f"the daemon has no method {self.method}; upgrade it to a release after 0.5")
+        elif not (self._is_answered and status.code in _LATER):
+            raise status.error()
+
+    def _attempt(self, link: Link) -> Status:
+        carrier = None
+        is_first = True
+        try:
+            carrier = link.acquire_for_slow_reader() if self.method == "WatchRetained" else link.acquire()
+            self._stream = stream = carrier.read(self.method, self._request)
+            if self._closing.is_set:
+                stream.cancel()
+            for response in stream:
+                if is_first:
+                    self._connector.confirm(link)
+                    self._delay_s = 0.0
+                if not self.is_single:
+                    # The time limit is that of the daemon, not that of a listener.
+                    self._confirm()
+                self._receiver(response, is_first)
+                self._confirm()
+                is_first = False
+        except CALL_ERRORS as error:
+            return Status.of(error)
+        finally:
+            if self._stream is not None:
+                self._stream.cancel()
+            self._stream = None
+            if carrier is not None:
+                carrier.release()
+            self.on_break()
+        return OK
+
+    def _confirm(self) -> None:
+        self._is_answered = True
+        self._settled.set()
+
+
+class StandingCalls:
+    """The open calls of a client, which end with it."""
+
+    def __init__(self, connector: Connector, timeout_s: float, check_open: Callable[[], None]) -> None:
+        self.connector = connector
+        self._timeout_s = timeout_s
+        self._check_open = check_open
+        self._open: set[StandingCall] = set()
+
+    def start(self, call: StandingCall) -> Steps[None]:
+        self._check_open()
+        on_end = call.on_end
+
+        def forget() -> None:
+            self._open.discard(call)
+            on_end()
+
+        call.on_end = forget
+        self._open.add(call)
+        yield from call.start(self._timeout_s)
+
+    def ask(self, method: str, request: bytes) -> Steps[bytes]:
+        """Makes a call with one response."""
+        responses: list[bytes] = []
+        call = StandingCall(self.connector, method, request, lambda response, _: responses.append(response))
+        call.is_single = True
+        yield from self.start(call)
+        return responses[0]
+
+    def cancel(self, method: str | None = None) -> None:
+        """Ends the calls of a method, or all."""
+        for call in self._open.copy():
+            if method in (None, call.method):
+                call.cancel()
