@@ -60,6 +60,7 @@ final class Checker {
         checkRetained();
         sim.ledger.models.forEach(
                 model -> model.checkAbsences((what, cases) -> report(Subsystem.SESSIONS, what, cases), excuses));
+        sim.ledger.states.forEach(state -> state.check((what, cases) -> report(Subsystem.RETAINED, what, cases)));
         for (Ledger.Group group : sim.ledger.groups.values()) {
             report(
                     Subsystem.JOBS,

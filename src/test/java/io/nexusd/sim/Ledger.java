@@ -47,6 +47,7 @@ final class Ledger {
     final List<Publisher> publishers = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
     final List<ReferenceModel> models = new ArrayList<>();
+    final List<ModelState> states = new ArrayList<>();
     final List<MqttSubscriber> devices = new ArrayList<>();
     final Map<String, Group> groups = new LinkedHashMap<>();
     private final Map<String, Publication> byText = new LinkedHashMap<>();

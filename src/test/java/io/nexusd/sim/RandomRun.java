@@ -103,6 +103,7 @@ final class RandomRun {
     private Duration lastChange = Duration.ZERO;
     private Duration lastEnd = Duration.ZERO;
     private boolean publishes = true;
+    private boolean hasSharedState;
 
     RandomRun(long seed, Set<Step> allowed) {
         random = new SplittableRandom(seed).split().split();
@@ -152,6 +153,12 @@ final class RandomRun {
                 + (isScaled ? "bounds at 1/" + boundDivisor + ", " : "") + "jobs.min-copies " + minCopies);
     }
 
+    /** Adds a {@link ModelState}. */
+    RandomRun withSharedState() {
+        hasSharedState = true;
+        return this;
+    }
+
     /** Runs all steps, and returns the broken promises. */
     List<String> run() {
         begin();
@@ -167,6 +174,7 @@ final class RandomRun {
         sim.run(lastEnd.minus(sim.now()).plusSeconds(1));
         publishes = false;
         model.recover();
+        sim.ledger.states.forEach(ModelState::recover);
         sim.await("the end of the drains", () -> sim.nodes().stream().noneMatch(SimNode::isDraining));
         for (SimNode node : sim.nodes()) {
             if (!node.isUp()
@@ -214,6 +222,9 @@ final class RandomRun {
         int late = steps.contains(Step.START) && random.nextBoolean() ? 1 : 0;
         sim.up(IntStream.range(0, size - late).toArray());
         model = new ReferenceModel(sim, random.nextLong());
+        if (hasSharedState) {
+            new ModelState(sim, random.nextLong());
+        }
 
         for (int i = 0; i < 2; i++) {
             receivers.add(

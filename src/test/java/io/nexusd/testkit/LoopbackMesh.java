@@ -18,16 +18,23 @@ public final class LoopbackMesh implements AutoCloseable {
     private final List<TestDaemon.Builder> builders = new ArrayList<>();
     private final List<TestDaemon> nodes = new CopyOnWriteArrayList<>();
 
+    private final String peers;
+
     /** Starts three daemons with default settings, apart from what {@code options} changes. */
     public LoopbackMesh(String name, UnaryOperator<TestDaemon.Builder> options) {
         List<Integer> ports = Stream.generate(FreePort::tcp).limit(3).toList();
-        String peers = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        peers = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         for (int port : ports) {
             builders.add(options.apply(TestDaemon.onLoopback(name + "-" + builders.size())
                     .environment("NEXUSD_MESH_PORT", String.valueOf(port))
                     .environment("NEXUSD_PEERS", peers)));
         }
         builders.forEach(builder -> nodes.add(builder.start()));
+    }
+
+    /** The mesh addresses of all nodes, separated by commas. */
+    public String peers() {
+        return peers;
     }
 
     public TestDaemon node(int index) {

@@ -47,6 +47,8 @@ public final class Host implements Executor {
     /** The name of the process from which data came last. */
     String lastSender = "";
 
+    long receivedBytes;
+
     private boolean isAlive = true;
     private boolean isPaused;
 
@@ -65,6 +67,10 @@ public final class Host implements Executor {
 
     public String name() {
         return name;
+    }
+
+    public long receivedBytes() {
+        return receivedBytes;
     }
 
     public String lastSender() {

@@ -70,6 +70,7 @@ final class Socket {
         byte[] bytes = received.poll();
         if (bytes != null) {
             host.lastSender = peer.host.name();
+            host.receivedBytes += bytes.length;
             readBytes += bytes.length;
         }
         if (readBytes >= WINDOW_BYTES / 8) {
