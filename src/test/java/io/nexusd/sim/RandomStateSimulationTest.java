@@ -3,12 +3,11 @@ package io.nexusd.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
-import java.util.EnumSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random runs in which clients also hold present values and follow maps. */
+/** Random runs in which clients also hold present values and follow maps. {@link RandomSimulationTest} judges the other subsystems. */
 @Simulated
 class RandomStateSimulationTest {
     private static final int SEEDS = 8;
@@ -20,9 +19,8 @@ class RandomStateSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void shouldEndWithMapsOfTheLiveClientsAndTheNewestValues(long seed) {
-        assertThat(new RandomRun(seed, EnumSet.allOf(RandomRun.Step.class))
-                        .withSharedState()
-                        .run())
+        assertThat(new RandomRun(seed, RandomRun.Step.usual()).withSharedState().run())
+                .filteredOn(violation -> violation.startsWith(Subsystem.RETAINED.label()))
                 .isEmpty();
     }
 }

@@ -10,6 +10,7 @@ import io.nexusd.client.Presence;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.RetainedChange;
 import io.nexusd.client.RetainedMap;
+import io.nexusd.codec.Amounts;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -165,8 +166,9 @@ final class State {
 
         @Option(
                 names = "--timeout",
-                paramLabel = "MS",
-                description = "Withdraw the value after this time, milliseconds.")
+                paramLabel = "TIME",
+                converter = Amounts.Millis.class,
+                description = "Withdraw the value after this time: " + Amounts.TIME)
         private long timeoutMs;
 
         @Override
