@@ -44,6 +44,27 @@ class RuleWarningsTest {
                 .contains(warning);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "spiffe://nexusd.local/*/sidecar/shop|subscribe|replies/{principal}/#|allow it nothing",
+                "role:teams|subscribe|replies/{principal}/#|allow it nothing",
+                "spiffe://nexusd.local/*/sidecar/shop|watch|#|neither administer nor watch",
+                "spiffe://nexusd.local/sidecar/shop|publish|#|three parts"
+            })
+    void shouldWarnOfWhatASidecarCannotUse(String who, String action, String topic, String warning) {
+        String rules = """
+                roles: {teams: ["spiffe://example/ns/*/sa/*"]}
+                rules: [{who: ["%s"], allow: [%s], topics: ["%s"]}]
+                """.formatted(who, action, topic);
+
+        assertThat(AccessRules.parse(rules, "acl.yaml").warnings())
+                .singleElement()
+                .asString()
+                .contains(warning);
+    }
+
     @Test
     void shouldNotWarnOfOrdinaryNames() {
         assertThat(warnings(

@@ -6,6 +6,7 @@ import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.Role;
 import io.nexusd.model.SidecarNames;
 import java.security.cert.X509Certificate;
@@ -44,6 +45,19 @@ class SidecarCertificatesTest {
                 .allMatch(stated -> new InstanceOwners()
                         .admit(stated, certificate, DeclaredSidecars.NONE)
                         .isPresent());
+    }
+
+    @Test
+    void shouldRestrictDeclaredNamesExceptThoseThatAreSpelledOutAsNodes() {
+        String server = "spiffe://example/ns/nexusd/sa/nexusd";
+        DeclaredSidecars declared = DeclaredSidecars.of(new Settings.MeshTls(
+                Settings.TlsMode.REQUIRED,
+                List.of(server, "spiffe://example/ns/shop/sa/*"),
+                List.of("spiffe://example/ns/*/sa/*")));
+
+        assertThat(List.of(SHOP, server, "spiffe://example/ns/shop/sa/orders", "spiffe://other/ns/shop/sa/orders"))
+                .filteredOn(declared::includes)
+                .containsExactly(SHOP, "spiffe://example/ns/shop/sa/orders");
     }
 
     @ParameterizedTest
