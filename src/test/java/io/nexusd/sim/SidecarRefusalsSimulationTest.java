@@ -1,6 +1,7 @@
 package io.nexusd.sim;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,18 +76,24 @@ class SidecarRefusalsSimulationTest {
 
     /** Why a server refuses a sidecar, and a part of what both report. */
     enum Mismatch {
-        CLUSTER(mesh -> mesh.sim.node(1).set("cluster.id", "other"), "cluster 'other'", "cluster 'other'"),
-        AUTHORITY(mesh -> mesh.certifyByAnotherAuthority(1, "shop"), "TLS failed", "TLS handshake failed"),
-        PLAINTEXT(mesh -> mesh.certifyNode(1).set("mesh.tls.mode", "off"), "requires TLS", "requires TLS");
+        CLUSTER("cluster 'other'", "cluster 'other'"),
+        AUTHORITY("TLS failed", "TLS handshake failed"),
+        PLAINTEXT("requires TLS", "requires TLS");
 
-        private final Consumer<SecuredMesh> cause;
         private final String atSidecar;
         private final String atServer;
 
-        Mismatch(Consumer<SecuredMesh> cause, String atSidecar, String atServer) {
-            this.cause = cause;
+        Mismatch(String atSidecar, String atServer) {
             this.atSidecar = atSidecar;
             this.atServer = atServer;
+        }
+
+        SimNode applyTo(SecuredMesh mesh) {
+            return switch (this) {
+                case CLUSTER -> mesh.sim.node(1).set("cluster.id", "other");
+                case AUTHORITY -> mesh.certifyByAnotherAuthority(1, "shop");
+                case PLAINTEXT -> mesh.certifyNode(1).set("mesh.tls.mode", "off");
+            };
         }
     }
 
@@ -95,7 +101,7 @@ class SidecarRefusalsSimulationTest {
     @EnumSource
     void shouldNameTheRefusalOfItsServers(Mismatch mismatch, @TempDir Path directory) {
         SecuredMesh mesh = new SecuredMesh(directory, 1, "shop");
-        mismatch.cause.accept(mesh);
+        mismatch.applyTo(mesh);
         Simulation sim = mesh.sim;
         sim.nodes().forEach(SimNode::start);
         sim.run(ofSeconds(40));
@@ -121,7 +127,7 @@ class SidecarRefusalsSimulationTest {
         sim.select(1, 2, 3, 4).forEach(node -> node.set("node.role", "sidecar"));
         sim.up();
         sim.node(0).kill();
-        sim.run(ofSeconds(300));
+        sim.run(ofMinutes(5));
         assertThat(health(sim.node(1))).contains("reaches no server");
         sim.subscriber("news", 2);
         sim.publisher(1).publish("news", 1).awaitConfirmed();
@@ -185,7 +191,7 @@ class SidecarRefusalsSimulationTest {
 
         sim.grpc(sim.node(1)).unsubscribe(leaving.id());
         leaving.resume();
-        sim.run(ofSeconds(120));
+        sim.run(ofMinutes(2));
 
         int received = members.stream().mapToInt(one -> one.messages().size()).sum();
         assertThat(leaving.messages().size()).isLessThan(200);
