@@ -103,7 +103,7 @@ public final class Presence implements AutoCloseable {
         if (earlier != null) {
             earlier.suspend(true);
         }
-        return next.start().whenComplete((confirmed, failure) -> {
+        return next.start().toCompletableFuture().whenComplete((confirmed, failure) -> {
             if (failure == null) {
                 held = next;
                 calls.onStanding();

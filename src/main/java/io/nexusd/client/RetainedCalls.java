@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -53,12 +54,12 @@ final class RetainedCalls {
     }
 
     /** Starts an operation on the event loop. May be called on any thread. */
-    <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> operation) {
+    <T> CompletableFuture<T> run(Supplier<CompletionStage<T>> operation) {
         return run(operation, unwanted -> {});
     }
 
     /** The same for a result that has to be closed if the application has stopped waiting for it. */
-    <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> operation, Consumer<T> close) {
+    <T> CompletableFuture<T> run(Supplier<CompletionStage<T>> operation, Consumer<T> close) {
         CompletableFuture<T> result = new CompletableFuture<>();
         boolean isRunning = loop.run(() -> operation.get().whenComplete((value, thrown) -> {
             if (thrown != null) {
@@ -124,7 +125,7 @@ final class RetainedCalls {
         List<R> responses = new ArrayList<>(1);
         StandingCall call =
                 new StandingCall(this, method, request, (response, isFirst) -> responses.add(response.parsed(parser)));
-        return call.start().thenApply(answered -> {
+        return call.start().toCompletableFuture().thenApply(answered -> {
             call.finish();
             return responses.get(0);
         });

@@ -121,7 +121,7 @@ public final class RetainedMap extends AbstractMap<String, ReceivedMessage> impl
 
     /** Completes when the map or its client is closed. Fails if the daemon ends the watch for good, as when the right to read is revoked. */
     public CompletionStage<Void> ended() {
-        return loop.stages().relay(call.ended().copy());
+        return loop.stages().relay(call.ended().toCompletableFuture().copy());
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** A call with one request, which is made again whenever it breaks, until it is cancelled. Lives on the event loop of its client. */
@@ -49,7 +50,7 @@ final class StandingCall {
     }
 
     /** Completes with the first response. The call ends if it is refused before that, or is not answered in time. */
-    CompletableFuture<Void> start() {
+    CompletionStage<Void> start() {
         if (owner.add(this)) {
             owner.loop()
                     .runUnlessDone(
@@ -71,7 +72,7 @@ final class StandingCall {
     }
 
     /** Completes when the call is cancelled, and fails when it is refused for good. */
-    CompletableFuture<Void> ended() {
+    CompletionStage<Void> ended() {
         return ended;
     }
 

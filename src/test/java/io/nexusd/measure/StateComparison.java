@@ -46,6 +46,7 @@ public final class StateComparison {
 
     private StateComparison() {}
 
+    @SuppressWarnings("try") // An interrupt ends the program.
     public static void main(String[] arguments) throws Exception {
         int values = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
         int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 9;

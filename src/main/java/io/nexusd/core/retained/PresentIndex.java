@@ -66,7 +66,7 @@ final class PresentIndex {
      */
     Optional<String> refusal(Envelope value, Envelope replaced, int maxMessages, long maxBytes) {
         boolean replaces = replaced != null && PresentValues.isValue(replaced);
-        long growth = value.memoryBytes() - (replaces ? replaced.memoryBytes() : 0);
+        long growth = (long) value.memoryBytes() - (replaces ? replaced.memoryBytes() : 0);
         if (!replaces && size >= maxMessages / 2) {
             return Optional.of("the mesh has " + size + " present values, and may have half of retained.max-messages ("
                     + maxMessages + "); withdraw values, or raise that key on all nodes");
