@@ -84,7 +84,7 @@ export function startSurveys(): void {
 
 function recording(isWholeMesh: boolean): (answer: MeshTraffic) => Traffic {
   const sum = new TrafficSum(isWholeMesh);
-  const all = new Recorder((_: Totals) => ALL, {
+  const all = new Recorder<Totals, keyof Totals>(() => ALL, {
     published: counter((one) => one.published),
     delivered: counter((one) => one.delivered),
     forwarded: counter((one) => one.forwarded),
