@@ -72,7 +72,12 @@ final class Planting implements Callable<Integer> {
             Explore.run(seed, RandomRun.Step.usual(), false, new TreeMap<>());
             return Optional.empty();
         } catch (Throwable e) {
-            return String.valueOf(e.getMessage()).lines().findFirst();
+            // Any change of the code makes some seeds show this known failure, so it is no evidence of the planted fault.
+            return String.valueOf(e.getMessage())
+                    .lines()
+                    .takeWhile(line -> !line.startsWith("seed "))
+                    .filter(line -> !line.contains("finished jobs that ran again"))
+                    .findFirst();
         }
     }
 }
