@@ -195,7 +195,7 @@ class HttpIT {
     void shouldAnswerEachDescribedOperationAsDescribed() throws Exception {
         JsonObject description =
                 new JsonObject(send(request(daemon, "/v1/openapi.json")).body());
-        Set<String> streams = Set.of("subscribe", "openWebSocket");
+        Set<String> streams = Set.of("subscribe", "openWebSocket", "watchRetained", "announce");
         for (Map.Entry<String, Object> path : description.getJsonObject("paths")) {
             for (Map.Entry<String, Object> method : (JsonObject) path.getValue()) {
                 JsonObject operation = (JsonObject) method.getValue();
@@ -227,7 +227,12 @@ class HttpIT {
     private String withParameters(String path) throws Exception {
         String take = "/v1/jobs/take?group=described&filter=described-job";
         if (!path.contains("{lease}")) {
-            return path.equals("/v1/jobs/take") ? take : path.replace("{topic}", "described%2F1");
+            return switch (path) {
+                case "/v1/jobs/take" -> take;
+                case "/v1/retained" -> path + "?filter=described/%23";
+                case "/v1/presence/{topic}" -> "/v1/presence/described%2F2?holder_id=1";
+                default -> path.replace("{topic}", "described%2F1");
+            };
         }
         send(request(daemon, take).POST(BodyPublishers.noBody()));
         send(request(daemon, "/v1/publish/described-job").POST(BodyPublishers.ofString("x")));
