@@ -3,9 +3,7 @@ package io.nexusd.sim;
 /** The exceptions to the promises that the checker accepts, each with the words by which the manual states it. None concerns a lost or repeated job. */
 enum Excuse {
     NEW_MQTT_SESSION_REORDERS("operating/failures.md", "The order of messages holds only within one session."),
-    MERGED_SESSION_REORDERS(
-            "operating/storage.md",
-            "Stored messages arrive in order, but after newer ones that the client already has"),
+    MERGED_SESSION_REORDERS("operating/storage.md", "They arrive after newer messages that the client already has"),
     RECOVERY_BEFORE_SUBACK_REORDERS(
             "operating/failures.md",
             "A message that was published before the SUBACK may be recovered after newer messages."),
