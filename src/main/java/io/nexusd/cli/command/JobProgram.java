@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,7 +63,7 @@ final class JobProgram implements AutoCloseable {
     private final CountDownLatch stopping = new CountDownLatch(1);
 
     /** Each completes when its program has ended, or is to be killed. */
-    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
+    private final Map<Process, CompletableFuture<?>> waits = new ConcurrentHashMap<>();
 
     private volatile boolean isKilled;
 
@@ -137,7 +138,7 @@ final class JobProgram implements AutoCloseable {
     /** Waits until the program has ended or is to be killed; returns false if the time has passed before. */
     private boolean awaitEnd(Process process, long withinMs) throws InterruptedException {
         CompletableFuture<?> wait = process.onExit();
-        waits.add(wait);
+        waits.put(process, wait);
         try {
             if (!isKilled) {
                 wait.get(withinMs, TimeUnit.MILLISECONDS);
@@ -148,7 +149,7 @@ final class JobProgram implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         } finally {
-            waits.remove(wait);
+            waits.remove(process);
         }
     }
 
@@ -186,7 +187,7 @@ final class JobProgram implements AutoCloseable {
     /** Makes each run kill its program and the children, whose jobs are about to go to other workers. */
     void kill() {
         isKilled = true;
-        waits.forEach(wait -> wait.complete(null));
+        waits.values().forEach(wait -> wait.complete(null));
     }
 
     @Override

@@ -78,7 +78,8 @@ final class Work extends Subcommand {
         check();
         hintAt(List.of(filter));
         CommandContext context = context();
-        try (JobProgram program = new JobProgram(command, timeoutMs, System.err)) {
+        JobProgram program = new JobProgram(command, timeoutMs, System.err);
+        try (program) {
             try {
                 new Run(context, program).work();
             } finally {
