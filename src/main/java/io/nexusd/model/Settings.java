@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The effective configuration as a tree of values, one record per section. Key `a.b-c` is `a().bC()`. */
 public record Settings(
@@ -99,13 +98,6 @@ public record Settings(
         public MeshTls {
             peers = List.copyOf(peers);
             sidecars = List.copyOf(sidecars);
-        }
-
-        /** The patterns of all names that may join the mesh; empty for any. */
-        public List<String> admitted() {
-            return peers.isEmpty()
-                    ? peers
-                    : Stream.concat(peers.stream(), sidecars.stream()).toList();
         }
     }
 

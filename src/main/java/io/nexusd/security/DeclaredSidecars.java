@@ -1,6 +1,5 @@
 package io.nexusd.security;
 
-import io.nexusd.model.Settings;
 import io.nexusd.model.SidecarNames;
 import java.util.List;
 
@@ -17,14 +16,14 @@ public record DeclaredSidecars(List<String> patterns, List<String> nodes) {
         nodes = List.copyOf(nodes);
     }
 
-    public static DeclaredSidecars of(Settings.MeshTls tls) {
-        return tls.sidecars().isEmpty()
+    /** Takes the values of {@code mesh.tls.sidecars} and {@code mesh.tls.peers}. */
+    public static DeclaredSidecars of(List<String> sidecars, List<String> peers) {
+        return sidecars.isEmpty()
                 ? NONE
                 : new DeclaredSidecars(
-                        tls.sidecars(),
-                        tls.peers().stream()
-                                .filter(name ->
-                                        !name.contains("*") && !tls.sidecars().contains(name))
+                        sidecars,
+                        peers.stream()
+                                .filter(name -> !name.contains("*") && !sidecars.contains(name))
                                 .toList());
     }
 

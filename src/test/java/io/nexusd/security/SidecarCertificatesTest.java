@@ -6,7 +6,6 @@ import io.nexusd.certs.CertificateAuthority;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.Role;
 import io.nexusd.model.SidecarNames;
 import java.security.cert.X509Certificate;
@@ -50,10 +49,8 @@ class SidecarCertificatesTest {
     @Test
     void shouldRestrictDeclaredNamesExceptThoseThatAreSpelledOutAsNodes() {
         String server = "spiffe://example/ns/nexusd/sa/nexusd";
-        DeclaredSidecars declared = DeclaredSidecars.of(new Settings.MeshTls(
-                Settings.TlsMode.REQUIRED,
-                List.of(server, "spiffe://example/ns/shop/sa/*"),
-                List.of("spiffe://example/ns/*/sa/*")));
+        DeclaredSidecars declared = DeclaredSidecars.of(
+                List.of("spiffe://example/ns/*/sa/*"), List.of(server, "spiffe://example/ns/shop/sa/*"));
 
         assertThat(List.of(SHOP, server, "spiffe://example/ns/shop/sa/orders", "spiffe://other/ns/shop/sa/orders"))
                 .filteredOn(declared::includes)

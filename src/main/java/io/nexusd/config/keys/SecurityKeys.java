@@ -34,7 +34,7 @@ public final class SecurityKeys {
     public static final Key<List<String>> MESH_TLS_PEERS = Key.of(
                     "mesh.tls.peers",
                     ValueTypes.certificateNames(),
-                    "config",
+                    "config, mesh.link",
                     "Names that the certificates of nodes must have; * stands for one path segment or one DNS label.")
             .defaultIs("any certificate of tls.ca")
             .explained("Examples: *.mesh.example, spiffe://example/node/*.");
@@ -42,7 +42,7 @@ public final class SecurityKeys {
     public static final Key<List<String>> MESH_TLS_SIDECARS = Key.of(
                     "mesh.tls.sidecars",
                     ValueTypes.certificateNames(),
-                    "config",
+                    "config, mesh.link",
                     "Further names that may join the mesh, as sidecars with only the rights that the access rules give to their name.")
             .defaultIs("none")
             .explained(

@@ -147,7 +147,7 @@ public record Revocations(
         Set<String> allDenied = new HashSet<>(before.denied());
         allDenied.addAll(denied);
         Set<List<String>> peerLimits = new HashSet<>(before.peerLimits());
-        List<String> peers = wanted.mesh().tls().admitted();
+        List<String> peers = TlsLoader.admitted(wanted.mesh().tls());
         if (!peers.isEmpty() && !peers.equals(before.peers())) {
             peerLimits.add(peers);
         }

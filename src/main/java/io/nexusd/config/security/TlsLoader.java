@@ -21,6 +21,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Loads the certificates and keys of TLS for a {@link SecurityLoader}, and checks that they serve their purpose. */
 final class TlsLoader {
@@ -71,11 +72,19 @@ final class TlsLoader {
                 nodes,
                 clients,
                 denied(),
-                settings.mesh().tls().admitted(),
+                admitted(settings.mesh().tls()),
                 Set.of(),
-                DeclaredSidecars.of(settings.mesh().tls()),
+                DeclaredSidecars.of(
+                        settings.mesh().tls().sidecars(), settings.mesh().tls().peers()),
                 settings.tls().minVersion(),
                 settings.tls().engine());
+    }
+
+    /** The patterns of all names that may join the mesh; empty for any. */
+    static List<String> admitted(Settings.MeshTls tls) {
+        return tls.peers().isEmpty()
+                ? List.of()
+                : Stream.concat(tls.peers().stream(), tls.sidecars().stream()).toList();
     }
 
     /** Whether the files show that a certificate of one group of authorities can be valid under the other one. */
@@ -93,7 +102,7 @@ final class TlsLoader {
                     SecurityKeys.TLS_CERT,
                     "is not signed by an authority of tls.ca, so nodes with the same tls.ca refuse it; append its intermediate authorities, or correct tls.ca");
         }
-        List<String> peers = settings.mesh().tls().admitted();
+        List<String> peers = admitted(settings.mesh().tls());
         if (!peers.isEmpty() && !CertificateNames.matches(own.certificate(), peers)) {
             files.warning(
                     SecurityKeys.TLS_CERT,

@@ -249,7 +249,8 @@ public final class MeshApiVerticle extends VerticleBase {
     }
 
     private DeclaredSidecars sidecars() {
-        return DeclaredSidecars.of(settings.mesh().tls());
+        return DeclaredSidecars.of(
+                settings.mesh().tls().sidecars(), settings.mesh().tls().peers());
     }
 
     private long maxEventBytes() {
