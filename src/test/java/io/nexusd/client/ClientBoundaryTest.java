@@ -21,7 +21,7 @@ class ClientBoundaryTest {
     /** The classes that the client shares with the daemon, by package. None knows of settings, routing, access rules or other nodes. */
     private static final Map<String, String> WIRE_LAYER = Map.of(
             "codec",
-                    "ElementCount GrpcStatusException HeaderDecoder MessageSlice ProtoFieldReader ProtoFieldWriter Utf8StringCache",
+                    "ElementCount GrpcStatusException HeaderDecoder MessageSlice ProtoFieldReader ProtoFieldWriter RefusalCode Utf8StringCache",
             "model",
                     "AppliedOptions Backoff BoundedMap CacheSlots DaemonAddress Endpoint IpAddress JobHeaders JobTimes MonotonicClock TlsEngine TlsVersion",
             "security", "CertificateChains CredentialFiles Identity KeyKinds Pem Secrets",

@@ -66,7 +66,7 @@ public final class SecurityKeys {
     public static final Key<String> APP_SOCKET = Key.of(
                     "app.socket",
                     file("a path"),
-                    "frontend.grpc",
+                    "config, frontend.grpc",
                     "Unix socket for applications on this host, besides the port. They are identified by their user.")
             .defaultIs(NONE)
             .explained("The caller is unix: followed by the name of the user.");

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 public final class PlaintextRefusal extends ChannelInboundHandlerAdapter {
     public static final String REASON = "this port requires TLS";
 
-    public static final int INADEQUATE_SECURITY = 0xc;
+    private static final int INADEQUATE_SECURITY = 0xc;
     /** Greater than the id of any call, so that the client takes all of them for processed. */
     private static final int LAST_STREAM = Integer.MAX_VALUE;
     /** The time for a client to read the reason and to close the connection. */

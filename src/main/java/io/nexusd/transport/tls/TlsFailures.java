@@ -1,8 +1,8 @@
 package io.nexusd.transport.tls;
 
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.nexusd.security.Identity;
-import io.nexusd.transport.http2.PlaintextRefusal;
 import io.vertx.core.http.HttpClosedException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -44,7 +44,7 @@ public final class TlsFailures {
     /** Whether a call without TLS has failed because its server requires TLS. The HTTP client reports that only as text. */
     public static boolean isPlaintextRefused(Throwable failure) {
         return String.valueOf(failure.getMessage())
-                .contains("GOAWAY error code = " + PlaintextRefusal.INADEQUATE_SECURITY + ")");
+                .contains("GOAWAY error code = " + Http2Error.INADEQUATE_SECURITY.code() + ")");
     }
 
     /** Whether one side has refused the certificate of the other, or its lack of TLS. A call reports the alert of TLS 1.3 only as text. */
