@@ -2,9 +2,12 @@ package io.nexusd.model;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Recognizes a valid filter that was probably written with the wildcards of another system, and so matches only itself. */
 public final class FilterHint {
+    private static final Pattern MISPLACED_WILDCARD = Pattern.compile("[^/][+#]|\\+[^/]|#.");
+
     private FilterHint() {}
 
     /** Returns advice for a topic filter with the wildcards of NATS, Redis or a shell. */
@@ -17,7 +20,7 @@ public final class FilterHint {
                 .replace('*', '+');
         return Optional.of("'*' and '>' are not wildcards in '" + filter
                 + "': levels are separated by '/', '+' matches one, and a final '#' the rest"
-                + (Topic.problemWithFilter(meant).isEmpty() ? "; did you mean '" + meant + "'?" : ""));
+                + (MISPLACED_WILDCARD.matcher(meant).find() ? "" : "; did you mean '" + meant + "'?"));
     }
 
     /** Returns the advice for the first of some filters that needs any. */
