@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  */
 public final class StateComparison {
     private static final byte[] VALUE = new byte[64];
-    private static final int CALLS = 2000;
+    private static final int VALUES_PER_CALL = 50;
     private static final int WINDOW = 1000;
     private static final int WARM_UP_ROUNDS = 5;
     private static final long LIMIT_S = 120;
@@ -191,7 +191,7 @@ public final class StateComparison {
             }
             return loaded;
         };
-        int calls = isWarmUp ? 3 * CALLS : CALLS;
+        int calls = Math.max(1, values / VALUES_PER_CALL) * (isWarmUp ? 3 : 1);
         return new double[] {medianMs(store.get(), calls), medianMs(store.change(), calls), medianMs(load, 1)};
     }
 
