@@ -39,6 +39,10 @@ final class Site implements AutoCloseable {
             return process;
         }
 
+        String address() {
+            return Fleet.HOST + ":" + process.appPort();
+        }
+
         Path data() {
             return directory.resolve(name);
         }

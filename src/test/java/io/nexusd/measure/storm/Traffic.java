@@ -37,8 +37,8 @@ final class Traffic implements AutoCloseable {
     private volatile long handlerMs;
 
     Traffic(Site site) {
-        publisher = NexusdClient.connect(site.ofPublisher.process().address());
-        workers = NexusdClient.connect(site.ofWorkers.process().address());
+        publisher = NexusdClient.connect(site.ofPublisher.address());
+        workers = NexusdClient.connect(site.ofWorkers.address());
     }
 
     /** Publishes jobs as fast as they are confirmed, and waits for the answers. */
