@@ -25,7 +25,7 @@ final class CopyRule {
     }
 
     static long sizeOf(Publication job) {
-        return job.bytes + OVERHEAD_BYTES;
+        return (long) job.bytes + OVERHEAD_BYTES;
     }
 
     /** The jobs that have lacked a second copy at some {@link #sample}. */

@@ -436,8 +436,8 @@ final class RandomRun {
     }
 
     private void lie(SimNode node) {
-        DiskLie lie = DiskLie.values()[random.nextInt(DiskLie.values().length)];
-        lie.inject(sim, node, random).ifPresent(this::limit);
+        List<DiskLie> lies = List.of(DiskLie.values());
+        lies.get(random.nextInt(lies.size())).inject(sim, node, random).ifPresent(this::limit);
         if (!node.isUp()) {
             restartLater(node);
         }

@@ -8,8 +8,6 @@ import org.junit.jupiter.api.Test;
 class ClientTiersTest {
     @Test
     void shouldRunEachTestInExactlyOnePart() throws Exception {
-        assertThat(Tiers.partsOfTestsBeside(ClientTiersTest.class))
-                .contains("run")
-                .isSubsetOf("run", "load");
+        assertThat(Tiers.partsOfTestsBeside(ClientTiersTest.class)).containsOnly("run");
     }
 }
