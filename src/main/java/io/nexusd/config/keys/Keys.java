@@ -87,7 +87,7 @@ public final class Keys {
     public static final Key<Integer> MESH_PORT = Key.of(
                     "mesh.port",
                     integer(0, 65535),
-                    "mesh.dialer, mesh.gossip, mesh.link",
+                    "frontend.grpc, mesh.dialer, mesh.gossip, mesh.link",
                     "TCP port of the listener for other nodes; 0 chooses a free port.")
             .defaultsTo(5671)
             .flag("--mesh-port")
