@@ -18,7 +18,7 @@ class RetryPolicyTest {
                 "mail tries=3",
                 "mail attempts=3 attempts=4",
                 "mail/a attempts=3",
-                "mail backoff-ms=5s",
+                "mail backoff-ms=5x",
                 "mail backoff-ms=9 max-backoff-ms=8"
             })
     void shouldRefuse(String text) {
