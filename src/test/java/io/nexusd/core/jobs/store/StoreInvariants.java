@@ -36,8 +36,11 @@ public final class StoreInvariants {
         equal("ordered bytes", table.keyQueues.jobBytes(), bytes(all, Job::isInOrder));
         for (Job job : all) {
             require(table.queueOf(job).jobs(job.state).contains(job), job, "is not in the index of its state");
+            // A failed job that an operator moves is unconfirmed in its new group, until CONFIRM makes it failed again.
             require(
-                    job.state == State.LEAVING || job.status.isFailed() == (job.state == State.FAILED),
+                    job.state == State.LEAVING
+                            || job.state == State.UNCONFIRMED
+                            || job.status.isFailed() == (job.state == State.FAILED),
                     job,
                     "has another status");
             require(job.mayRun() || job.isLeaving == (job.state == State.LEAVING), job, "is both offered and leaving");
