@@ -163,9 +163,25 @@ class StoredNamesSimulationTest {
         assertThat(sim.up().node(0).client().subscribe(named()).hasGap()).isFalse();
     }
 
+    /** In some seeds, the origin log delivers all messages before the copies merge, and the merge then has no loss to report. */
     @Test
     void shouldReportTheLossesOfAMergeAfterTheFirstEvent() {
-        Simulation sim = mesh(8, 3).set("discovery.peer-timeout-ms", "20000").up();
+        int warnings = 0;
+        for (long seed = 1; seed <= 4; seed++) {
+            GrpcSubscription later = mergeWhileTheFirstEventWaits(seed);
+
+            assertThat(later.events().get(0).hasSubscriptionInfo()).isTrue();
+            if (later.events().stream().anyMatch(MessageEvent::hasBackpressureWarning)) {
+                warnings++;
+            } else {
+                assertThat(later.payloads()).containsExactly("0", "1", "2");
+            }
+        }
+        assertThat(warnings).isPositive();
+    }
+
+    private static GrpcSubscription mergeWhileTheFirstEventWaits(long seed) {
+        Simulation sim = mesh(seed, 3).set("discovery.peer-timeout-ms", "20000").up();
         Fault cut = sim.isolate(1);
         sim.node(1).kill().start();
         sim.run(ofSeconds(90));
@@ -181,8 +197,7 @@ class StoredNamesSimulationTest {
         sim.run(ofSeconds(1));
 
         cut.end();
-        later.awaitEvent(MessageEvent::hasBackpressureWarning);
-
-        assertThat(later.events().get(0).hasSubscriptionInfo()).isTrue();
+        sim.run(ofMinutes(2));
+        return later;
     }
 }
