@@ -26,6 +26,7 @@ class LyingDiskSimulationTest {
                 .set("data.dir", "data")
                 .set("jobs.backlog-bytes", BACKLOG_BYTES)
                 .declare("workers", "jobs/#");
+        sim.node(0).disk().keepHistory();
     }
 
     @Test

@@ -133,6 +133,9 @@ final class RandomRun {
                     .subList(0, servers)
                     .forEach(node -> node.set("data.dir", "data").disk().setLatency(ofMillis(random.nextInt(1, 30))));
         }
+        if (allowed.contains(Step.LYING_DISK)) {
+            sim.nodes().forEach(node -> node.disk().keepHistory());
+        }
         boolean spills = sim.hasDisks() && backlogPercent == 0 && random.nextInt(3) == 0;
         if (spills) {
             sim.set("jobs.backlog-bytes", SMALL_BACKLOG_BYTES);

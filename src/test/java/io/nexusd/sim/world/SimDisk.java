@@ -22,9 +22,6 @@ import java.util.stream.Collectors;
 public final class SimDisk implements Database {
     private static final long TOTAL_BYTES = 1L << 40;
 
-    /** The most commits that {@link #rewind} can undo. */
-    private static final int UNDOABLE_COMMITS = 4096;
-
     /** Gets each row that appears on the disk or disappears from it. */
     public interface Observer {
         /** Null stands for no row. */
@@ -47,6 +44,7 @@ public final class SimDisk implements Database {
     /** The rows that cannot be read, until they are deleted or written again. */
     private final Set<Key> unreadable = new HashSet<>();
 
+    private boolean keepsHistory;
     private Observer observer = (before, after) -> {};
 
     private final NavigableMap<Key, Entry> rows = new TreeMap<>(
@@ -173,9 +171,8 @@ public final class SimDisk implements Database {
         }
         deleted.removeIf(written::contains);
         deleted.forEach(key -> commit.rows.add(replace(key, null)));
-        history.add(commit);
-        if (history.size() > UNDOABLE_COMMITS) {
-            history.remove();
+        if (keepsHistory) {
+            history.add(commit);
         }
         commits++;
         aliveAtMs = Hooks.currentTimeMillis();
@@ -241,6 +238,11 @@ public final class SimDisk implements Database {
                 .toList();
     }
 
+    /** Lets {@link #rewind} undo the commits from now on. That keeps every deleted row in memory. */
+    public void keepHistory() {
+        keepsHistory = true;
+    }
+
     public void observe(Observer changes) {
         observer = changes;
     }
@@ -258,6 +260,10 @@ public final class SimDisk implements Database {
      * commit that was undone, or the present time if there is none.
      */
     public long rewind(long toNs) {
+        if (!keepsHistory) {
+            throw new IllegalStateException(
+                    "this disk has kept no commits to undo; call keepHistory before its node starts");
+        }
         long firstNs = World.current.nowNs();
         while (!history.isEmpty() && history.getLast().atNs > toNs) {
             Commit undone = history.removeLast();
