@@ -8,12 +8,14 @@ import java.util.List;
 
 /** What a {@code JobNode} does besides sending notes: deliveries, receipts and entries in the ledger. No method may call back into it. */
 public interface JobEffects {
-    /** How jobs come to another owner. */
+    /** How jobs come to another node. */
     enum Move {
         /** This node had the replicas of an owner that has ended. */
         TAKEN_OVER,
         HANDED_OVER,
-        RECEIVED
+        RECEIVED,
+        /** A standby has got the jobs that lacked a second copy. */
+        REPAIRED
     }
 
     /** Gives a job to a worker of this node, which has started it already if it {@code isClaimed}. */
@@ -31,7 +33,7 @@ public interface JobEffects {
     /** Jobs have gone to another node. */
     void forwarded(NodeId to, int jobs);
 
-    /** Jobs have changed their owner, which is worth a line in the log. */
+    /** Jobs have changed their owner or their standby, which is worth a line in the log. */
     void moved(Move move, String otherNode, long jobs);
 
     /** A copy of a job is not needed. */

@@ -116,6 +116,9 @@ public final class Replication implements Replicator, Standby.Source {
     private long everSentSerial;
 
     /** Creates the replication of the store that is created with it. */
+    /** The jobs of the last snapshot that had been confirmed when it began. */
+    private long confirmedInSnapshot;
+
     public Replication(NotePeers peers, Supplier<JobStore> store, Supplier<Volumes> volumes, Takeovers takeovers) {
         coverage = new RowCoverage(peers.self(), store, takeovers);
         this.volumes = volumes;
@@ -356,6 +359,9 @@ public final class Replication implements Replicator, Standby.Source {
         }
         boolean isSnapshot = !standby.hasAcknowledged(0);
         standby.onVerdict(from, verdict);
+        if (isSnapshot && standby.hasAcknowledged(0)) {
+            store.get().onRepaired(confirmedInSnapshot);
+        }
         if (verdict.getAccepted()) {
             isStored = verdict.getStored();
             unstored = isStored ? unstored : Math.max(unstored, standby.acknowledged());
@@ -486,6 +492,9 @@ public final class Replication implements Replicator, Standby.Source {
             spilled.takeWaiting().forEach(this::enqueueRow);
             coverage.withdrawn().map(Replica.Replaced::new).forEach(this::enqueue);
             initial = queued;
+            confirmedInSnapshot = store.get().all().stream()
+                    .filter(job -> job.state() != Job.State.UNCONFIRMED)
+                    .count();
         }
     }
 

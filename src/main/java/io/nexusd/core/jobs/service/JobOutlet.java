@@ -181,13 +181,14 @@ public final class JobOutlet implements JobEffects {
         }
     }
 
-    /** Logs the jobs that have changed their owner since the last call. */
+    /** Logs the jobs that have changed their owner or their standby since the last call. */
     void logMoves() {
         moves.forEach((what, jobs) -> LOG.info(
                 switch (what.getKey()) {
                     case TAKEN_OVER -> "jobs taken over from={} jobs={}";
                     case HANDED_OVER -> "jobs handed over to={} jobs={}";
                     case RECEIVED -> "jobs received in a handover from={} jobs={}";
+                    case REPAIRED -> "second copy of jobs restored on={} jobs={}";
                 },
                 what.getValue(),
                 jobs));

@@ -637,6 +637,11 @@ public final class JobStore {
         durability.tick();
     }
 
+    /** The standby has acknowledged jobs that were confirmed before it was their standby. */
+    public void onRepaired(long jobs) {
+        replicator.node().ifPresent(standby -> effects.moved(JobEffects.Move.REPAIRED, peers.name(standby), jobs));
+    }
+
     public void setErrorLimit(long bytes) {
         table.errors.setLimit(bytes);
     }

@@ -40,6 +40,7 @@ final class Backfill implements RowVisitor {
 
     private long row;
     private long pageJobs;
+    private long sentJobs;
     private boolean isWaiting;
     private boolean isPageLost;
 
@@ -128,6 +129,7 @@ final class Backfill implements RowVisitor {
             isWaiting = true;
             isPageLost = false;
             pageJobs = 0;
+            sentJobs = 0;
             store.visit(unread.element(), isSorted() ? row : Math.max(row, copied.row()), this);
         }
     }
@@ -156,6 +158,7 @@ final class Backfill implements RowVisitor {
         RunId run = unread.element();
         pageJobs++;
         if (end != null && copied.precedes(run.table(), itsRow, job, end)) {
+            sentJobs++;
             store.replicator().onAdded(new Replica.Spilled(run, itsRow, job, SpillPosition.START));
         }
         return false;
@@ -167,6 +170,7 @@ final class Backfill implements RowVisitor {
             isWaiting = false;
             if (end != null && lastRow >= 0 && !isPageLost) {
                 row = lastRow;
+                store.onRepaired(sentJobs);
                 read.merge(unread.element(), pageJobs, Long::sum);
                 if (lastRow == 0 || (!isSorted() && lastRow >= end.row())) {
                     unread.remove();

@@ -1,8 +1,11 @@
 package io.nexusd.core.jobs.volumes;
 
+import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.ReplicaRows;
+import io.nexusd.core.jobs.store.Replicator;
 import io.nexusd.core.jobs.store.RowVisitor;
 import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.model.JobCopy;
@@ -16,6 +19,7 @@ final class ServedVolumes implements RowVisitor {
     private final JobParts parts;
     private final ReplicaRows rows;
     private boolean isAbsorbing;
+    private long pageJobs;
 
     ServedVolumes(JobParts parts, ReplicaRows rows) {
         this.parts = parts;
@@ -35,6 +39,10 @@ final class ServedVolumes implements RowVisitor {
                             failure.isEmpty() && found.isPresent() && volume.isCleared && volume.awaySinceNs == sinceNs;
                     if (volume.isServed) {
                         found.orElseThrow().forEach(rows::serve);
+                        long jobs = found.orElseThrow().stream()
+                                .mapToLong(Extent::rows)
+                                .sum();
+                        parts.effects().moved(JobEffects.Move.TAKEN_OVER, volume.row.getName(), jobs);
                     }
                 }));
     }
@@ -67,11 +75,16 @@ final class ServedVolumes implements RowVisitor {
     @Override
     public boolean take(JobCopy job, long row) {
         rows.absorb(job);
+        pageJobs++;
         return true;
     }
 
     @Override
     public void onPage(long lastRow) {
-        parts.store().replicator().whenCopied(kept -> isAbsorbing = false);
+        parts.store().replicator().whenCopied(kept -> {
+            parts.store().onRepaired(kept == Replicator.Kept.NOWHERE ? 0 : pageJobs);
+            pageJobs = 0;
+            isAbsorbing = false;
+        });
     }
 }
