@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs each curl command of the documentation as it is written, apart from the port. */
 @ExtendWith(ShowLogs.class)
 class HttpDocsIT {
+    /** By route, the first named event of its stream. */
+    private static final Map<String, String> FIRST_EVENTS =
+            Map.of("/v1/watch", "caught_up", "/v1/presence", "announced");
+
     @Test
     void shouldRunEveryCommandOfTheDocumentation(@TempDir Path dir) throws Exception {
         List<String> commands = new ArrayList<>();
@@ -40,7 +45,7 @@ class HttpDocsIT {
     }
 
     private static void run(String documented, String command) throws IOException, InterruptedException {
-        boolean isStream = command.contains("/v1/subscribe");
+        boolean isStream = command.contains(" -N ") || command.contains("/v1/subscribe");
         // The shell is replaced by curl, so that a stream can be ended.
         Process process = new ProcessBuilder(
                         "bash", "-c", "exec " + command.replaceFirst("curl ", "curl -sS --fail-with-body "))
@@ -49,6 +54,15 @@ class HttpDocsIT {
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             if (isStream) {
                 assertThat(output.readLine()).as(documented).isEqualTo("retry: 1000");
+                for (Map.Entry<String, String> first : FIRST_EVENTS.entrySet()) {
+                    if (command.contains(first.getKey())) {
+                        assertThat(output.lines()
+                                        .filter(line -> line.startsWith("event: "))
+                                        .findFirst())
+                                .as(documented)
+                                .contains("event: " + first.getValue());
+                    }
+                }
                 process.destroy();
                 return;
             }
