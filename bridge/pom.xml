@@ -152,6 +152,19 @@
           <version>${fabric8.version}</version>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>com.marcnuri.helm-java</groupId>
+          <artifactId>helm-java</artifactId>
+          <version>${helm-java.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <!-- A second backend of the log. -->
+            <exclusion>
+              <groupId>org.slf4j</groupId>
+              <artifactId>slf4j-simple</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
       </dependencies>
       <build>
         <plugins>
