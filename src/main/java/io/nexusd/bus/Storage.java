@@ -33,6 +33,10 @@ public final class Storage {
             to = STORAGE)
     public static final Query<Read, Page> READ = Query.patient("storage.read");
 
+    /** Reads the committed rows in some ranges, and leaves out those that are damaged. */
+    @Flow(from = CORE_ROUTING, to = STORAGE)
+    public static final Query<Select, Page> SELECT = Query.patient("storage.select");
+
     /** The directory or a share of it has become full, its disk hangs, or that is over. */
     @Flow(
             from = STORAGE,
@@ -63,7 +67,17 @@ public final class Storage {
         ENDINGS(20),
         /** The rows of {@link #SESSIONS} of nodes of a lower rank. Each key begins with the id of that node and a slash. */
         SESSION_REPLICAS(21),
-        /** The jobs that their process has in memory too, by group. */
+        /** The heads of the segments of jobs, by series and index. The key of a series is its name, a space and its group. */
+        SEGMENTS(22),
+        /** By series, the segments whose jobs have all ended. */
+        FINISHED_SEGMENTS(23),
+        /** The bodies and statuses of the jobs that this node has admitted, by series. A status is a row without a message. */
+        SEGMENT_JOBS(24),
+        /** The same for the jobs that other nodes have admitted. */
+        SEGMENT_REPLICAS(25),
+        /** The other servers with data directories, and this one. */
+        SERVERS(26),
+        /** The jobs that a process of format 1 had in memory too, by group. */
         JOBS(3),
         /** The jobs for which its memory was full, by group. */
         SPILLED_JOBS(4),
@@ -166,6 +180,18 @@ public final class Storage {
      */
     public record Read(Table table, String key, long afterNumber, boolean staysInKey, int maxBytes) {}
 
+    /**
+     * A request for the rows in some ranges of one table, in the order of the ranges.
+     *
+     * @param maxBytes the size of stored rows from which no further row is added
+     * @param hasMessages whether the reply has the messages. Without them, each row is still checked whole
+     */
+    public record Select(List<Range> ranges, int maxBytes, boolean hasMessages) {
+        public Select {
+            ranges = List.copyOf(ranges);
+        }
+    }
+
     /** Consecutive rows. */
     public record Page(List<Row> rows) {
         public Page {
@@ -193,9 +219,13 @@ public final class Storage {
     public record Share(Table table, String group) {
         /** The share to which a row belongs. */
         public static Share of(Table table, String key) {
-            return table == Table.JOBS || table.isSpill()
-                    ? new Share(Table.JOBS, key)
-                    : new Share(table == Table.SESSION_REPLICAS ? Table.SESSIONS : table, "");
+            return switch (table) {
+                case JOBS, SPILLED_JOBS, FAILED_JOBS, DELAYED_JOBS, ORDERED_JOBS -> new Share(Table.JOBS, key);
+                case SEGMENT_JOBS -> new Share(Table.JOBS, key.substring(key.indexOf(' ') + 1));
+                case SEGMENT_REPLICAS -> new Share(Table.JOB_REPLICAS, "");
+                case SESSION_REPLICAS -> new Share(Table.SESSIONS, "");
+                default -> new Share(table, "");
+            };
         }
     }
 

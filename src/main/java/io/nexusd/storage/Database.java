@@ -13,11 +13,17 @@ public interface Database {
             Storage.Table.SPILLED_JOBS,
             Storage.Table.FAILED_JOBS,
             Storage.Table.DELAYED_JOBS,
-            Storage.Table.ORDERED_JOBS);
+            Storage.Table.ORDERED_JOBS,
+            Storage.Table.SEGMENT_JOBS,
+            Storage.Table.SEGMENT_REPLICAS);
 
     /** A row in its stored form. Without a message, that array is empty. */
     @SuppressWarnings("ArrayRecordComponent") // It is passed on, and never compared.
-    record Entry(int table, String key, long number, byte[] state, byte[] message) {}
+    record Entry(int table, String key, long number, byte[] state, byte[] message) {
+        public Entry withoutMessage() {
+            return new Entry(table, key, number, state, new byte[0]);
+        }
+    }
 
     /**
      * The use of the disk.
@@ -52,6 +58,9 @@ public interface Database {
     void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException;
 
     List<Entry> read(Storage.Read wanted) throws StorageException;
+
+    /** Reads rows of jobs. A damaged row is left out, because another node can supply it. */
+    List<Entry> select(Storage.Select wanted) throws StorageException;
 
     List<Storage.Extent> count(Storage.Keys keys) throws StorageException;
 

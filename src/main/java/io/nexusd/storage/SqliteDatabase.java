@@ -208,6 +208,40 @@ final class SqliteDatabase implements Database {
     }
 
     @Override
+    public List<Entry> select(Storage.Select wanted) throws StorageException {
+        if (wanted.ranges().stream()
+                .anyMatch(range -> deletions.overlap(range.table().id(), range.key(), range.from(), range.to()))) {
+            delete(Long.MAX_VALUE);
+        }
+        List<Entry> page = new ArrayList<>();
+        long bytes = 0;
+        try {
+            PreparedStatement select = statements.get("SELECT " + Format.COLUMNS
+                    + " FROM entries WHERE tbl = ? AND key = ? AND number BETWEEN ? AND ? ORDER BY number");
+            for (Storage.Range range : wanted.ranges()) {
+                select.setInt(1, range.table().id());
+                select.setString(2, range.key());
+                select.setLong(3, range.from());
+                select.setLong(4, range.to());
+                try (ResultSet rows = select.executeQuery()) {
+                    while (bytes < wanted.maxBytes() && rows.next()) {
+                        try {
+                            Entry entry = Format.entry(rows);
+                            bytes += ROW_BYTES + entry.state().length + entry.message().length;
+                            page.add(wanted.hasMessages() ? entry : entry.withoutMessage());
+                        } catch (Format.ChecksumException e) {
+                            LOG.error("{} is damaged ({}); check its disk", directory.file(), e.getMessage());
+                        }
+                    }
+                }
+            }
+            return page;
+        } catch (SQLException e) {
+            throw directory.failure(e);
+        }
+    }
+
+    @Override
     public List<Storage.Extent> count(Storage.Keys keys) throws StorageException {
         if (deletions.arePending()) {
             delete(Long.MAX_VALUE);

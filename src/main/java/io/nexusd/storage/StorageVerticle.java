@@ -11,6 +11,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.WorkerExecutor;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -100,7 +101,8 @@ public final class StorageVerticle extends VerticleBase {
                 Storage.FOUND,
                 () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), jobBytes, announced)));
         bus.answer(Storage.COMMIT, this::commit);
-        bus.answer(Storage.READ, this::read);
+        bus.answer(Storage.READ, wanted -> read(wanted.table(), () -> database.read(wanted)));
+        bus.answer(Storage.SELECT, wanted -> read(wanted.ranges().get(0).table(), () -> database.select(wanted)));
         bus.answer(Storage.COUNT, keys -> watched(() -> new Storage.Extents(database.count(keys))));
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> settings = changed.after());
         timer = vertx.setTimer(TICK_MS, id -> tick());
@@ -133,8 +135,8 @@ public final class StorageVerticle extends VerticleBase {
                 });
     }
 
-    private Future<Storage.Page> read(Storage.Read wanted) {
-        return watched(() -> new Storage.Page(RowCodec.decode(wanted.table(), database.read(wanted))))
+    private Future<Storage.Page> read(Storage.Table table, Callable<List<Database.Entry>> rows) {
+        return watched(() -> new Storage.Page(RowCodec.decode(table, rows.call())))
                 .andThen(result -> {
                     readFailure = Optional.ofNullable(result.cause()).map(e -> failure("read", e));
                     report();

@@ -171,6 +171,11 @@ public final class Disk {
                 .map(Storage.Page::rows);
     }
 
+    /** Reads the committed rows in at least one range, without those that are damaged. */
+    public Future<List<Row>> select(Storage.Select wanted) {
+        return bus.request(Storage.SELECT, wanted).map(Storage.Page::rows);
+    }
+
     /** Counts the committed rows of each key with a prefix. */
     public Future<List<Storage.Extent>> count(Table table, String prefix) {
         return bus.request(Storage.COUNT, new Storage.Keys(table, prefix)).map(Storage.Extents::all);

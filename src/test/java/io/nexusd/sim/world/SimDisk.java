@@ -209,6 +209,27 @@ public final class SimDisk implements Database {
     }
 
     @Override
+    public List<Entry> select(Storage.Select wanted) {
+        List<Entry> page = new ArrayList<>();
+        long room = wanted.maxBytes();
+        for (Storage.Range range : wanted.ranges()) {
+            int table = range.table().id();
+            for (Entry entry : rows.subMap(
+                            new Key(table, range.key(), range.from()), true, new Key(table, range.key(), range.to()), true)
+                    .values()) {
+                if (room <= 0) {
+                    return page;
+                }
+                if (!unreadable.contains(Key.of(entry))) {
+                    page.add(wanted.hasMessages() ? entry : entry.withoutMessage());
+                    room -= size(entry);
+                }
+            }
+        }
+        return page;
+    }
+
+    @Override
     public void maintain(String cluster) {
         aliveAtMs = Hooks.currentTimeMillis();
     }
