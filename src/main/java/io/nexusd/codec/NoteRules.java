@@ -80,7 +80,8 @@ public final class NoteRules {
             case REPORT -> outcomes(note.getReport().getOutcomesList());
             case HOLDING -> outcomes(note.getHolding().getOutcomesList());
             case SUCCEEDED -> outcomes(note.getSucceeded().getInheritedList());
-            case COPY -> copy(note.getCopy());
+            case SEGMENTS -> SegmentRules.check(note.getSegments());
+ case COPY -> copy(note.getCopy());
             case VOLUMES -> volumes(note.getVolumes());
             case KEYS -> keys(note.getKeys().getNote(), note.getKeys().getJobs());
             case LEASES -> leases(note.getLeases().getNote());

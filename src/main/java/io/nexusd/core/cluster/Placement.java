@@ -28,6 +28,9 @@ public final class Placement {
     /** The names of the members of at least that rank which were removed without a drain, and have not returned. */
     private final Set<String> lostEquals = BoundedMap.newSet(MAX_LOST);
 
+    /** The servers of release 0.5 that have the rank of this node. */
+    private final Set<NodeId> olderEquals = new LinkedHashSet<>();
+
     private boolean hasMetSuperior;
 
     Placement(NotePeers peers) {
@@ -40,10 +43,14 @@ public final class Placement {
             superiors.add(member);
             hasMetSuperior = true;
         }
+        if (statesRank(member) && ownRank() == peers.rank(member) && !isSidecar(member) && !peers.has(member, Capability.SEGMENTS)) {
+            olderEquals.add(member);
+        }
     }
 
     void onDown(NodeId member) {
         superiors.remove(member);
+ olderEquals.remove(member);
         if (peers.isMember(member) && isStayingEqual(member)) {
             lostEquals.add(peers.name(member));
         }
@@ -97,8 +104,8 @@ public final class Placement {
     /** The members of the highest rank above that of this node that can take state now, the nearest first. A key spreads the load. */
     public List<NodeId> owners(String key) {
         int seed = 31 * peers.self().value().hashCode() + key.hashCode();
-        return ofFirstRank(superiors.stream()
-                .filter(peers::canStandBy)
+        return ofFirstRank((isOnlyNewServer() ? olderEquals : superiors).stream()
+ .filter(peers::canStandBy)
                 .sorted(byRank().thenComparing(member -> !peers.isInOwnZone(member))
                         .thenComparingLong(member ->
                                 new SplittableRandom(31L * seed + member.value().hashCode()).nextLong()))
@@ -133,6 +140,19 @@ public final class Placement {
     /** Whether new jobs go to other nodes. A sidecar keeps them only beside servers that are too old to take any. */
     public boolean submitsJobs() {
         return isOutranked() || (isSidecar(peers.self()) && (hasMetSuperior || lacksServer()));
+    }
+
+    /** Whether this server could get no replica, because the others are of release 0.5. Those can still give a job two copies. */
+    public boolean isOnlyNewServer() {
+        return !olderEquals.isEmpty()
+                && !isOutranked()
+                && olderEquals.stream().anyMatch(peers::canStandBy)
+                && !peers.hasStandby(member -> peers.has(member, Capability.SEGMENTS));
+    }
+
+    /** Whether new jobs without a key go to other nodes. */
+    public boolean submitsKeylessJobs() {
+        return submitsJobs() || isOnlyNewServer();
     }
 
     /** Whether this node is a sidecar that takes no new job itself. */

@@ -1,9 +1,13 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Storage.Extent;
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.compat.OlderReleases;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobPost;
@@ -25,36 +29,28 @@ import io.nexusd.core.jobs.intake.LateJobs;
 import io.nexusd.core.jobs.intake.Resends;
 import io.nexusd.core.jobs.intake.Submitted;
 import io.nexusd.core.jobs.intake.Submitter;
-import io.nexusd.core.jobs.keys.KeyedJobs;
+import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.operations.GroupCensus;
 import io.nexusd.core.jobs.operations.GroupWarnings;
 import io.nexusd.core.jobs.operations.JobChanges;
 import io.nexusd.core.jobs.operations.JobOperations;
-import io.nexusd.core.jobs.replication.Adoption;
-import io.nexusd.core.jobs.replication.JobHandover;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
-import io.nexusd.core.jobs.replication.Restoration;
-import io.nexusd.core.jobs.replication.Takeovers;
 import io.nexusd.core.jobs.store.ClockSteps;
 import io.nexusd.core.jobs.store.DiskRoom;
 import io.nexusd.core.jobs.store.GroupQueue;
-import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobRetention;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Paging;
 import io.nexusd.core.jobs.store.Room;
-import io.nexusd.core.jobs.store.RunId;
-import io.nexusd.core.jobs.volumes.JobVolumes;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
-import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.LeaseNote;
-import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
@@ -62,14 +58,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The part of a node in the work queues: it owns the jobs that are published here, pulls jobs for its workers, and stands by for other
+ * The part of a node in the work queues: it owns the jobs that are published here, pulls jobs for its workers, and keeps replicas for other
  * owners. Its own workers get jobs by the same notes as those of other nodes. After each input the caller invokes {@link #advance}. Does no
  * I/O. Not thread-safe.
  */
 public final class JobNode {
+    /** The tables that {@link #restore} takes, in that order. */
+    public static final List<Table> TABLES = Stream.concat(
+                    Stream.of(
+                            Table.PAUSES,
+                            Table.GROUPS,
+                            Table.DECLARERS,
+                            Table.SERVERS,
+                            Table.FINISHED_SEGMENTS,
+                            Table.SEGMENTS,
+                            Table.KEY_HOLDERS,
+                            Table.JOB_IDS),
+                    OlderReleases.TABLES.stream())
+            .toList();
+
     private final NotePeers peers;
+    private final JobDisk disk;
     private final GroupTable groups;
     private final JobStore store;
     private final Room room;
@@ -88,18 +100,14 @@ public final class JobNode {
     private final LeaseCalls leaseCalls;
     private final Pollers pollers;
     private final GroupMembers members;
-    private final Adoption adoption;
-    private final JobHandover handover;
-
     private final GroupCensus census;
-    private final Restoration restoration;
-    private final KeyedJobs keyed;
+    private final KeyHolders holders;
+ private final OlderReleases older;
     private final Resends resends;
     private final Paging paging;
     private final ClockSteps clockSteps;
     private final Replication replication;
 
-    private final JobVolumes volumes;
     private final Submitted submitted;
     private final Submitter submitter;
     private final LateJobs late;
@@ -107,21 +115,21 @@ public final class JobNode {
     private final Freezes freezes;
     private JobRules rules;
     private boolean mayWorkersDiffer;
-    private long roomBytes = Long.MAX_VALUE;
 
+ /** The workers that may have jobs from the last process. */
+ private int formerWorkers;
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
         this.peers = peers;
         post = new JobPost(peers);
         freezes = new Freezes(peers.clock());
         groups = new GroupTable(peers.clock(), disk);
 
-        Takeovers takeovers = new Takeovers(disk);
-        replication = new Replication(peers, this::store, this::volumes, takeovers);
-
-        store = new JobStore(peers, groups, effects, disk, replication);
-        JobParts parts = new JobParts(peers, groups, store, effects, disk, freezes);
+        this.disk = disk;
+        replication = new Replication(peers, disk, effects, freezes, () -> this.rules);
+        store = new JobStore(peers, groups, effects, replication);
+        JobParts parts = new JobParts(peers, groups, store, replication, effects, disk, freezes);
         room = new Room(parts, () -> this.rules);
-        diskRoom = new DiskRoom(peers.clock(), groups, store, effects, disk);
+        diskRoom = new DiskRoom(peers.clock(), groups, store, disk);
         admissions = new Admissions(groups, store, room, diskRoom, effects, disk, () -> this.rules);
         attempts = new Attempts(peers, groups, store);
         retention = new JobRetention(peers.clock(), groups, store, effects);
@@ -133,8 +141,9 @@ public final class JobNode {
                 disk,
                 key -> Optional.ofNullable(store.queue(key)).ifPresent(store.changed()::add));
 
-        JobChanges changes = new JobChanges(parts, () -> this.rules);
-        operations = new JobOperations(parts, pauses, changes, () -> volumes().away());
+        JobChanges changes = new JobChanges(parts, room, () -> this.rules);
+        older = new OlderReleases(parts, room, attempts, this::holders, () -> this.rules);
+ operations = new JobOperations(parts, pauses, changes, this::away, older::isMigrating);
         clockSteps = new ClockSteps(parts);
 
         intake = new Intake(parts, room, () -> this.rules);
@@ -160,28 +169,14 @@ public final class JobNode {
             }
         });
         grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
-        handover = new JobHandover(parts, replication, grants);
-        adoption = new Adoption(parts, room, grants, attempts, takeovers, handover, replication);
-        leaseOwner = new LeaseOwner(parts, attempts, grants, post, adoption::hasCopy);
-        leaseCalls = new LeaseCalls(peers, workers, leases, post);
+        leaseOwner = new LeaseOwner(parts, attempts, grants, post);
+leaseCalls = new LeaseCalls(peers, workers, leases, post);
         pollers = new Pollers(peers, members, leaseCalls, post);
-        volumes = new JobVolumes(parts, replication, adoption, takeovers, () -> this.rules);
-        paging = new Paging(parts, room, volumes::stays);
-        census = new GroupCensus(peers, groups, store, pauses, disk, changes, volumes, () -> this.rules.isDiskACopy());
-        restoration = new Restoration(parts, paging, takeovers);
-        submitted = new Submitted(parts, admissions, intake, adoption, post, () -> this.rules);
-        keyed = new KeyedJobs(
-                parts,
-                room,
-                replication,
-                handover,
-                adoption,
-                volumes,
-                () -> this.rules,
-                submitted::isBusy,
-                this::mayLoad,
-                post);
-        submitter = new Submitter(parts, keyed.holders(), post, () -> this.rules);
+        paging = new Paging(parts, room);
+        census = new GroupCensus(peers, groups, store, pauses, disk, changes, replication.whereabouts(), this::away, () -> this.rules.isDiskACopy());
+        submitted = new Submitted(parts, admissions, intake, older::hasMark, post, () -> this.rules);
+        holders = new KeyHolders(parts, () -> this.rules, submitted::isBusy, older);
+        submitter = new Submitter(parts, holders, post, () -> this.rules);
         late = new LateJobs(parts, intake, submitter);
         resends = new Resends(peers.clock(), store, () -> this.rules);
 
@@ -195,9 +190,10 @@ public final class JobNode {
         members.declare(changed.declared());
     }
 
-    /** Sets the memory that is left for the jobs of other nodes, whatever the rules allow. */
-    public void setRoom(long bytes) {
-        roomBytes = bytes;
+    /** Sets the memory that is left for the jobs of other nodes, and how much more the only copies of a draining node may take. */
+    public void setRoom(long bytes, long reserveBytes) {
+        replication.setRoom(bytes, reserveBytes);
+        older.setRoom(bytes, reserveBytes);
     }
 
     public Admissions admissions() {
@@ -236,12 +232,8 @@ public final class JobNode {
         return submitter;
     }
 
-    public JobVolumes volumes() {
-        return volumes;
-    }
-
-    public KeyedJobs keyed() {
-        return keyed;
+    KeyHolders holders() {
+        return holders;
     }
 
     public Resends resends() {
@@ -256,8 +248,13 @@ public final class JobNode {
         return census;
     }
 
-    public Restoration restoration() {
-        return restoration;
+    public Replication replication() {
+        return replication;
+    }
+
+    /** The names of the nodes that may have jobs which no running node counts. */
+    private List<String> away() {
+        return Stream.concat(replication.whereabouts().away().stream(), older.away()).distinct().toList();
     }
 
     public void onReported(Jobs.Reported reported) {
@@ -287,74 +284,30 @@ public final class JobNode {
                 workers.onGrant(from, note.getGrant());
                 jobs.forEach(job -> leases.accept(from, job));
             }
-            case REPORT -> {
-                List<JobOutcome> outcomes = JobCodec.decodeOutcomes(
-                        note.getReport().getOutcomesList(), peers.clock().nowNs());
-                outcomes.forEach(outcome -> attempts.onOutcome(from, outcome));
-                handover.onReport(from, outcomes);
-            }
-            case COPY -> {
-                volumes.onCopy(note.getCopy());
-                adoption.onCopy(from, note.getCopy(), jobs, rules.backlogBytes(), roomBytes);
-            }
-            case COPIED -> onCopied(from, note.getCopied());
-            case VOLUMES -> volumes.onNote(from, note.getVolumes());
+            case REPORT -> JobCodec.decodeOutcomes(note.getReport().getOutcomesList(), peers.clock().nowNs())
+                    .forEach(outcome -> attempts.onOutcome(from, outcome));
+            case SEGMENTS -> replication.onNote(from, note.getSegments().getNote(), jobs);
             case KEYS -> onKeys(from, note, jobs);
             case GROUPS -> members.onGroups(from, note);
             case CONFUSED -> members.greet(from, true);
             case INQUIRE -> onInquiry(from, note);
             case HOLDING -> grants.onHolding(from, note.getHolding());
-            case DISCARD -> adoption.onDiscard(from);
-            case TAKE_OVER -> adoption.onTakeOver(from, note.getTakeOver());
-            case HANDED -> adoption.onHanded(from, note.getHanded(), jobs, roomBytes);
-            case TOOK_OVER -> {
-                if (note.getTookOver().getAccepted()) {
-                    adoption.onTaken(
-                            from,
-                            note.getTookOver().getSerial(),
-                            note.getTookOver().getSingleCopy());
-                }
-                handover.onTookOver(from, note.getTookOver());
-            }
-            case RETURNED -> volumes.onReturned(from, note);
-            case SUCCEEDED -> {
-                volumes.onSucceeded(from, note.getSucceeded());
-                restoration.onSucceeded(from, note.getSucceeded());
-            }
-            case TAKEOVERS -> {
-                adoption.onTakeovers(note.getTakeovers());
-                if (note.getTakeovers().getHandedCount() > 0) {
-                    volumes.onHanded(note.getTakeovers());
-                } else if (note.getTakeovers().getReplicatedThrough() == 0) {
-                    volumes.onTakeover(from);
-                    restoration.onMet();
-                }
-            }
-            case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
+            case COPY, DISCARD, TAKE_OVER, HANDED, TAKEOVERS, RETURNED, SUCCEEDED, VOLUMES -> older.onNote(from, note, jobs);
+case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
             case CENSUS -> census.onCensus(from, note);
-            case COUNTED -> {
-                census.onCounted(from, note.getCounted());
-                adoption.onCounted(from, note.getCounted().getId());
-            }
+            case COUNTED -> census.onCounted(from, note.getCounted());
             default -> {}
-        }
-    }
-
-    private void onCopied(NodeId from, Wire.Verdict verdict) {
-        boolean hadStandby = replication.node().isPresent();
-        replication.onVerdict(from, verdict);
-        if (hadStandby && replication.node().isEmpty()) {
-            paging.onDeclined();
         }
     }
 
     private void onKeys(NodeId from, Note received, List<JobCopy> jobs) {
         KeyNote note = received.getKeys().getNote();
         switch (note.getKindCase()) {
-            case SUBMISSIONS -> submitted.take(from, note, jobs, keyed.holders());
+            case SUBMISSIONS -> submitted.take(from, note, jobs, holders);
             case SEARCH -> submitted.onSearch(from, note);
             case VERDICTS, FOUND, SETTLED -> submitter.onNote(from, note);
-            default -> keyed.onNote(from, received, jobs, roomBytes);
+            case INQUIRY, STATE, KIND_NOT_SET -> holders.onNote(from, received);
+ default -> older.onNote(from, received, jobs);
         }
     }
 
@@ -383,19 +336,33 @@ public final class JobNode {
         }
     }
 
-    /** To be called when the groups and volumes of the data directory are read. */
-    public void onRestored() {
-        grants.claims().onRestart(volumes.workers());
-        // One commit has both, since a volume that has missed a generation counts as a backup.
-        restoration.storeProcess();
-        volumes.begin(restoration.generation());
+    /** Takes a row of the data directory. */
+    public void restore(Row row) {
+        switch (row.table()) {
+            case PAUSES -> pauses.restore(row);
+            case GROUPS -> groups.restore(row);
+            case DECLARERS -> groups.restoreDeclarers(row);
+            case SERVERS -> replication.servers().restore(row);
+            case FINISHED_SEGMENTS, SEGMENTS -> replication.restore(row);
+            case KEY_HOLDERS -> holders.restore(row);
+            case JOB_IDS -> replication.ids().restore(row);
+            default -> older.restore(row);
+        }
     }
 
-    /** Restarts the timeouts for claims and for other volumes. The node was unreachable while it read its data directory. */
+    /** To be called after the last row, with the keys that have rows of jobs. The jobs themselves are read later. */
+    public void onRestored(List<Extent> extents) {
+        replication.onRestored(extents, older.wasUsed());
+        older.onRestored(replication.servers().directory(), extents);
+        formerWorkers = Math.max(replication.servers().workers(), older.workers());
+        grants.claims().onRestart(formerWorkers);
+    }
+
+    /** Restarts the timeouts for claims and for other servers. The node was unreachable while it read its data directory. */
     public void onStarted() {
-        grants.claims().onRestart(volumes.workers());
-        volumes.onStarted();
-        restoration.onStarted();
+        grants.claims().onRestart(formerWorkers);
+ replication.onStarted();
+ older.onStarted();
     }
 
     /** The wall clock was set forward by this time, which may be negative. */
@@ -406,27 +373,25 @@ public final class JobNode {
     /** A member was added to the table of peers. */
     public void onUp(NodeId peer) {
         members.onUp(peer);
-        adoption.onUp(peer);
-        room.ordered().review();
-        volumes.onReset(peer);
-        keyed.holders().onChanged(peer, true);
-        restoration.onMet();
+        replication.onUp(peer);
+ older.onReset(peer);
+        holders.onChanged(peer, true);
+        
     }
 
     /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
         pauses.greet(peer);
-        volumes.onReset(peer);
-        members.onReset(peer);
+        older.onReset(peer);
+ members.onReset(peer);
         workers.onReset(peer);
         pollers.onReset(peer);
         leaseCalls.onReset(peer);
         grants.onReset(peer);
-        replication.standby().onReset(peer);
-        handover.onReset(peer);
-        keyed.holders().onChanged(peer, true);
+        replication.onReset(peer);
+        holders.onChanged(peer, true);
         submitter.onReset(peer);
-        restoration.onMet();
+        
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
@@ -436,51 +401,38 @@ public final class JobNode {
         workers.onDown(peer);
         pollers.onReset(peer);
         leaseCalls.onReset(peer);
-        adoption.onDown(peer, reason);
-        paging.onDown(peer);
-        volumes.onDown(peer);
+        replication.onDown(peer);
+ older.onDown(peer);
         grants.onDown(peer);
-        keyed.holders().onChanged(peer, false);
+        holders.onChanged(peer, false);
         submitter.onReset(peer);
     }
 
-    /** A drain has reached its handover, whose first phase has this time limit. */
-    public void handOver(int withinMs) {
-        handover.setTimeLimit(withinMs);
-        proceed(DrainPhase.HANDOVER);
-    }
-
-    /** A drain has reached its handover, or a later phase. Jobs that do not run leave before, as soon as a member takes them. */
+    /** A drain has reached its handover, or a later phase. Segments leave before, as soon as a member takes them. */
     public void proceed(DrainPhase phase) {
-        handover.proceed(phase);
+        replication.proceed(phase);
         if (phase == DrainPhase.HANDOVER) {
             mayWorkersDiffer = true;
+            grants.stop();
         } else {
-            // This node will not be there when the owners that are out of reach count as dead.
-            adoption.adoptFromSilent();
+            older.onDrainEnding();
         }
     }
 
-    /** Whether this node has no job and no copy left, and its standby knows that. */
+    /** Whether other nodes have all jobs and ids of this node that they can take. */
     public boolean isHandedOver() {
-        return store.isEmpty()
-                && paging.isDrained()
-                && submitter.isEmpty()
-                && store.ids().table().names().isEmpty()
-                && !replication.standby().isBehind()
-                && volumes.isSettled()
-                && !needsAnotherStandby();
-    }
-
-    /** Whether the replicas that this node keeps for others have to move before it leaves. */
-    public boolean needsAnotherStandby() {
-        return adoption.keepsNeededCopies(volumes::hasOtherDisk);
+        return submitter.isEmpty()
+                && replication.whereabouts().isHandedOver()
+                && !holders.hasIdsToHandOver()
+                && !grants.awaitsAnswers()
+                && !(peers.isRetiring() && older.isMigrating());
     }
 
     /** Whether this node has nothing with a deadline, because a higher rank keeps its jobs. */
     public boolean isIdle() {
         return peers.placement().isOutranked()
-                && store.memory() + store.spilled() + adoption.copyBytes() + pollers.bytes() + pauses.bytes() == 0;
+                && replication.isEmpty()
+                && store.memory() + older.copyBytes() + pollers.bytes() + pauses.bytes() == 0;
     }
 
     /** The number of jobs that are on the disk alone. */
@@ -488,9 +440,9 @@ public final class JobNode {
         return store.spilled();
     }
 
-    /** The number of jobs that this node owns. */
+    /** The number of jobs that this node owns, or has yet to pass on for its retirement. */
     public long open() {
-        return store.all().size() + store.spilled();
+        return replication.whereabouts().remaining();
     }
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
@@ -499,46 +451,38 @@ public final class JobNode {
         boolean waits;
         do {
             waits = step();
-        } while (post.hasLocal() || store.keyQueues().hasChanged());
+        } while (replication.release() || post.hasLocal() || store.keyQueues().hasChanged() || store.segments().needsInquiry());
         return waits || !store.changed().isEmpty();
     }
 
     /** Notices a freeze before any job is granted or taken. To be called for a tick that is left out, too. */
     public void onActive() {
         if (freezes.onActive()) {
-            keyed.holders().onFrozen();
+            holders.onFrozen();
+            replication.onThawed();
         }
-        grants.withhold(freezes.isThawing());
-    }
-
-    /** Whether this node knows which jobs of a run other nodes have taken while it was away. */
-    private boolean isCurrent(RunId run) {
-        return restoration.isCleared() && volumes.mayLoad(run);
-    }
-
-    private boolean mayLoad(RunId run) {
-        return isCurrent(run) && !operations.pins(run);
+        grants.withhold(replication.isRecovering());
     }
 
     private boolean step() {
-        adoption.adoptFromEnded();
+        
         members.relay();
         if (mayWorkersDiffer) {
             mayWorkersDiffer = false;
-            volumes.noteWorkers(grants::unrecordedWorkers);
+            replication.servers().setWorkers(disk.isOn() ? grants.unrecordedWorkers() : 0);
         }
         leases.flush();
         // Jobs that have got their second copy are offered in the same turn.
         replication.release();
-        boolean isRestoring = restoration.advance(volumes::expectsServers);
-        boolean isOperating = operations.advance(this::isCurrent);
+        boolean isMigrating = older.advance();
+ boolean isOperating = operations.advance();
         boolean waits;
         do {
             while (post.hasLocal()) {
                 JobPost.Local own = post.nextLocal();
                 onNote(peers.self(), own.note(), own.jobs());
             }
-            waits = keyed.holders().advance();
+            waits = holders.advance();
             submitter.advance();
             waits |= !submitter.isEmpty();
             store.advanceKeys();
@@ -549,18 +493,12 @@ public final class JobNode {
         } while (post.hasLocal());
         leases.flush();
         waits |= grants.offerElsewhere();
-        waits |= handover.advance();
-        handover.spread(rules.backlogBytes(), adoption.isCrowded(), paging::mayBeGivenBack);
-        waits |= keyed.advanceSpill();
         waits |= store.advanceLeases(peers.isDraining(peers.self()));
-        waits |= volumes.advance(run -> !operations.pins(run));
-        waits |= replication.advance();
-        restoration.noteStandby();
         waits |= intake.advance();
         clockSteps.advance();
-        waits |= paging.advance(this::mayLoad, keyed::needsRows);
-        adoption.passOnTakeovers();
-        return census.advance() || waits || isRestoring || isOperating;
+        waits |= paging.advance();
+        waits |= replication.advance();
+        return census.advance() || waits || isMigrating || isOperating;
     }
 
     /** To be called about once a second. */
@@ -568,19 +506,20 @@ public final class JobNode {
         mayWorkersDiffer = true;
         members.tick();
         store.tick();
-        replication.tick();
-        volumes.tick();
+        replication.tick(group -> groups.get(group) != null);
+ paging.tick();
+ older.tick();
         pauses.tick();
-        retention.tick(rules);
+        retention.tick(rules, disk.isOn());
         room.tick();
         diskRoom.tick();
         grants.tick();
         pollers.tick();
-        keyed.tick();
+        holders.tick();
         resends.trim();
         submitter.fences().tick();
         submitted.expire();
-        adoption.tick(rules.backlogBytes());
+        
     }
 
     /** Removes up to this many jobs of groups that have no worker, but members on nodes of release 0.1. They stay in the ledger. */
@@ -593,7 +532,7 @@ public final class JobNode {
                     && !hasWorkers(queue)
                     && isPushed.test(queue.group)) {
                 taken.add(queue.oldest().copy());
-                store.transfer(queue.oldest());
+                store.end(queue.oldest());
             }
         }
         return taken;
@@ -634,31 +573,29 @@ public final class JobNode {
 
     /** The number of ids that this node remembers. */
     public long ids() {
-        return store.ids().table().bytes() / IdTable.ENTRY_BYTES
-                - store.ids().table().of(IdTable.MARKS).size();
-    }
+        return store.ids().heldCount();
+}
 
     /** The memory of the table of groups. */
     public long groupBytes() {
         return groups.bytes()
-                + adoption.twinBytes()
-                + handover.bytes()
-                + paging.bytes()
-                + replication.bytes()
+                + replication.overheadBytes()
                 + pauses.bytes()
                 + pollers.bytes()
                 + leaseCalls.bytes()
                 + leaseOwner.bytes()
-                + keyed.holders().bytes()
+                + holders.bytes()
                 + submitter.fences().bytes()
                 + submitted.bytes()
-                + store.doubts().bytes()
-                + volumes.bytes();
+                ;
     }
 
     /** The memory of the copies that this node keeps for others. */
     public long copyBytes() {
-        return adoption.copyBytes();
+        return Math.max(0, replication.bodyBytes() - store.bytes())
+                + store.ids().table().bytes()
+                - IdTable.ENTRY_BYTES * ids()
+                + older.copyBytes();
     }
 
     /** The number of nodes that have a job once it is confirmed. */
@@ -669,11 +606,13 @@ public final class JobNode {
                     .limit(2)
                     .count();
         }
-        return rules.isDiskACopy() ? 2 : replication.copies();
+        return rules.isDiskACopy() || peers.placement().isOnlyNewServer() ? 2 : replication.copies();
     }
 
-    /** The spilled jobs that may lack a second copy. */
+    /** The jobs on the disk alone that may lack a second copy. */
     public long unreplicated() {
-        return rules.isDiskACopy() ? 0 : volumes.singleCopies();
+        return rules.isDiskACopy() || store.spilled() == 0
+                ? 0
+                : Math.min(store.spilled(), replication.whereabouts().singleCopies().values().stream().mapToLong(Long::longValue).sum());
     }
 }

@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.context;
 
+import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
@@ -44,6 +45,12 @@ public interface JobDisk {
 
     /** Reads the next committed rows of a key. The reply is empty if the read fails. */
     void read(Table table, String key, long afterNumber, int maxBytes, Consumer<Optional<List<Row>>> reply);
+
+    /** Reads the committed rows in some ranges, without those that are damaged. The reply is empty if the read fails. */
+    void select(Storage.Select wanted, Consumer<Optional<List<Row>>> reply);
+
+    /** Whether its commits take so long that other disks should get new jobs. */
+    boolean isSlow();
 
     /** Whether it takes further replicas of the jobs of other nodes. */
     boolean takesReplicas();

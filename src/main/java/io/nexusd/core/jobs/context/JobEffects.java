@@ -14,8 +14,10 @@ public interface JobEffects {
         TAKEN_OVER,
         HANDED_OVER,
         RECEIVED,
-        /** A standby has got the jobs that lacked a second copy. */
-        REPAIRED
+        /** A replica has got the jobs that lacked a second copy. */
+        REPAIRED,
+        /** Rows of format 1 have become segments. */
+        MIGRATED
     }
 
     /** Gives a job to a worker of this node, which has started it already if it {@code isClaimed}. */
@@ -35,6 +37,9 @@ public interface JobEffects {
 
     /** Jobs have changed their owner or their standby, which is worth a line in the log. */
     void moved(Move move, String otherNode, long jobs);
+
+    /** The disk has lost rows of jobs. If they {@code haveReplicas}, another node is asked for them. */
+    void damaged(String group, int jobs, boolean haveReplicas);
 
     /** A copy of a job is not needed. */
     void superseded();

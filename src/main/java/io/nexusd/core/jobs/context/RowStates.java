@@ -4,6 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobStatus;
+import io.nexusd.model.Packed;
 import java.nio.ByteBuffer;
 
 /** The states of rows. A number is nothing for 0, otherwise eight bytes in big-endian order. */
@@ -30,5 +34,15 @@ public final class RowStates {
             throw new IllegalStateException(
                     "the row '" + row.key() + "' of " + row.table() + " is damaged; restore a backup", e);
         }
+    }
+
+    /** The job with the message of a row. Its texts are interned, because each row would keep a copy. */
+    public static JobCopy job(String group, Envelope message, JobStatus status) {
+        Packed packed = Packed.of(message);
+        return new JobCopy(
+                group.intern(),
+                new Packed(packed.source().intern(), packed.topic(), packed.records(), 0),
+                status,
+                message.sender().principal().intern());
     }
 }

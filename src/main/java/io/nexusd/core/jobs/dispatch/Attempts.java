@@ -31,7 +31,7 @@ public final class Attempts {
         this.groups = groups;
         this.store = store;
         claims = new ClaimWaits(peers, groups);
-        store.doubts().setAwaitsClaims(claims::awaits);
+        
     }
 
     /** How long a job stays with a worker whose node has ended: until that could have claimed it, and with a key for a whole lease. */
@@ -78,9 +78,7 @@ public final class Attempts {
     public boolean onOutcome(NodeId from, JobOutcome outcome) {
         Job job = store.get(outcome.job());
         if (job == null) {
-            if (outcome.result() == Result.RUNNING) {
-                store.doubts().onClaimOfAbsent(outcome.job());
-            } else if (!outcome.status().hasLease()) {
+            if (outcome.result() != Result.RUNNING && !outcome.status().hasLease()) {
                 boolean isLast = outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
                 store.keyQueues()
                         .endHold(
@@ -170,8 +168,6 @@ public final class Attempts {
 
     /** Keeps a job that has failed here, because its owner is of a release that deletes it. */
     void keepFailed(JobCopy job) {
-        if (store.get(job.id()) == null) {
-            store.adopt(job, false, null);
-        }
+        store.admit(job, JobStore.Entry.AT_ONCE, false);
     }
 }

@@ -9,7 +9,7 @@ import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupMembers;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.Pauses;
-import io.nexusd.core.jobs.store.Durability;
+import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
@@ -81,7 +81,7 @@ public final class Grants {
     /** Whether the last inquiry has yet to end. A node may fall silent during it. */
     private boolean isInquiring;
 
-    /** After a freeze, the standby may have run the jobs. None is granted until the members have had the time to say so. */
+    /** After a freeze, a replica may have run the jobs. None is granted until the members have had the time to say so. */
     private boolean isThawing;
 
     private long lastInquiry;
@@ -111,6 +111,7 @@ public final class Grants {
         this.effects = effects;
         this.post = post;
         claims = attempts.claims;
+ store.segments().setAwaitsAnswers(this::awaitsAnswers);
     }
 
     private Offers offers(GroupQueue queue) {
@@ -119,7 +120,7 @@ public final class Grants {
 
     /** Offers to the workers of this node, which are preferred unless their group spreads. */
     public void offerHere() {
-        if (store.doubts().takeNeedForInquiry()) {
+        if (store.segments().takeNeedForInquiry()) {
             inquireOfAll();
         }
         if (claims.expire()
@@ -146,11 +147,10 @@ public final class Grants {
         }
     }
 
-    /** Grants pause during a thaw, if it began with jobs that a standby may have. */
+    /** Sets whether grants pause after a freeze. */
     public void withhold(boolean thawLasts) {
         boolean wasThawing = isThawing;
-        isThawing = thawLasts
-                && (wasThawing || (!store.isEmpty() && store.replicator().node().isPresent()));
+        isThawing = thawLasts;
         if (wasThawing && !isThawing) {
             store.changed().addAll(store.queues());
         }
@@ -158,13 +158,6 @@ public final class Grants {
 
     /** The answers do not cover the jobs that were loaded after the question. */
     private void resolve() {
-        if (!inquiries.isEmpty()) {
-            // The jobs that ran when they were handed over may be with the workers of a silent node.
-            store.select(job -> job.state() == State.UNCERTAIN
-                            && !job.status().hasLease()
-                            && job.running().hasLease())
-                    .forEach(job -> attempts.takeBack(job, job.running()));
-        }
         store.resolve(job -> job.serial <= inquiredSerial && !claims.holds(job));
         if (store.lastSerial() > inquiredSerial
                 && store.queues().stream()
@@ -356,11 +349,6 @@ public final class Grants {
         if (!store.isEmpty()) {
             inquire(node);
         }
-    }
-
-    /** Whether no job waits for an answer or a claim. */
-    public boolean isCertain() {
-        return !isUncertain && claims.isEmpty();
     }
 
     public ClaimWaits claims() {

@@ -2,7 +2,8 @@ package io.nexusd.core.jobs.dispatch;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobPost;
-import io.nexusd.core.jobs.store.Durability;
+import io.nexusd.core.jobs.replication.Durability;
+import io.nexusd.core.jobs.replication.Whereabouts;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobParts;
@@ -23,7 +24,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 
 /** The owner's side of the reports of polling workers, and of the claims of workers that have moved. Does no I/O. Not thread-safe. */
 public final class LeaseOwner {
@@ -38,25 +38,25 @@ public final class LeaseOwner {
     private final Attempts attempts;
     private final Grants grants;
     private final JobPost post;
-    private final Predicate<JobId> hasCopy;
+    private final Whereabouts whereabouts;
 
     /** How the last leases of polls have ended, so that a repeated report succeeds again. */
     private final Map<Ticket, Verb> ended = new BoundedMap<>(REMEMBERED);
 
-    public LeaseOwner(JobParts parts, Attempts attempts, Grants grants, JobPost post, Predicate<JobId> hasCopy) {
+    public LeaseOwner(JobParts parts, Attempts attempts, Grants grants, JobPost post) {
         peers = parts.peers();
         store = parts.store();
         this.attempts = attempts;
         this.grants = grants;
         this.post = post;
-        this.hasCopy = hasCopy;
+        whereabouts = parts.replication().whereabouts();
     }
 
     static boolean isClaim(LeaseOrder order) {
         return order.getVerb() == Verb.CLAIM || order.getVerb() == Verb.CLAIM_REJECTED;
     }
 
-    /** Answers orders: claims at once, so that the grant keeps its place among inquiries, and reports when disk and standby have them. */
+    /** Answers orders: claims at once, so that the grant keeps its place among inquiries, and reports when disk and replica have them. */
     public void onOrders(NodeId from, LeaseNote request) {
         LeaseVerdicts.Builder verdicts = LeaseVerdicts.newBuilder();
         List<JobCopy> granted = new ArrayList<>();
@@ -115,10 +115,8 @@ public final class LeaseOwner {
         if (!isClaim(order) && order.getVerb() != Verb.EXTEND) {
             ids.forEach(id -> store.keyQueues().endHold(id, null, order.getAttempt()));
         }
-        boolean mayAppear = false;
-        for (JobId id : ids) {
-            mayAppear |= store.doubts().onClaimOfAbsent(id) || hasCopy.test(id);
-        }
+        boolean mayAppear = ids.stream()
+                .anyMatch(id -> whereabouts.isMoving(id.group()) || store.backlog().of(id.group()).doubtful() > 0);
         return mayAppear ? LeaseVerdict.LEASE_IN_DOUBT : LeaseVerdict.LEASE_UNKNOWN;
     }
 

@@ -4,10 +4,10 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.groups.Workers;
 import io.nexusd.core.jobs.groups.Workers.Worker;
 import io.nexusd.core.jobs.store.Job;
-import io.nexusd.core.jobs.store.OrderKey;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -84,7 +84,7 @@ public final class Leases {
     private void accept(NodeId owner, JobCopy job, boolean isClaimed, long claimant) {
         JobId id = job.id();
         if (!owner.equals(peers.self())) {
-            effects.entered(1);
+ effects.entered(1);
         }
         Lease known = byJob.get(id);
         if (known != null || completed.contains(id)) {

@@ -6,9 +6,9 @@ import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.groups.GroupIndex;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.store.DiskRoom;
 import io.nexusd.core.jobs.store.GroupQueue;
-import io.nexusd.core.jobs.store.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Room;
@@ -200,7 +200,7 @@ public final class Admissions {
         long idLimit = rules.get().keys().limitBytes();
         // The last eighth is for the groups that have few.
         long ofGroup = (long) store.ids().table().of(group.shared.group()).size() * IdTable.ENTRY_BYTES;
-        if (hasId && store.ids().table().bytes() + ofGroup / 7 >= idLimit) {
+        if (hasId && store.ids().heldCount() * IdTable.ENTRY_BYTES + ofGroup / 7 >= idLimit) {
             return Optional.of(
                     "the group '" + group.shared.group() + "' has " + ofGroup / IdTable.ENTRY_BYTES
                             + " deduplication ids, and no room for more; publish later, lower jobs.dedup-window-ms, or give the nodes more memory");
@@ -208,27 +208,17 @@ public final class Admissions {
         if (job.status().phase() == JobStatus.Phase.DELAYED && !maySchedule(bytes)) {
             return Optional.of(tooManyDelayed());
         }
-        if (!key.isEmpty() && room.ordered().isOn()) {
-            return !room.ordered().isCongested() && room.hasMemory(bytes) && diskRoom.reserve(group, bytes)
-                    ? Optional.empty()
-                    : refusal(group, bytes).refusal();
-        }
-        if (!key.isEmpty() && room.isKeyFull(group, key)) {
+        if (!key.isEmpty() && !room.spills() && room.isKeyFull(group, key)) {
             return Optional.of("the jobs with the order key '" + SafeText.excerpt(key)
                     + "' have their share of jobs.backlog-bytes; publish later, or see with JOBS LIST "
                     + group.shared.group() + " what holds them up");
         }
         return diskRoom.reserve(group, bytes)
                         && ((hasId || !key.isEmpty())
-                                ? room.reserveKeyed(group, bytes, !key.isEmpty())
+                                ? room.reserveKeyed(group, bytes)
                                 : hasRoom(group, bytes, isRequired))
                 ? Optional.empty()
                 : refusal(group, bytes).refusal();
-    }
-
-    /** Whether the disk is about to make room for ordered jobs. */
-    boolean isSpillingOrdered() {
-        return room.ordered().isOn() && room.ordered().isCongested();
     }
 
     /** Whether a full group lets a message pass to its other receivers. */
@@ -248,8 +238,8 @@ public final class Admissions {
 
     private boolean hasRoom(Group group, long bytes, boolean isRequired) {
         if (room.spills()) {
-            return true;
-        }
+ return room.hasRoomForIndex(bytes);
+ }
         BacklogPolicy policy = room.policy(group);
         if (!policy.dropsJobs()
                 || (isRequired && (policy == BacklogPolicy.DROP_NEWEST || !hasOlderJobs(group, bytes)))) {

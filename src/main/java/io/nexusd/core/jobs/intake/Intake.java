@@ -1,6 +1,5 @@
 package io.nexusd.core.jobs.intake;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
@@ -8,18 +7,17 @@ import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.core.jobs.replication.Durability;
+import io.nexusd.core.jobs.replication.Durability.Kept;
+import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.store.Admission;
-import io.nexusd.core.jobs.store.Durability;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.core.jobs.store.OrderKey;
-import io.nexusd.core.jobs.store.Replicator;
 import io.nexusd.core.jobs.store.Room;
 import io.nexusd.model.Copies;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
-import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.ArrayList;
@@ -42,8 +40,12 @@ public final class Intake {
     /** A group without a completed job in this time does not slow its publishers. */
     private static final long STALLED_NS = 1_000_000_000L;
 
-    /** How safe the jobs of a batch are, or why they were withdrawn. */
-    public record Confirmation(Copies copies, Optional<String> failure) {}
+    /**
+     * How safe the jobs of a batch are, or why their publish fails.
+     *
+     * @param areKept whether the jobs of a failed publish stay, because another node may already have confirmed them
+     */
+    public record Confirmation(Copies copies, Optional<String> failure, boolean areKept) {}
 
     private record Slowed(Set<Group> groups, long untilNs, Runnable proceed) {}
 
@@ -60,6 +62,7 @@ public final class Intake {
     private final Room room;
     private final JobEffects effects;
     private final JobDisk disk;
+ private final Replication replication;
     private final Supplier<JobRules> rules;
     /** Bounded by the windows of the publishing calls. */
     private final List<Slowed> slowed = new ArrayList<>();
@@ -70,6 +73,7 @@ public final class Intake {
         store = parts.store();
         effects = parts.effects();
         disk = parts.disk();
+ replication = parts.replication();
         this.room = room;
         this.rules = rules;
     }
@@ -81,11 +85,14 @@ public final class Intake {
                 needsStandby || disk.isOn() ? JobStore.Entry.UNCONFIRMED : JobStore.Entry.AT_ONCE, needsStandby);
     }
 
-    /** Begins a batch that its sender submits again if this node ends. The stricter {@code jobs.min-copies} of both applies. */
+    /** Begins a batch that its sender submits again if this node ends. */
     Batch beginSubmitted(int minCopies) {
-        return new Batch(
-                JobStore.Entry.UNWRITTEN,
-                rules.get().needsStandby() || (minCopies > 1 && !rules.get().isDiskACopy()));
+        return new Batch(JobStore.Entry.UNWRITTEN, needsReplica(minCopies));
+    }
+
+    /** The stricter {@code jobs.min-copies} of this node and a sender applies. */
+    boolean needsReplica(int minCopies) {
+        return rules.get().needsStandby() || (minCopies > 1 && !rules.get().isDiskACopy());
     }
 
     /** Adds a job whose publish was confirmed before its group was known. It cannot be refused, so only the memory limits it. */
@@ -104,14 +111,14 @@ public final class Intake {
 
     /** Whether a new job can be expected to get the required copies. */
     public boolean hasEnoughNodes() {
-        return !rules.get().needsStandby() || store.replicator().canCopy();
+        return !rules.get().needsStandby() || replication.canCopy();
     }
 
     /** Reports the outcome of a job that was just added to the node of its publisher. That of a spilled job is not followed. */
     public void follow(JobId id, NodeId origin, BiConsumer<NodeId, Boolean> report) {
         if (store.get(id) != null) {
             store.follow(store.get(id), new Receipt(origin, report));
-        } else if (store.spilled(id.group()) + store.spilled(Table.DELAYED_JOBS, id.group()) == 0) {
+        } else if (store.backlog().of(id.group()).queued() == 0) {
             report.accept(origin, false);
         }
     }
@@ -121,14 +128,8 @@ public final class Intake {
         private final JobStore.Entry entry;
         private final boolean needsStandby;
         private final List<Job> unconfirmed = new ArrayList<>();
-        /** Those of them that leave the memory once they are confirmed. */
-        private final List<Job> beyondMemory = new ArrayList<>();
-
         private final Set<Group> slowing = new HashSet<>();
         private boolean hasJobs;
-        private boolean hasSpilled;
-        private boolean hasOptions;
-
         private Batch(JobStore.Entry entry, boolean needsStandby) {
             this.entry = entry;
             this.needsStandby = needsStandby;
@@ -151,33 +152,16 @@ public final class Intake {
                 effects.dropped(Removal.POLICY, job);
                 return displacing;
             }
-            boolean spills =
-                    room.spills() && !room.fitsInMemory(group, job) && !(isKeyed && OrderKey.of(job.message()) != null);
-            boolean leavesMemory = admit(job, spills);
-            hasSpilled |= leavesMemory;
-            hasOptions |= isKeyed || job.status().phase() == JobStatus.Phase.DELAYED;
+            boolean leavesMemory = room.spills() && !room.fitsInMemory(group, job);
+            Job added = store.admit(job, entry, leavesMemory);
+            hasJobs = true;
+            if (entry != JobStore.Entry.AT_ONCE) {
+                unconfirmed.add(added);
+            }
             if (!leavesMemory && (isSoleReceiver || policy == BacklogPolicy.BLOCK) && isSlowing(group)) {
                 slowing.add(group);
             }
             return displacing == Admission.QUEUED && group.workers() == 0 ? Admission.UNATTENDED : displacing;
-        }
-
-        /** Returns whether the job is on the disk alone, or is about to be. */
-        private boolean admit(JobCopy job, boolean spills) {
-            hasJobs = true;
-            if (spills && entry != JobStore.Entry.UNWRITTEN) {
-                store.admitSpilled(job);
-                return true;
-            }
-            Job added = store.admit(job, entry);
-
-            if (entry != JobStore.Entry.AT_ONCE) {
-                unconfirmed.add(added);
-            }
-            if (spills) {
-                beyondMemory.add(added);
-            }
-            return spills || (added.isInOrder() && room.ordered().isSurplus(added));
         }
 
         /** Runs an action when the jobs are safe or withdrawn, and their publishers need not be slowed any longer. */
@@ -201,33 +185,26 @@ public final class Intake {
         }
 
         private Confirmation settle(Durability.Outcome outcome) {
-            boolean isStoredTwice = outcome.replica() == Replicator.Kept.ON_DISK;
-            boolean isInMemory = outcome.replica() == Replicator.Kept.IN_MEMORY
-                    && !hasSpilled
-                    && (!hasOptions || store.replicator().keepsOptions());
-            int nodes = isStoredTwice || isInMemory ? 2 : 1;
+            boolean isStoredThere = outcome.replica() == Kept.ON_DISK;
+            int nodes = outcome.replica() == Kept.NOWHERE ? 1 : 2;
+            // A replica confirms a submission that is repeated there, so an end that it learns later would lose the job.
+            boolean mustStay = entry == JobStore.Entry.UNWRITTEN && outcome.mayBeCopied();
             Optional<String> failure = outcome.isCommitted() && nodes == 1 && needsStandby && hasJobs
                     ? Optional.of(NO_STANDBY)
-                    : outcome.failure();
+                    : outcome.failure().filter(any -> !(mustStay && isStoredThere));
             for (Job job : unconfirmed) {
-                if (job.state() == Job.State.UNCONFIRMED && failure.isPresent() && !job.isMerged()) {
+                if (job.state() == Job.State.UNCONFIRMED && failure.isPresent() && !mustStay) {
                     store.drop(job, Removal.UNCONFIRMED);
                 } else if (job.state() == Job.State.UNCONFIRMED) {
                     store.confirm(job);
                 }
             }
-            for (Job job : beyondMemory) {
-                if (job.state() == Job.State.WAITING || job.state() == Job.State.DELAYED) {
-                    room.stow(job);
-                }
-            }
             if (failure.isPresent()) {
                 slowing.clear();
-                return new Confirmation(Copies.NONE, failure);
+                return new Confirmation(Copies.NONE, failure, mustStay);
             }
-            return new Confirmation(
-                    new Copies(rules.get().isDiskACopy() ? 2 : nodes, isStoredTwice ? 2 : disk.isOn() ? 1 : 0),
-                    failure);
+            int disks = (disk.isOn() && outcome.isCommitted() ? 1 : 0) + (disk.isOn() && isStoredThere ? 1 : 0);
+            return new Confirmation(new Copies(rules.get().isDiskACopy() ? 2 : nodes, disks), failure, false);
         }
 
         /** Runs an action, perhaps at once, when the workers have freed room or make no progress. */

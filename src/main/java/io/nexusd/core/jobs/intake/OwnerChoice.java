@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Chooses the owner for the keyless jobs of one group. After a submission without an answer, that is the node which may have taken it: its
- * receiver, or else the standby of that one, which the servers are asked for. Does no I/O. Not thread-safe.
+ * receiver, or else the replica of that one, which the servers are asked for. Does no I/O. Not thread-safe.
  */
 final class OwnerChoice {
     private static final long SEARCH_PAUSE_NS = 100_000_000L;
@@ -71,7 +71,7 @@ final class OwnerChoice {
         if (suspect != null) {
             return Optional.of(suspect).filter(peers::isReachable);
         }
-        if (!peers.placement().submitsJobs()) {
+        if (!peers.placement().submitsKeylessJobs()) {
             return Optional.of(peers.self());
         }
         List<NodeId> owners = peers.placement().owners(name);

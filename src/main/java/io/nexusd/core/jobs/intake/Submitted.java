@@ -3,20 +3,21 @@ package io.nexusd.core.jobs.intake;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.Digests;
+import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.context.JobRules;
-import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.keys.KeyClaim;
 import io.nexusd.core.jobs.keys.KeyHolders;
-import io.nexusd.core.jobs.replication.Adoption;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdStore;
+import io.nexusd.core.jobs.replication.IdTable;
+import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.replication.Whereabouts;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.core.jobs.store.OrderKey;
-import io.nexusd.core.jobs.store.OwnedIds;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
@@ -37,7 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -67,11 +68,15 @@ public final class Submitted {
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobStore store;
-    private final OwnedIds ids;
+    private final IdStore ids;
+ private final Whereabouts whereabouts;
     private final Admissions admissions;
     private final Intake intake;
-    private final Adoption adoption;
+    private final BiPredicate<UUID, Long> isMarkOfOlderOwner;
     private final JobPost post;
+ private final JobDisk disk;
+ private final Replication replication;
+ 
     private final Supplier<JobRules> rules;
     private final Digests digests = new Digests();
     /** By the group of their ids, the notes whose jobs may still be withdrawn. */
@@ -82,12 +87,12 @@ public final class Submitted {
 
     private final Freezes freezes;
 
+    /** Creates the owner's side. The predicate tests whether a node of an older release has sent a mark here that covers a sequence number. */
     public Submitted(
             JobParts parts,
             Admissions admissions,
             Intake intake,
-            Adoption adoption,
-            JobPost post,
+            BiPredicate<UUID, Long> isMarkOfOlderOwner, JobPost post,
             Supplier<JobRules> rules) {
         peers = parts.peers();
         freezes = parts.freezes();
@@ -96,7 +101,11 @@ public final class Submitted {
         ids = store.ids();
         this.admissions = admissions;
         this.intake = intake;
-        this.adoption = adoption;
+        this.isMarkOfOlderOwner = isMarkOfOlderOwner;
+ whereabouts = parts.replication().whereabouts();
+ disk = parts.disk();
+ replication = parts.replication();
+ 
         this.post = post;
         this.rules = rules;
     }
@@ -113,13 +122,15 @@ public final class Submitted {
     /** Decides on the submissions of a node, and answers when the result is safe. */
     public void take(NodeId origin, KeyNote note, List<JobCopy> jobs, KeyHolders holders) {
         if (note.getSubmissions().getKeyless()) {
-            decideOrDecline(new Decision(origin, note, IdTable.MARKS, false), jobs);
+            decideOrDecline(new Decision(origin, note, IdTable.MARKS), jobs);
             return;
         }
         KeyClaim claim = holders.learn(note.getHolder());
         // A sidecar may have inherited the keys from the last server, but a new job would end with it.
-        if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer()) {
-            decideOrDecline(new Decision(origin, note, claim.group, claim.isRestoring()), jobs);
+        // During an update, the publishers wait for the second new server instead of being refused.
+        boolean lacksReplica = peers.placement().isOnlyNewServer() && intake.needsReplica(note.getSubmissions().getMinCopies());
+        if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer() && !lacksReplica) {
+            decideOrDecline(new Decision(origin, note, claim.group), jobs);
         } else {
             holders.find(claim);
             post.send(
@@ -136,7 +147,9 @@ public final class Submitted {
     private void decideOrDecline(Decision decision, List<JobCopy> jobs) {
         // A holder checks its claim after a freeze, and hands its jobs over with the keys in a drain.
         boolean isUnfit = !decision.isKeyed && (peers.isDraining(peers.self()) || freezes.isThawing());
-        if (!decision.origin.equals(peers.self()) && !decision.wasBegun() && (isUnfit || mayBeStale(decision, jobs))) {
+        // The jobs of a repeated note get their second copy when this node owns them.
+        boolean isEarly = decision.wasBegun() && jobs.stream().anyMatch(job -> whereabouts.isMoving(job.group()));
+        if (isEarly || (!decision.origin.equals(peers.self()) && !decision.wasBegun() && (isUnfit || mayBeStale(decision, jobs)))) {
             decision.answer();
         } else {
             decision.decide(jobs);
@@ -172,10 +185,11 @@ public final class Submitted {
     /** Answers a node whose owner has ended with open submissions. */
     public void onSearch(NodeId origin, KeyNote note) {
         UUID mark = digests.of(origin.value(), note.getHolder().getGroup());
-        Predicate<IdTable.Entry> covers = entry -> entry != null && entry.high() >= note.getSearch();
-        Found found = covers.test(ids.get(IdTable.MARKS, mark))
+        IdTable.Entry known = ids.get(IdTable.MARKS, mark);
+        // A replica has each job that it has the mark of, and need not own the job to confirm it.
+        Found found = known != null && known.high() >= note.getSearch()
                 ? Found.OWNED
-                : adoption.copiedIds(IdTable.MARKS, mark).anyMatch(covers) ? Found.AS_REPLICA : Found.NOT_HERE;
+                : isMarkOfOlderOwner.test(mark, note.getSearch()) ? Found.AS_REPLICA : Found.NOT_HERE;
         send(origin, note.toBuilder().setFound(found));
     }
 
@@ -211,7 +225,6 @@ public final class Submitted {
         private final KeyNote note;
         private final List<Submission> submissions;
         private final String idGroup;
-        private final boolean isRestoring;
         private final boolean isKeyed;
         private final UUID markId;
         private final Intake.Batch batch;
@@ -222,19 +235,17 @@ public final class Submitted {
 
         /** By order key, the last sequence number of a repeated note that was taken before. */
         private final Map<String, Long> lastTaken = new HashMap<>(0);
-        /** The jobs that this node has had before, by the sequence numbers of their submissions. */
-        private final Map<Long, JobId> known = new HashMap<>(0);
+        /** The last sequence number that was taken before this note. The sender must not turn to another server with such a job. */
+        private long begunThrough;
 
         /** Whether an earlier note has failed, on whose ids or mark this one may have relied. */
         private boolean followsFailure;
 
-        private long row;
-
-        Decision(NodeId origin, KeyNote note, String idGroup, boolean isRestoring) {
+        Decision(NodeId origin, KeyNote note, String idGroup) {
             this.origin = origin;
             this.note = note;
             this.idGroup = idGroup;
-            this.isRestoring = isRestoring;
+            
             submissions = note.getSubmissions().getJobsList();
             isKeyed = !note.getSubmissions().getKeyless();
             markId = isKeyed
@@ -249,6 +260,7 @@ public final class Submitted {
         }
 
         void decide(List<JobCopy> jobs) {
+ begunThrough = mark().high();
             for (int i = 0; isKeyed && i < jobs.size() && submissions.get(i).getRepeated(); i++) {
                 if (wasTaken(submissions.get(i), jobs.get(i))) {
                     lastTaken.put(
@@ -269,7 +281,7 @@ public final class Submitted {
             }
             open.computeIfAbsent(idGroup, first -> new ArrayList<>(1)).add(this);
             batch.confirm(
-                    () -> row = ids.store(
+                    () -> ids.store(
                             idGroup,
                             Stream.concat(entries.stream(), Stream.of(mark()).filter(mark -> mark.high() > 0))
                                     .toList()),
@@ -287,34 +299,31 @@ public final class Submitted {
         private Verdict decideByMark(Submission submission, JobCopy job) {
             long sequence = submission.getSequence();
             if (submission.getRepeated() && sequence <= mark().high()) {
-                if (!keep(submission, job) && !wasTaken(submission, job)) {
-                    return IN_DOUBT;
-                }
-                known.put(sequence, job.id());
-                return TAKEN;
+                return keep(job) || wasTaken(submission, job) ? TAKEN : IN_DOUBT;
             }
             Verdict verdict = add(submission, job);
             raiseMark(sequence, verdict.getKind() == Verdict.Kind.TAKEN);
             return verdict;
         }
 
-        /** Returns whether this node has a job already. Its former owner may have withdrawn it, so it is never given back. */
-        private boolean keep(Submission submission, JobCopy job) {
-            boolean isKnown = store.get(job.id()) != null;
-            if (isKnown) {
-                store.keep(store.get(job.id()));
-                known.put(submission.getSequence(), job.id());
+        /** Returns whether this node has a job in memory already. The confirmation then waits for its second copy. */
+        private boolean keep(JobCopy job) {
+            Job known = store.get(job.id());
+            if (known != null) {
+                store.confirmAgain(known);
             }
-            return isKnown;
+            return known != null;
         }
 
         private Verdict decideById(UUID id, Submission submission, JobCopy job) {
             IdTable.Entry first = ids.get(idGroup, id);
             // A denied job learns nothing of the ids of others.
             if (first != null && (submission.getDenial().isEmpty() || wasTaken(submission, job))) {
-                return submission.getRepeated() && wasTaken(submission, job)
-                        ? TAKEN
-                        : verdict(Verdict.Kind.DUPLICATE, first.messageId());
+                if (!submission.getRepeated() || !wasTaken(submission, job)) {
+                    return verdict(Verdict.Kind.DUPLICATE, first.messageId());
+                }
+                keep(job);
+                return TAKEN;
             }
             if (!lastTaken.isEmpty()
                     && submission.getSequence() < lastTaken.getOrDefault(OrderKey.statedIn(job.message()), 0L)) {
@@ -330,8 +339,7 @@ public final class Submitted {
                         messageId.getMostSignificantBits(),
                         messageId.getLeastSignificantBits(),
                         peers.clock().nowNs() + rules.get().keys().windowNs());
-                ids.put(entry);
-                entries.add(entry);
+                entries.add(ids.put(entry));
             }
             return verdict;
         }
@@ -360,7 +368,7 @@ public final class Submitted {
             String key = isKeyed ? OrderKey.statedIn(job.message()) : "";
             Verdict verdict = stopped.containsKey(key)
                     ? stopped.get(key)
-                    : keep(submission, job) ? TAKEN : admit(submission, job, key);
+                    : keep(job) ? TAKEN : admit(submission, job, key);
             if (verdict.getKind() != Verdict.Kind.TAKEN && !key.isEmpty()) {
                 stopped.put(key, verdict);
             }
@@ -371,13 +379,18 @@ public final class Submitted {
             if (!submission.getDenial().isEmpty()) {
                 return verdict(Verdict.Kind.DENIED, submission.getDenial());
             }
+            if (!isKeyed && !origin.equals(peers.self()) && (peers.placement().isOnlyNewServer() || (disk.isSlow() && replication.hasTwoFitServers()))) {
+                return verdict(
+                        Verdict.Kind.UNAVAILABLE,
+                        "the node " + peers.name(peers.self()) + " leaves new jobs to other servers, because it has a slow disk or they are of an older release; publish again");
+            }
             Group group = groups.obtain(stated.group(), peers.clock().next(), 0);
-            if (group == null || (isRestoring && !key.isEmpty())) {
+            if (group == null) {
                 return verdict(
                         Verdict.Kind.UNAVAILABLE,
                         "the node " + peers.name(peers.self()) + " has no memory for the group '"
                                 + note.getHolder().getGroup()
-                                + "' or its stored jobs; publish again later, or give that node more");
+                                + "'; publish again later, or give that node more");
             }
             Packed message = key.isEmpty()
                     ? stated.message()
@@ -394,9 +407,7 @@ public final class Submitted {
             if (refusal.isPresent()) {
                 boolean waits = note.getSubmissions().getMinCopies() > 0
                         && !key.isEmpty()
-                        && (admissions.isSpillingOrdered()
-                                || store.keyQueues()
-                                        .isMoving(group, key, peers.clock().nowNs()));
+                        && !disk.isOn() && store.keyQueues().isMoving(group, key, peers.clock().nowNs());
                 return verdict(
                         waits
                                 ? Verdict.Kind.LATER
@@ -417,12 +428,11 @@ public final class Submitted {
             if (others.isEmpty()) {
                 open.remove(idGroup);
             }
-            if (outcome.failure().isPresent()) {
-                ids.deleteRow(idGroup, row);
-                entries.forEach(ids::remove);
+            if (outcome.failure().isPresent() && !outcome.areKept()) {
+                ids.remove(idGroup, entries);
                 submissions.forEach(submission -> raiseMark(submission.getSequence(), false));
+                ids.store(idGroup, Stream.of(mark()).filter(mark -> mark.low() > 0).toList());
                 others.forEach(other -> other.followsFailure |= isKeyed || other.markId.equals(markId));
-                withdrawKnown();
             }
             for (int i = 0; i < submissions.size(); i++) {
                 boolean reliesOnEarlier =
@@ -430,8 +440,7 @@ public final class Submitted {
                 if (outcome.failure().isPresent()) {
                     verdicts.setJobs(
                             i,
-                            !isKeyed && known.containsKey(submissions.get(i).getSequence())
-                                    ? IN_DOUBT.toBuilder().setStays(true).build()
+                            outcome.areKept() || (!isKeyed && submissions.get(i).getSequence() <= begunThrough) ? IN_DOUBT.toBuilder().setStays(true).build()
                                     : verdict(
                                             Verdict.Kind.UNAVAILABLE,
                                             outcome.failure().get()));
@@ -442,17 +451,6 @@ public final class Submitted {
             verdicts.setCopies(outcome.copies().nodes())
                     .setDisks(outcome.copies().disks());
             batch.pace(this::answer);
-        }
-
-        /** The sender turns to another server with a keyless job, which would run at both. Those that cannot be withdrawn stay known. */
-        private void withdrawKnown() {
-            for (Iterator<JobId> each = known.values().iterator(); !isKeyed && each.hasNext(); ) {
-                Job job = store.get(each.next());
-                if (job != null && !job.isMerged() && job.state() != Job.State.LEASED && !job.isLeaving()) {
-                    store.drop(job, Removal.UNCONFIRMED);
-                    each.remove();
-                }
-            }
         }
 
         void answer() {

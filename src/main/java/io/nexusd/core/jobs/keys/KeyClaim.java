@@ -1,13 +1,12 @@
 package io.nexusd.core.jobs.keys;
 
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** What this node knows of the holder of one group. Not thread-safe. */
 public final class KeyClaim {
@@ -22,27 +21,21 @@ public final class KeyClaim {
     /** Null while no claim is known. */
     NodeId node;
 
-    /** Whether this node is the holder, and no member has keys of the group any more. */
+    /** Whether this node is the holder, and has all ids of the group. */
     boolean isReady;
 
-    /** Whether this node is the holder, and another one still had keys at the last inquiry. */
-    boolean isOwed;
+    /** Whether it also owns all ordered jobs that running nodes have. */
+    boolean isComplete;
 
-    /** Whether this process has known the holder as a member. */
-    boolean wasMember;
-    /** When it last did, or else learned of the group. */
-    long seenNs;
+    /** The ids that this node has yet to send to the holder; null for all that it has. */
+    List<IdTable.Entry> unsentIds;
+
+    boolean isSendingIds;
+    long retryNs;
 
     /** Whether a publish waits for a holder. */
     boolean isWanted;
 
-    /** Whether the rows of this directory include ordered jobs, and whether they did at the start. */
-    boolean hasOrderedRows;
-
-    boolean isRestoring;
-
-    /** The shared filters whose ordered jobs may have spilled, on any node. */
-    final Set<String> spilled = new TreeSet<>();
     /** The names of the nodes whose data directories are awaited. */
     List<String> awaited = List.of();
 
@@ -54,7 +47,7 @@ public final class KeyClaim {
 
     KeyClaim(String group, long nowNs) {
         this.group = group;
-        seenNs = nowNs;
+        retryNs = nowNs;
         holder = KeyHolder.newBuilder().setGroup(group).build();
         nextInquiryNs = nowNs;
     }
@@ -65,8 +58,8 @@ public final class KeyClaim {
         if (byTerm > 0) {
             node = new NodeId(stated.getNode());
             isReady = false;
-            isOwed = false;
-            wasMember = false;
+            isComplete = false;
+ unsentIds = null;
             awaited = List.of();
             inquiries = 0;
             nextInquiryNs = nowNs;
@@ -76,19 +69,15 @@ public final class KeyClaim {
         return isHigher;
     }
 
+    /** Adopts the claim in a row. */
     void restore(StoredKeyHolder row, long nowNs) {
         adopt(row.getHolder(), nowNs);
-
-        isRestoring = row.getHasOrderedJobs();
-        hasOrderedRows |= isRestoring;
-        spilled.addAll(row.getSpilledList());
     }
 
     Bytes row() {
         return Bytes.wrap(StoredKeyHolder.newBuilder()
                 .setHolder(holder)
-                .setHasOrderedJobs(hasOrderedRows)
-                .addAllSpilled(spilled)
+                
                 .build()
                 .toByteArray());
     }
@@ -101,7 +90,4 @@ public final class KeyClaim {
         return isReady;
     }
 
-    public boolean isRestoring() {
-        return isRestoring;
-    }
 }

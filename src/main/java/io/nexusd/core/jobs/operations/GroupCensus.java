@@ -1,7 +1,6 @@
 package io.nexusd.core.jobs.operations;
 
 import io.nexusd.bus.Jobs.GroupTotals;
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.GroupFigures;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
@@ -9,10 +8,12 @@ import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.groups.Pauses;
+import io.nexusd.core.jobs.replication.Durability;
+import io.nexusd.core.jobs.replication.Whereabouts;
+import io.nexusd.core.jobs.store.DiskBacklog;
 import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.core.jobs.volumes.JobVolumes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
@@ -31,6 +32,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The figures of groups for operators, on this node and summed over the mesh, and their orders. Does no I/O. Not thread-safe. */
@@ -43,7 +45,8 @@ public final class GroupCensus {
     private final JobStore store;
     private final Pauses pauses;
     private final JobChanges changes;
-    private final JobVolumes volumes;
+    private final Whereabouts whereabouts;
+ private final Supplier<List<String>> away;
     private final JobDisk disk;
     private final BooleanSupplier isDiskACopy;
     private final Polls<List<Figures>> polls;
@@ -55,10 +58,10 @@ public final class GroupCensus {
             Pauses pauses,
             JobDisk disk,
             JobChanges changes,
-            JobVolumes volumes,
-            BooleanSupplier isDiskACopy) {
+            Whereabouts whereabouts, Supplier<List<String>> away, BooleanSupplier isDiskACopy) {
         this.changes = changes;
-        this.volumes = volumes;
+        this.whereabouts = whereabouts;
+ this.away = away;
         this.disk = disk;
         this.isDiskACopy = isDiskACopy;
         this.peers = peers;
@@ -102,15 +105,6 @@ public final class GroupCensus {
         return new GroupTotals(figures, Stream.concat(silent.stream(), missing).toList());
     }
 
-    private long spilledOnce(String group) {
-        return !disk.isOn()
-                ? 0
-                : Stream.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.FAILED_JOBS, Table.ORDERED_JOBS)
-                        .flatMap(table -> store.runs(table, group).stream())
-                        .mapToLong(volumes::singleCopies)
-                        .sum();
-    }
-
     private static List<Figures> sum(List<Figures> some, List<Figures> others) {
         Map<String, Figures> sums = new TreeMap<>();
         Stream.concat(some.stream(), others.stream())
@@ -131,11 +125,11 @@ public final class GroupCensus {
         if (census.getAction() == Action.NONE) {
             answer.run();
         } else {
-            disk.whenCommitted(failure -> {
-                if (failure.isEmpty()) {
-                    store.whenUnspilled(answer);
-                }
-            });
+            store.durability().await(Durability.Scope.CHANGES, outcome -> {
+ if (outcome.isCommitted()) {
+ answer.run();
+ }
+ });
         }
     }
 
@@ -215,41 +209,32 @@ public final class GroupCensus {
     }
 
     private List<Figures> figures(Collection<Group> named) {
-        boolean isSingle = !store.isEmpty() && store.replicator().copies() == 1;
+        Map<String, Long> singleCopies = isDiskACopy.getAsBoolean() ? Map.of() : whereabouts.singleCopies();
         List<Figures> figures = new ArrayList<>();
-        List<String> away = volumes.away();
+        List<String> absent = away.get();
         GroupQueue none = GroupQueue.empty();
         for (Group group : named) {
             GroupQueue queue = Objects.requireNonNullElse(store.queue(group.key), none);
-            long spilled = store.spilled(group.key) + store.spilled(Table.DELAYED_JOBS, group.key);
+            DiskBacklog.OfGroup onDisk = store.backlog().of(group.key);
             GroupState own = group.nodes().get(peers.self());
-            long running = (long) queue.jobs(Job.State.LEASED).size()
+            long running = queue.jobs(Job.State.LEASED).stream().filter(job -> !job.isLeaving()).count()
                     + queue.jobs(Job.State.DETACHED).size();
             long ageMs =
                     queue.oldest() == null ? 0 : ageMs(queue.oldest().message().unpack());
             figures.add(Figures.newBuilder()
                     .setGroup(group.key)
-                    .setWaiting(queue.queued() + spilled)
+                    .setWaiting(queue.queued() + onDisk.queued())
                     .setRunning(running)
                     .setBytes(queue.bytes())
                     .setOldestAgeMs(ageMs)
                     .setRedelivered(queue.redelivered())
                     .setDeadLetters(queue.deadLetters())
                     .setWorkers(group.workersOn(peers.self()))
-                    .setSingleCopy(
-                            isDiskACopy.getAsBoolean()
-                                    ? 0
-                                    : spilledOnce(group.key)
-                                            + (isSingle
-                                                    ? queue.queued()
-                                                            + running
-                                                            + queue.jobs(Job.State.FAILED)
-                                                                    .size()
-                                                    : 0))
-                    .addAllAway(away)
+                    .setSingleCopy(singleCopies.getOrDefault(group.key, 0L))
+.addAllAway(absent)
                     .setOnNoDisk(disk.isOn() ? 0 : queue.queued() + running + store.failed(group.key))
                     .setDeclared(group.isDeclared())
-                    .setDelayed(queue.delayed() + store.spilled(Table.DELAYED_JOBS, group.key))
+                    .setDelayed(queue.delayed() + onDisk.delayed())
                     .setFailed(store.failed(group.key))
                     .setDone(queue.done())
                     .setPlainMembers(own == null ? 0 : own.getPlainMembers())
@@ -267,7 +252,7 @@ public final class GroupCensus {
                 .filter(job -> store.keyQueues().blocker(job).isPresent())
                 .count();
         return group.toBuilder()
-                .setBlocked(inMemory + store.spilled(Table.ORDERED_JOBS, group.getGroup()))
+                .setBlocked(inMemory + store.backlog().of(group.getGroup()).ordered())
                 .build();
     }
 

@@ -4,12 +4,14 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.core.jobs.replication.IdTable;
+import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.core.jobs.store.OrderKey;
+import io.nexusd.core.jobs.store.Room;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
@@ -44,6 +46,7 @@ public final class JobChanges {
     private final JobParts parts;
     private final NotePeers peers;
     private final JobStore store;
+ private final Room room;
     private final Supplier<JobRules> rules;
     private final Digests digests = new Digests();
 
@@ -52,29 +55,24 @@ public final class JobChanges {
 
     private final Map<String, List<IdTable.Entry>> movedIds = new LinkedHashMap<>();
 
-    public JobChanges(JobParts parts, Supplier<JobRules> rules) {
+    public JobChanges(JobParts parts, Room room, Supplier<JobRules> rules) {
         this.parts = parts;
         this.rules = rules;
         peers = parts.peers();
         store = parts.store();
         store.keyQueues().beforeUnblocking(this::moveDeferred);
+ this.room = room;
     }
 
     /** Adds the job that takes the place of another one. */
-    void add(JobCopy successor, boolean isOnDisk) {
-        admit(JobEdits.renumbered(successor, peers.self(), peers.clock().next()), isOnDisk);
+    void add(JobCopy successor, Place predecessor) {
+        admit(JobEdits.renumbered(successor, peers.self(), peers.clock().next()), predecessor);
     }
 
-    private void admit(JobCopy job, boolean isOnDisk) {
-        Optional.ofNullable(parts.groups().obtain(job.group(), peers.clock().next(), 0))
-                .ifPresent(parts.groups()::touch);
-        // Only the holder spills a job in the order of its key.
-        boolean joinsKey = !job.status().isFailed() && OrderKey.of(job.message()) != null;
-        if (isOnDisk && !joinsKey) {
-            store.admitSpilled(job);
-        } else {
-            store.admitSuccessor(job);
-        }
+    private void admit(JobCopy job, Place predecessor) {
+        Group group = parts.groups().obtain(job.group(), peers.clock().next(), 0);
+        Optional.ofNullable(group).ifPresent(parts.groups()::touch);
+        store.admitSuccessor(job, predecessor, room.spills() && (group == null || !room.fitsInMemory(group, job)));
     }
 
     /**
@@ -82,10 +80,10 @@ public final class JobChanges {
      *
      * @param isDeferred whether a job with its key is running. It then stays in its group with a mark, which outlasts this node
      */
-    void move(JobCopy job, String target, boolean isOnDisk, boolean isDeferred) {
+    void move(JobCopy job, String target, Place place, boolean isDeferred) {
         Envelope message = job.message().unpack();
         Envelope marked = isDeferred ? message.with(JobHeaders.MOVES_TO, target) : message.without(JobHeaders.MOVES_TO);
-        add(new JobCopy(isDeferred ? job.group() : target, Packed.of(marked), job.status(), job.principal()), isOnDisk);
+        add(new JobCopy(isDeferred ? job.group() : target, Packed.of(marked), job.status(), job.principal()), place);
         String id = JobOptions.of(message).dedupId();
         long leftNs = rules.get().keys().windowNs() - peers.clock().sinceNs(message.number());
         if (!id.isEmpty() && leftNs > 0) {
@@ -102,14 +100,13 @@ public final class JobChanges {
         }
     }
 
-    long backlogBytes() {
-        return rules.get().backlogBytes();
-    }
-
     /** The group to which a job moves when its turn has come. */
     static Optional<String> targetOf(Job job) {
-        return SharedFilter.of(job.message().header(MOVES_TO))
-                .filter(target -> Topic.matches(target.filter(), job.message().topic()))
+        return targetOf(job.message());
+    }
+
+    static Optional<String> targetOf(Packed message) {
+        return SharedFilter.of(message.header(MOVES_TO)).filter(target -> Topic.matches(target.filter(), message.topic()))
                 .map(SharedFilter::interest);
     }
 
@@ -120,17 +117,17 @@ public final class JobChanges {
         }
         List<Job> due = store.keyQueues().sameKey(first).stream()
                 .takeWhile(job -> job.state() == State.BLOCKED
-                        && !store.horizons().hides(job)
+                        && store.keyQueues().isBeforeDisk(job)
                         && targetOf(job).isPresent())
                 .toList();
         for (Job job : due) {
             parts.effects().dropped(Removal.MOVED, job.copy());
             JobCopy successor = JobEdits.unmarked(job.copy(), targetOf(job).orElseThrow());
             if (store.get(successor.id()) == null) {
-                admit(successor, false);
+                admit(successor, job.place());
             }
         }
-        store.replace(due, true, outcome -> {});
+        store.replace(due.stream().map(Job::place).toList(), outcome -> {});
         return true;
     }
 
@@ -176,10 +173,7 @@ public final class JobChanges {
             peers.placement().jobOwners(Capability.JOB_EDITS).forEach(member -> peers.send(member, note));
         }
         freed.clear();
-        movedIds.forEach((name, ids) -> {
-            store.ids().adopt(name, ids);
-            store.keyQueues().onIdsAdded(name);
-        });
+        movedIds.forEach(store.ids()::putAll);
         movedIds.clear();
     }
 

@@ -72,7 +72,7 @@ final class JobListing {
         return job.source() + job.group();
     }
 
-    /** Whether a job in memory belongs to a later page. */
+    /** Whether a job belongs to a later page. */
     static boolean follows(JobId job, PageToken token) {
         return job.number() > token.getNumber()
                 || (job.number() == token.getNumber() && key(job).compareTo(token.getKey()) > 0);

@@ -4,7 +4,6 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.groups.Pauses;
 import io.nexusd.core.jobs.store.JobParts;
-import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
@@ -69,12 +68,16 @@ public final class JobOperations {
     /** The stopped nodes that may have jobs. */
     private final Supplier<List<String>> away;
 
+    /** The groups that still have rows of format 1. */
+    private final Predicate<String> isImporting;
+
     private final JobChanges changes;
     private final Polls<Boolean> polls;
     private final Map<String, Operation> operations = new LinkedHashMap<>();
     private final Map<String, Part> tasks = new LinkedHashMap<>();
 
-    public JobOperations(JobParts parts, Pauses pauses, JobChanges changes, Supplier<List<String>> away) {
+    public JobOperations(JobParts parts, Pauses pauses, JobChanges changes, Supplier<List<String>> away, Predicate<String> isImporting) {
+ this.isImporting = isImporting;
         this.away = away;
         this.changes = changes;
         this.parts = parts;
@@ -170,11 +173,15 @@ public final class JobOperations {
             tasks.put(
                     command.getOperation(),
                     new Part(
-                            known == null ? new JobTask(parts, changes, command) : known.task(),
+                            known == null ? begin(command) : known.task(),
                             author,
                             question,
                             peers.clock().nowNs()));
         }
+    }
+
+    private JobTask begin(JobCommand command) {
+        return new JobTask(parts, changes, command, isImporting);
     }
 
     /** Its author has reported this node as silent, so the operator may have given other commands since. */
@@ -206,29 +213,23 @@ public final class JobOperations {
         }
     }
 
-    /** Whether the rows of a group have to stay on disk for now. */
-    public boolean pins(RunId run) {
-        return !tasks.isEmpty()
-                && tasks.values().stream().anyMatch(part -> part.task().pins(run));
-    }
-
     /** Does what the last inputs allow; returns whether anything remains. */
-    public boolean advance(Predicate<RunId> isCurrent) {
+    public boolean advance() {
         if (tasks.isEmpty() && operations.isEmpty()) {
             return false;
         }
-        tasks.entrySet().removeIf(entry -> advanceTask(entry, isCurrent));
+        tasks.entrySet().removeIf(this::advanceTask);
         polls.advance();
         operations.values().removeIf(this::advanceOperation);
         return true;
     }
 
     /** Returns whether the task can be forgotten. */
-    private boolean advanceTask(Map.Entry<String, Part> entry, Predicate<RunId> isCurrent) {
+    private boolean advanceTask(Map.Entry<String, Part> entry) {
         Part part = entry.getValue();
-        // After a freeze, a standby may have the jobs. One that moved on one side only would stay doubled.
-        if (!parts.freezes().isThawing()) {
-            part.task().advance(isCurrent);
+        // After a freeze, a replica may own the jobs. One that moved on one side only would stay doubled.
+        if (!parts.freezes().isThawing() && !parts.replication().isRecovering()) {
+ part.task().advance();
         }
         long waitedNs = peers.clock().nowNs() - part.askedNs();
         if (part.question() == null || (!part.task().isEnded() && waitedNs < REPORT_NS)) {

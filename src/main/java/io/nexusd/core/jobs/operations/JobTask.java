@@ -1,206 +1,159 @@
 package io.nexusd.core.jobs.operations;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.core.jobs.store.Durability;
-import io.nexusd.core.jobs.store.GroupQueue;
+import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.core.jobs.replication.Durability;
+import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentIndex;
 import io.nexusd.core.jobs.store.Job;
-import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.core.jobs.store.OrderKey;
-import io.nexusd.core.jobs.store.RowVisitor;
-import io.nexusd.core.jobs.store.RunId;
-import io.nexusd.core.jobs.store.SpillStamp;
 import io.nexusd.model.JobCopy;
-import io.nexusd.model.JobId;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.JobCommand;
-import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.jobs.JobView;
 import io.nexusd.proto.jobs.ListedJob;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import io.nexusd.core.jobs.store.Job.State;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
- * One command of an operator on the jobs of this node: first those in memory, then those on disk alone. It takes one page at a time, and
- * the next when disk and standby have the last, so that it neither blocks the event loop nor fills the memory. Does no I/O. Not thread-safe.
+ * One command of an operator on the jobs that this node owns when the command begins, whether they are in memory or on the disk. It takes one
+ * segment at a time, and the next when disk and replica have the last, so that it neither blocks the event loop nor fills the memory. Does no
+ * I/O. Not thread-safe.
  */
-final class JobTask implements RowVisitor {
-    private static final int STEP_BYTES = 512 * 1024;
-    private static final int FIRST_PAGE_BYTES = 48 * 1024;
+final class JobTask {
+    private static final int VISITS_PER_TURN = 8;
 
-    /** The clocks of a mesh agree within this time. */
-    private static final long CLOCK_SLACK_NS = 1_000_000_000L;
-
-    private static final Comparator<Job> OLDEST_FIRST = Job.OLDEST_FIRST.thenComparing(job -> job.id.group());
+    /** The jobs of one segment that have yet to be visited. */
+    private record Step(Segment segment, BitSet slots) {}
 
     private final JobParts parts;
     private final NotePeers peers;
     private final JobStore store;
     private final JobChanges changes;
     private final JobCommand command;
+    private final Predicate<String> isImporting;
     private final Set<String> ids;
     private final Set<String> found = new LinkedHashSet<>();
     private final JobProgress.Builder progress = JobProgress.newBuilder();
-    private final Set<Job> inMemory = new LinkedHashSet<>();
-    private final Deque<RunId> onDisk = new ArrayDeque<>();
+    private final Deque<Step> steps = new ArrayDeque<>();
 
-    /** The jobs that were taken from the present page, and that an earlier process had in memory. */
-    private final List<JobId> takenFound = new ArrayList<>();
+    /** The groups whose ordered jobs do not start during a move. */
+    private final List<String> blocked = new ArrayList<>();
 
-    /** Later jobs are left alone, also those that this task has made. */
-    private final long lastNumber;
+    /** The keys whose jobs stay in their group with a mark, because one of them is running. */
+    private final Set<String> busyKeys = new HashSet<>();
 
-    private final long lastSpilledRow;
-
-    private final OrderedMove orderedMove;
-
-    /** With more ordered jobs in memory, the next page waits until their holder has stored some. */
-    private final long maxOrderedBytes;
-
-    /** Within the present rows: the last one that was seen, and the count and highest number of the listed jobs. */
-    private long row;
-
-    private int listed;
-    private long listedNumber;
-    /** Disk and standby have the jobs up to this serial. */
-    private long confirmedSerial;
-
-    private long progressNs;
-    private boolean isWaiting;
+    private final long begunNs;
     private boolean hasSelected;
-    private boolean hasBegun;
+    private boolean isWaiting;
     private boolean isIncomplete;
 
-    JobTask(JobParts parts, JobChanges changes, JobCommand command) {
-        this.changes = changes;
+    JobTask(JobParts parts, JobChanges changes, JobCommand command, Predicate<String> isImporting) {
         this.parts = parts;
+        this.changes = changes;
         this.command = command;
+        this.isImporting = isImporting;
         peers = parts.peers();
         store = parts.store();
         ids = new HashSet<>(command.getIdsList());
-        long now = peers.clock().next();
-        lastNumber = Math.min(now, command.getIssued() + CLOCK_SLACK_NS);
-        lastSpilledRow = store.lastRow();
-        maxOrderedBytes = Math.max(changes.backlogBytes(), store.keyQueues().jobBytes()) + changes.backlogBytes();
-        orderedMove = new OrderedMove(
-                parts, movesInOrder() ? command.getGroupsList() : List.of(), lastNumber, changes.backlogBytes());
-        isIncomplete = movesInOrder()
-                && command.getGroupsList().stream().anyMatch(store.horizons().unattended()::contains);
-        select();
-    }
-
-    /** Decides which jobs and rows to visit, unless it is too early for that. */
-    private void select() {
-        if (hasSelected || awaitsClaims() || orderedMove.awaitsHolder()) {
-            return;
-        }
-        hasSelected = true;
-        isIncomplete |= orderedMove.lacksHolder();
-        progressNs = peers.clock().nowNs();
-        NavigableSet<Job> selected = new TreeSet<>(OLDEST_FIRST);
-        for (String group : command.getGroupsList()) {
-            selectInMemory(group, selected);
-            Stream.of(Table.DELAYED_JOBS, Table.JOBS, Table.SPILLED_JOBS, Table.FAILED_JOBS, Table.ORDERED_JOBS)
-                    .filter(table -> mayMatch(table, group))
-                    .forEach(table -> onDisk.addAll(store.runs(table, group)));
-        }
-        inMemory.addAll(selected);
-    }
-
-    private boolean movesInOrder() {
-        return command.getVerb() == Verb.MOVE && !command.getDryRun() && ids.isEmpty() && wants(JobState.STATE_WAITING);
+        begunNs = peers.clock().nowNs();
     }
 
     private boolean isQuery() {
         return command.getVerb() == Verb.LIST || command.getVerb() == Verb.SHOW;
     }
 
-    private void selectInMemory(String group, NavigableSet<Job> selected) {
-        GroupQueue queue = store.queue(group);
-        if (queue == null) {
+    private boolean moves() {
+        return command.getVerb() == Verb.MOVE && !command.getDryRun();
+    }
+
+    /** Whether jobs of a group are about to come or go, or are unread although a worker may have them. */
+    private boolean isUnsettled(String group) {
+        return parts.replication().whereabouts().isMoving(group)
+                || isImporting.test(group)
+                || (!isQuery() && store.backlog().of(group).doubtful() > 0);
+    }
+
+    /** A worker could not claim the successor of an uncertain job. */
+    private boolean awaitsClaims(String group) {
+        return moves() && store.queue(group) != null && !store.queue(group).jobs(State.UNCERTAIN).isEmpty();
+    }
+
+    /** Decides which jobs to visit, unless it is too early for that. */
+    private void select() {
+        boolean isUnsettled = command.getGroupsList().stream().anyMatch(this::isUnsettled);
+        boolean mayWait = !peers.isDraining(peers.self());
+        if (mayWait && (isUnsettled ? peers.clock().nowNs() - begunNs < NotePeers.PATIENCE_NS : command.getGroupsList().stream().anyMatch(this::awaitsClaims))) {
             return;
         }
-        for (State state : List.of(
-                State.LEASED,
-                State.DETACHED,
-                State.FAILED,
-                State.DELAYED,
-                State.UNCERTAIN,
-                State.BLOCKED,
-                State.UNCONFIRMED,
-                State.LEAVING,
-                State.WAITING)) {
-            if ((state == State.WAITING && !wants(JobState.STATE_WAITING))
-                    || (state == State.FAILED && !wants(JobState.STATE_FAILED))) {
-                continue;
-            }
-            for (Job job : queue.jobs(state)) {
-                boolean isPageFull = isQuery() && !selected.isEmpty() && selected.size() >= command.getLimit();
-                if (isPageFull && OLDEST_FIRST.compare(job, selected.last()) > 0) {
-                    if (state == State.WAITING) {
-                        // These are in order.
-                        break;
-                    }
-                } else if (JobListing.follows(job.id, command.getAfter()) && matches(job.copy(), state(job))) {
-                    selected.add(job);
-                    if (isPageFull) {
-                        selected.pollLast();
-                    }
-                }
-            }
+        hasSelected = true;
+        isIncomplete = isUnsettled;
+        if (isUnsettled && moves()) {
+            // The jobs of a key would arrive out of order.
+            return;
+        }
+        command.getGroupsList().stream()
+                .flatMap(group -> store.segments().ofGroup(group).stream())
+                .filter(segment -> !isQuery() || segment.index().lastNumber() >= command.getAfter().getNumber())
+                .sorted(Comparator.comparingLong(
+                        segment -> segment.isOrdered() && !isQuery() ? segment.index().firstOrder() : segment.index().firstNumber()))
+                .map(segment -> new Step(segment, candidates(segment)))
+                .filter(step -> !step.slots().isEmpty())
+                .forEach(steps::add);
+        if (moves() && steps.stream().anyMatch(step -> step.segment().isOrdered())) {
+            blocked.addAll(command.getGroupsList());
+            blocked.addAll(command.getTargetsList());
+            blocked.forEach(store.keyQueues()::beginMove);
+        }
+        if (command.getVerb() == Verb.PAUSE) {
+            isWaiting = true;
+            store.durability().await(Durability.Scope.CHANGES, this::onCommitted);
         }
     }
 
-    private boolean wants(JobState state) {
-        return command.getState() == JobState.STATE_ANY || command.getState() == state;
-    }
-
-    private boolean mayMatch(Table table, String group) {
-        if (table == Table.ORDERED_JOBS) {
-            return parts.disk().isOn()
-                    && wants(JobState.STATE_WAITING)
-                    && command.getVerb() != Verb.RETRY
-                    && !movesInOrder();
+    /** The jobs of a segment that the index does not rule out. */
+    private BitSet candidates(Segment segment) {
+        BitSet slots = segment.bodies();
+        SegmentIndex index = segment.index();
+        int keyHash = SegmentIndex.hash(command.getOrderKey());
+        for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+            boolean isDelayed = index.dueSecond(slot) != Integer.MIN_VALUE;
+            boolean mayMatch =
+                    switch (command.getState()) {
+                        case STATE_FAILED -> index.isFailed(slot);
+                        case STATE_DELAYED -> isDelayed;
+                        case STATE_RUNNING -> segment.wasOffered(slot);
+                        case STATE_WAITING -> !index.isFailed(slot);
+                        default -> true;
+                    };
+            slots.set(slot, mayMatch && (command.getOrderKey().isEmpty() || !segment.isOrdered() || index.keyHash(slot) == keyHash));
         }
-        boolean isThere = table == Table.FAILED_JOBS ? parts.disk().isOn() : store.spilled(table, group) > 0;
-        return isThere
-                && switch (command.getState()) {
-                    case STATE_RUNNING -> false;
-                    case STATE_FAILED -> table == Table.JOBS || table == Table.FAILED_JOBS;
-                    case STATE_WAITING -> table == Table.JOBS || table == Table.SPILLED_JOBS;
-                    case STATE_DELAYED -> table == Table.JOBS || table == Table.DELAYED_JOBS;
-                    default -> true;
-                };
-    }
-
-    private JobState state(Job job) {
-        return JobListing.state(
-                job.status(), job.state() == State.LEASED, peers.clock().nowNs());
+        return slots;
     }
 
     private boolean matches(JobCopy job, JobState state) {
-        if (!wants(state)
+        if ((command.getState() != JobState.STATE_ANY && command.getState() != state)
+                || (isQuery() && !JobListing.follows(job.id(), command.getAfter()))
                 || (!command.getOrderKey().isEmpty() && !command.getOrderKey().equals(OrderKey.statedIn(job.message())))
-                || (!command.getDedupId().isEmpty()
-                        && !command.getDedupId().equals(job.message().header(JobChanges.DEDUP_ID)))
-                || (!isQuery() && job.message().number() > lastNumber)
-                || (!command.getTopic().isEmpty()
-                        && !Topic.matches(command.getTopic(), job.message().topic()))) {
+                || (!command.getDedupId().isEmpty() && !command.getDedupId().equals(job.message().header(JobChanges.DEDUP_ID)))
+                || (!command.getTopic().isEmpty() && !Topic.matches(command.getTopic(), job.message().topic()))) {
             return false;
         }
         return ids.isEmpty()
@@ -208,14 +161,8 @@ final class JobTask implements RowVisitor {
                 : ids.contains(job.message().messageId());
     }
 
-    /** Whether the rows of a group have to stay on disk, because this task would miss them in memory. */
-    boolean pins(RunId rows) {
-        // Delayed jobs return in the order of their rows, and the task reads those at least as fast.
-        return onDisk.contains(rows) && !(rows.table() == Table.DELAYED_JOBS && row > 0 && rows.equals(onDisk.peek()));
-    }
-
     boolean isEnded() {
-        return hasBegun && !isWaiting && orderedMove.isEnded() && inMemory.isEmpty() && onDisk.isEmpty();
+        return hasSelected && !isWaiting && steps.isEmpty() && blocked.isEmpty();
     }
 
     JobProgress progress(List<String> away) {
@@ -224,249 +171,115 @@ final class JobTask implements RowVisitor {
                 .setOperation(command.getOperation())
                 .setEnded(isEnded())
                 .addAllFoundIds(found)
-                .addAllSilentNodes(
-                        command.getGroupsCount() == 0 || (!ids.isEmpty() && found.size() == ids.size())
-                                ? List.of()
-                                : away);
+                .addAllSilentNodes(command.getGroupsCount() == 0 || hasFoundAll() ? List.of() : away);
         return (isIncomplete ? stated.addSilentNodes(peers.name(peers.self())) : stated).build();
     }
 
-    /** Takes the next step unless it waits for the last. Rows are changed only if they are current, or a job could get two successors. */
-    void advance(Predicate<RunId> isCurrent) {
-        select();
-        if (!hasSelected || isWaiting || isEnded()) {
+    private boolean hasFoundAll() {
+        return !ids.isEmpty() && found.size() == ids.size();
+    }
+
+    /** Takes the next step unless it waits for the last. */
+    void advance() {
+        if (!hasSelected) {
+            select();
+        }
+        // Jobs in memory need no wait, and this many fit into one turn of the event loop.
+        for (int visits = 0; !isWaiting && !steps.isEmpty() && visits < VISITS_PER_TURN; visits++) {
+            Step step = steps.element();
+            if (!isNeeded(step.segment())) {
+                steps.clear();
+            } else {
+                isWaiting = true;
+                parts.replication().reader().read(step.segment(), step.slots(), items -> onRead(step, items));
+            }
+        }
+        if (!isWaiting && steps.isEmpty()) {
+            blocked.forEach(store.keyQueues()::endMove);
+            blocked.clear();
+        }
+    }
+
+    /** Whether this segment or a later one can add to the result. */
+    private boolean isNeeded(Segment segment) {
+        if (hasFoundAll() && command.getGroupsCount() == 1) {
+            return false;
+        }
+        if (!isQuery()) {
+            return true;
+        }
+        JobListing.trim(progress, command.getLimit());
+        int listed = progress.getListedCount();
+        return listed == 0 || listed < command.getLimit() || segment.index().firstNumber() <= progress.getListed(listed - 1).getNumber();
+    }
+
+    private void onRead(Step step, Optional<List<Item>> items) {
+        Segment segment = step.segment();
+        isWaiting = false;
+        if (items.isEmpty() || !store.segments().owns(segment)) {
+            // Its jobs cannot be read, or are on their way to a node that may have ended its part.
+            isIncomplete |= segment.hasJobs();
+            steps.remove();
+            stopIf(segment.hasJobs() && (moves() || items.isEmpty()));
             return;
         }
-
-        if (peers.isDraining(peers.self()) && command.getGroupsCount() > 0) {
-            // Jobs are on their way to nodes that may have ended their part.
-            abort();
-        }
-        if (inMemory.isEmpty()) {
-            inMemory.addAll(orderedMove.next(job -> matches(job.copy(), state(job))
-                    && !job.isLeaving()
-                    && JobEdits.successor(job.copy(), state(job), command).isPresent()));
-        }
-        if (inMemory.isEmpty() && orderedMove.isStalled()) {
-            isIncomplete = true;
-            orderedMove.end();
-        }
-        if (!hasBegun || !inMemory.isEmpty()) {
-            hasBegun = true;
-            stepInMemory();
-        }
-        if (!ids.isEmpty() && found.size() == ids.size() && command.getGroupsCount() == 1) {
-            onDisk.clear();
-        }
-        while (!isWaiting && inMemory.isEmpty() && !onDisk.isEmpty() && store.spilled(onDisk.element()) == 0) {
-            endPage(0);
-        }
-        if (!isWaiting && inMemory.isEmpty() && !onDisk.isEmpty()) {
-            if (!isQuery()
-                    && (!isCurrent.test(onDisk.element()) || store.keyQueues().jobBytes() > maxOrderedBytes)) {
-                if (peers.clock().nowNs() - progressNs > 2 * NotePeers.PATIENCE_NS) {
-                    abort();
-                }
-                return;
+        List<Place> closed = new ArrayList<>();
+        for (Item item : items.get()) {
+            step.slots().clear(item.slot());
+            if (store.segments().isOpen(segment, item.slot()) && visit(segment, item)) {
+                closed.add(new Place(segment, item.slot()));
             }
-            isWaiting = true;
-            row = Math.max(row, command.getAfter().getRowsOrDefault(keyOfRows(), 0));
-            store.visit(onDisk.element(), row, this);
         }
-    }
-
-    /** A worker could not claim the successor of a job that it has got from an earlier process. */
-    private boolean awaitsClaims() {
-        return command.getVerb() == Verb.MOVE
-                && !command.getDryRun()
-                && !peers.isDraining(peers.self())
-                && command.getGroupsList().stream().anyMatch(store.doubts()::mayRunUnread);
-    }
-
-    private void abort() {
-        orderedMove.end();
-        isIncomplete = true;
-        inMemory.clear();
-        onDisk.clear();
-    }
-
-    private void stepInMemory() {
-        List<Job> closed = new ArrayList<>();
-        boolean awaitsHandover = false;
-        for (int room = STEP_BYTES; room > 0 && !inMemory.isEmpty(); ) {
-            Job first = inMemory.iterator().next();
-            // The jobs of a key move together, or the rest could start before those that have left.
-            List<Job> together = command.getVerb() == Verb.MOVE && first.isInOrder()
-                    ? store.keyQueues().sameKey(first)
-                    : List.of(first);
-            if (command.getVerb() == Verb.MOVE && together.stream().anyMatch(job -> job.state() == State.UNCERTAIN)) {
-                // Its worker could not claim the successor.
-                break;
-            }
-            if (together.stream().anyMatch(this::mayBeRecalled)) {
-                awaitsHandover = true;
-                break;
-            }
-            boolean isKeyBusy = first.isInOrder()
-                    && together.stream()
-                            .anyMatch(job -> job.mayRun()
-                                    || job.status().hasLease()
-                                    || JobChanges.targetOf(job).isPresent());
-            for (Job job : together) {
-                if (inMemory.remove(job) && visit(job, isKeyBusy)) {
-                    room -= Job.bytes(job.message());
-                    closed.add(job);
-                }
-            }
+        // A job that has changed during the read is read again.
+        step.slots().and(segment.bodies());
+        if (step.slots().isEmpty()) {
+            steps.remove();
         }
         changes.flush();
-        if (!closed.isEmpty() || command.getVerb() == Verb.PAUSE) {
+        if (!closed.isEmpty()) {
             isWaiting = true;
-            store.replace(closed, command.getVerb() != Verb.DELETE, outcome -> {
-                isWaiting = false;
-                outcome.failure().ifPresent(any -> abort());
-            });
-        } else if (awaitsHandover) {
-            isWaiting = true;
-            long serial = store.lastSerial();
-            store.durability().await(Durability.Scope.ADDITIONS, outcome -> {
-                isWaiting = false;
-                confirmedSerial = serial;
-            });
+            store.replace(closed, this::onCommitted);
         }
     }
 
-    /** Until this node has confirmed an inherited job, its former owner may give it to another one, where it would run beside its successor. */
-    private boolean mayBeRecalled(Job job) {
-        return job.isInherited()
-                && job.serial > confirmedSerial
-                && !command.getDryRun()
-                && (command.getVerb() == Verb.MOVE || command.getVerb() == Verb.RETRY);
+    private void onCommitted(Durability.Outcome outcome) {
+        isWaiting = false;
+        stopIf(!outcome.isCommitted());
+    }
+
+    private void stopIf(boolean hasFailed) {
+        if (hasFailed) {
+            isIncomplete = true;
+            steps.clear();
+        }
     }
 
     /** Lists or changes a job, and returns whether the caller is to remove it. */
-    private boolean visit(Job job, boolean isKeyBusy) {
-        if (job.state() == State.CLOSED
-                || (movesInOrder() && store.horizons().hides(job))
-                || !matches(job.copy(), state(job))) {
-            return false;
-        }
-        if (isQuery()) {
-            ListedJob.Builder place =
-                    ListedJob.newBuilder().setNumber(job.id.number()).setKey(JobListing.key(job.id));
-            store.keyQueues()
-                    .blocker(job)
-                    .ifPresent(first ->
-                            place.getViewBuilder().setBlockedBy(first.message().messageId()));
-            list(job.copy(), state(job), job.state() == State.LEASED ? peers.name(job.node()) : "", place);
-            return false;
-        }
-        isIncomplete |= job.isLeaving();
-        return !job.isLeaving() && change(job.copy(), state(job), false, isKeyBusy);
-    }
-
-    @Override
-    public boolean take(JobCopy stored, long itsRow) {
-        boolean isOrdered = onDisk.element().table() == Table.ORDERED_JOBS;
-        JobCopy job = isOrdered ? SpillStamp.remove(stored) : stored;
-        JobState state = onDisk.element().table() == Table.DELAYED_JOBS
-                ? JobState.STATE_DELAYED
-                : JobListing.state(job.status(), false, peers.clock().nowNs());
+    private boolean visit(Segment segment, Item item) {
+        Job loaded = store.segments().jobAt(segment, item.slot());
+        JobCopy job = loaded == null ? item.job() : loaded.copy();
+        boolean isLeased = loaded != null && loaded.state() == State.LEASED;
+        JobState state = JobListing.state(job.status(), isLeased, peers.clock().nowNs());
         if (!matches(job, state)) {
             return false;
         }
-        if (isQuery() && listed++ < command.getLimit()) {
-            // Rows may be out of order, and a page must end after a first part of them.
-            listedNumber = Math.max(listedNumber, job.message().number());
-            list(
-                    job,
-                    state,
-                    "",
-                    ListedJob.newBuilder()
-                            .setNumber(listedNumber)
-                            .setKey(keyOfRows())
-                            .setRow(itsRow));
-        }
-        // An earlier process may have started another job of its key.
-        boolean mayKeyBeBusy = onDisk.element().table() == Table.JOBS
-                && state != JobState.STATE_FAILED
-                && OrderKey.of(job.message()) != null;
-        boolean isTaken = !isQuery() && change(job, state, true, mayKeyBeBusy);
-        if (isTaken && onDisk.element().table() == Table.JOBS) {
-            takenFound.add(job.id());
-        }
-        return isTaken;
-    }
-
-    /** Most lists need only the first rows. */
-    @Override
-    public int pageBytes(int maxBytes) {
-        return command.getVerb() == Verb.LIST && row == 0 ? Math.min(maxBytes, FIRST_PAGE_BYTES) : maxBytes;
-    }
-
-    private String keyOfRows() {
-        return peers.self().value()
-                + onDisk.element().group()
-                + onDisk.element().table().id()
-                + onDisk.element().volume();
-    }
-
-    @Override
-    public void onPage(long lastRow) {
-        progressNs = peers.clock().nowNs();
-        changes.flush();
-        store.withdrawReplicas(takenFound);
-        takenFound.clear();
-        store.confirmPending();
-        if (isQuery() || lastRow < 0) {
-            endPage(lastRow);
-        } else {
-            store.durability()
-                    .await(
-                            Durability.Scope.ADDITIONS,
-                            outcome -> store.whenUnspilled(() -> endPage(outcome.isCommitted() ? lastRow : -1)));
-        }
-    }
-
-    private void endPage(long lastRow) {
-        isWaiting = false;
-        row = lastRow;
-        if (lastRow < 0) {
-            abort();
-        } else if (lastRow == 0
-                || (isQuery() && listed >= command.getLimit())
-                || (onDisk.element().table() == Table.SPILLED_JOBS
-                        && onDisk.element().isOwn()
-                        && lastRow >= lastSpilledRow)) {
-            onDisk.remove();
-            row = 0;
-            listed = 0;
-            listedNumber = 0;
-        }
-    }
-
-    private void list(JobCopy job, JobState state, String worker, ListedJob.Builder place) {
-        noteFound(job);
-        progress.addListed(place.setView(JobListing.view(
-                        job,
-                        command.getVerb() == Verb.SHOW,
-                        parts.disk().wallMs(),
-                        peers.clock().nowNs())
-                .setState(state)
-                .setWorker(worker)
-                .setBlockedBy(place.getView().getBlockedBy())
-                .setNode(peers.name(peers.self()))));
-    }
-
-    private void noteFound(JobCopy job) {
         if (!ids.isEmpty()) {
             found.add(job.message().messageId());
         }
+        if (!isQuery()) {
+            return change(job, state, new Place(segment, item.slot()));
+        }
+        JobView.Builder view = JobListing.view(job, command.getVerb() == Verb.SHOW, parts.disk().wallMs(), peers.clock().nowNs())
+                .setState(state)
+                .setWorker(isLeased ? peers.name(loaded.node()) : "")
+                .setNode(peers.name(peers.self()));
+        Optional.ofNullable(loaded).flatMap(store.keyQueues()::blocker).ifPresent(first -> view.setBlockedBy(first.message().messageId()));
+        progress.addListed(ListedJob.newBuilder().setNumber(job.id().number()).setKey(JobListing.key(job.id())).setView(view));
+        return false;
     }
 
     /** Accounts for a job and adds its successor, if it has one. Returns whether the caller is to remove the job. */
-    private boolean change(JobCopy job, JobState state, boolean isOnDisk, boolean isKeyBusy) {
-        noteFound(job);
+    private boolean change(JobCopy job, JobState state, Place place) {
         boolean deletes = command.getVerb() == Verb.DELETE;
         Optional<JobCopy> successor = deletes ? Optional.empty() : JobEdits.successor(job, state, command);
         if (!deletes && successor.isEmpty()) {
@@ -482,15 +295,25 @@ final class JobTask implements RowVisitor {
         }
         if (deletes) {
             changes.onDeleted(job);
-            if (isOnDisk) {
-                store.holdKey(job, onDisk.element().table());
-            }
         } else if (command.getVerb() != Verb.MOVE) {
-            changes.add(successor.orElseThrow(), isOnDisk);
+            changes.add(successor.orElseThrow(), place);
         } else if (!isInTarget(successor.orElseThrow())) {
-            changes.move(job, successor.orElseThrow().group(), isOnDisk, isKeyBusy);
+            changes.move(job, successor.orElseThrow().group(), place, isKeyBusy(job));
         }
         return true;
+    }
+
+    /** Whether an ordered job has to wait in its group, because a job of its key runs there or waits with a mark. */
+    private boolean isKeyBusy(JobCopy job) {
+        OrderKey order = OrderKey.of(job.message());
+        if (order == null || job.status().isFailed()) {
+            return false;
+        }
+        Group group = parts.groups().get(job.group());
+        if (JobChanges.targetOf(job.message()).isPresent() || (group != null && store.keyQueues().isBusy(group, order.key()))) {
+            busyKeys.add(order.key());
+        }
+        return busyKeys.contains(order.key());
     }
 
     /** Whether the target has got the message through its own filter. A marked job of that number is a twin of the predecessor, and may count as ended. */

@@ -1,627 +1,533 @@
 package io.nexusd.core.jobs.replication;
 
-import io.nexusd.codec.JobCodec;
+import io.nexusd.bus.Storage.Extent;
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Standby;
-import io.nexusd.core.jobs.store.IdTable;
-import io.nexusd.core.jobs.store.Job;
-import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.core.jobs.store.Replica;
-import io.nexusd.core.jobs.store.Replicator;
-import io.nexusd.core.jobs.store.RunId;
-import io.nexusd.core.jobs.store.SpillRow;
+import io.nexusd.core.cluster.Parts;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobRules;
+import io.nexusd.core.jobs.replication.Durability.Kept;
+import io.nexusd.core.jobs.segment.Assignment;
+import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentReader;
+import io.nexusd.core.jobs.segment.SegmentTable;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
-import io.nexusd.model.JobId;
-import io.nexusd.model.JobOutcome;
-import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.jobs.RememberedIds;
-import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.jobs.FinishedSeries;
+import io.nexusd.proto.jobs.SegmentNote;
 import io.nexusd.proto.notes.Wire.Capability;
-import io.nexusd.proto.notes.Wire.Copy;
-import io.nexusd.proto.notes.Wire.Note;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The owner's side of the second copy. Gives the {@link Standby} every open job and then the changes, and tells publishers when their
- * jobs are safe. Without a suitable member, one copy has to do. Does no I/O. Not thread-safe.
+ * The copies of jobs on one node. The store changes its jobs here, and this class gets each change to the disk and to a second node. Does no
+ * I/O. Not thread-safe.
  */
-public final class Replication implements Replicator, Standby.Source {
+public final class Replication {
+    /** The pause between two reviews that no input has caused. */
+    private static final long REVIEW_NS = 15_000_000L;
 
-    private static final int FEW_JOBS = 256;
+    /** A draining node asks for the digest of a segment at most this often. */
+    private static final long POLL_NS_PER_SEGMENT = 500_000L;
 
-    /** Longer than it takes to replace a silent standby. */
-    private static final long LAG_NS = 3_000_000_000L;
-
-    /** For this time, another standby is preferred to one whose disk has not taken a replica. */
-    private static final long UNSTORED_NS = 60_000_000_000L;
-
-    /** The data directories of this node and its members. */
-    public interface Volumes {
-        String ownId();
-
-        /** Whether a member stores the replicas of this node. */
-        boolean stores(NodeId member);
-
-        /** Whether a member has a working volume that it is not retiring. */
-        boolean keepsVolume(NodeId member);
-
-        /** All such members. */
-        Set<NodeId> members();
-
-        /** Spilled jobs are about to go to a standby. Returns false if its volume is not known. */
-        boolean onSending(NodeId standby);
-
-        /** Spilled jobs were stored by a standby, or not. An earlier one may have those that were resent. */
-        void onAnswered(List<Replica.Spilled> jobs, Optional<NodeId> storedAt, boolean wereResent);
-    }
-
-    /** It waits for the queued jobs after one position, up to another. */
-    private record Waiter(long after, long through, long sinceNs, Consumer<Kept> proceed) {}
+    /** The servers with disks tell each other of finished segments after this many ticks. */
+    private static final int TICKS_BETWEEN_ENDS = 5;
 
     private final NotePeers peers;
-    private final Standby standby;
-    private final Supplier<JobStore> store;
-    private final Deque<Replica> unsent = new ArrayDeque<>();
-    private final Deque<Waiter> waiters = new ArrayDeque<>();
-    /** Those that do not wait for the commit of the standby. */
-    private final Deque<Waiter> earlyWaiters = new ArrayDeque<>();
+    private final JobDisk disk;
+    private final JobEffects effects;
+    private final Freezes freezes;
+    private final Supplier<JobRules> rules;
+    private final SegmentTable table;
+    private final SegmentReader reader;
+    private final Syncs syncs;
+    private final PeerLinks links;
+    private final Servers servers;
+    private final IdSender idSender = new IdSender();
+    private final IdStore ids;
+    private final Durability durability;
+    private final SegmentSender sender;
+    private final SegmentReceiver receiver;
+    private final Repairs repairs;
+    private final OpenSegments admitting;
+    private final Assignments assignments;
+    private final Whereabouts whereabouts;
+    private long reviewedNs;
+    private long polledNs;
+    private long endsSentNs;
+    private int ticks;
+    private boolean isPollDue;
+    private boolean isRecovering;
 
-    private final Supplier<Volumes> volumes;
-    private final SpilledCopies spilled;
-    private final Map<NodeId, Long> unstoredUntilNs = new HashMap<>();
-    private final Deque<Consumer<Kept>> impatient = new ArrayDeque<>();
-
-    private final Deque<JobOutcome> changes = new ArrayDeque<>();
-
-    private final FormerStandbys former;
-
-    private long queued;
-    /** The last of these that a standby has received, and the last that it has not stored. */
-    private long received;
-
-    private long unstored = -1;
-    /** Whether the standby has stored its last note. */
-    private boolean isStored;
-    /** The value of {@link #queued} after the jobs that were open when the standby was chosen. */
-    private long initial;
-
-    private boolean isEnabled;
-    private boolean isUsed;
-
-    /** Whether this node has had an id, or a job that a standby before 0.4 would run too early. Such a standby gets neither. */
-    private boolean hasOptions;
-
-    private final RowCoverage coverage;
-
-    /** Jobs are sent in the order of their serials. This is the last one that the present standby has got. */
-    private long sentSerial;
-    /** The same for any standby. */
-    private long everSentSerial;
-
-    /** Creates the replication of the store that is created with it. */
-    /** The jobs of the last snapshot that had been confirmed when it began. */
-    private long confirmedInSnapshot;
-
-    public Replication(NotePeers peers, Supplier<JobStore> store, Supplier<Volumes> volumes, Takeovers takeovers) {
-        coverage = new RowCoverage(peers.self(), store, takeovers);
-        this.volumes = volumes;
-        spilled = new SpilledCopies(volumes);
+    public Replication(NotePeers peers, JobDisk disk, JobEffects effects, Freezes freezes, Supplier<JobRules> rules) {
         this.peers = peers;
-        this.store = store;
-        standby = new Standby(peers, this);
-        former = new FormerStandbys(peers, standby, volumes);
+        this.disk = disk;
+        this.effects = effects;
+        this.freezes = freezes;
+        this.rules = rules;
+        table = new SegmentTable(peers.self(), peers.clock(), disk);
+        reader = new SegmentReader(table, disk, new ReadResults());
+        syncs = new Syncs(peers, table, effects);
+        links = new PeerLinks(peers);
+        servers = new Servers(peers, disk, effects, rules);
+        ids = new IdStore(peers.clock(), disk, idSender::add);
+        durability = new Durability(disk, table, this::openProgress, this::expected);
+        sender = new SegmentSender(peers, table, disk, syncs, servers, idSender, durability);
+        receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
+        repairs = new Repairs(peers, disk, effects, reader, syncs, sender);
+        ReplicationParts parts = new ReplicationParts(peers, table, disk, effects, freezes, syncs, links, servers);
+        ReplicaChoice choice = new ReplicaChoice(peers, disk, links, repairs);
+        admitting = new OpenSegments(parts);
+        assignments = new Assignments(parts, choice, admitting);
+        whereabouts = new Whereabouts(parts, choice, rules);
+        reviewedNs = peers.clock().nowNs();
+        polledNs = reviewedNs;
+        endsSentNs = reviewedNs;
     }
 
-    boolean isEnabled() {
-        return isEnabled;
+    private final class ReadResults implements SegmentReader.Listener {
+        @Override
+        public void onRead(Segment segment) {
+            SegmentSync sync = syncs.of(segment);
+            sync.isRestored |= segment.assignment().equals(Assignment.UNKNOWN);
+            syncs.retarget(sync, null);
+            syncs.isReviewDue = true;
+        }
+
+        @Override
+        public void onDamaged(Segment segment, int jobs) {
+            SegmentSync sync = syncs.of(segment);
+            effects.damaged(segment.group(), jobs, sync.target != null);
+            syncs.retarget(sync, sync.target);
+            syncs.onNews(sync.target, sync);
+            syncs.announce();
+        }
     }
 
+    private Stream<Progress> openProgress() {
+        return Stream.concat(syncs.open.stream().map(sync -> sync.progress), Stream.of(idSender.progress));
+    }
+
+    private Kept expected() {
+        return links.partner() == null ? Kept.NOWHERE : links.partner().hasDiskRoom() ? Kept.ON_DISK : Kept.IN_MEMORY;
+    }
+
+    /** To be called once, before any other method. */
+    public void setOwnership(Ownership ownership) {
+        syncs.ownership = ownership;
+    }
+
+    /** Sets what names the node that has to own the ordered jobs under a name. */
+    public void setHolders(Function<String, Optional<NodeId>> holders) {
+        assignments.setHolders(holders);
+    }
+
+    /** Sets whether jobs get a second copy. */
     public void setEnabled(boolean enabled) {
-        if (isEnabled && !enabled) {
-            standby.abandon();
-            standby.releaseFormer();
-        }
-        isEnabled = enabled;
+        links.setEnabled(enabled);
+        review();
     }
 
-    /** Stops sending copies to a member. */
-    void leave(NodeId node) {
-        if (standby.node().equals(Optional.of(node))) {
-            standby.abandon();
-        }
+    /** Sets the memory that is left for copies, and how much more the only copies of a draining node may take. */
+    public void setRoom(long bytes, long reserveBytes) {
+        receiver.setRoom(bytes, reserveBytes);
     }
 
-    @Override
-    public void onAdded(Replica added) {
-        isUsed |= !(added instanceof Replica.Barrier);
-        if (added instanceof Job job) {
-            coverage.onAdded(job.id);
-        }
-        enqueue(added);
-        if (!hasOptions && hasOptions(added)) {
-            hasOptions = true;
-            standby.reconsider();
-        }
+    /** Has all assignments reviewed, because something has changed that they depend on. */
+    public void review() {
+        syncs.isReviewDue = true;
     }
 
-    @Override
-    public void onLoaded(JobId job, SpillRow row, long stamp) {
-        spilled.onRemoved(row);
-        former.onLoaded(job);
-        if (!unsent.isEmpty() && store.get().get(job) != null) {
-            coverage.onLoaded(job, row, stamp);
+    /** Adds a new job, which is in memory only until {@link #write}. A replica that takes it ends its predecessor, which may be null. */
+    public Place admit(JobCopy job, boolean isOrdered, Place predecessor) {
+        SegmentSync sync = admitting.next(job.group(), isOrdered);
+        int slot = table.admit(sync.segment, job);
+        sync.unconfirmed.set(slot);
+        sync.unsent.set(slot);
+        if (predecessor != null) {
+            sync.predecessors.put(slot, predecessor);
         }
+        syncs.onChanged(sync);
+        sync.progress.onAdded();
+        return new Place(sync.segment, slot);
     }
 
-    private boolean hasOptions(Replica replica) {
-        return replica instanceof Job job ? job.hasOptions(peers.clock()) : replica instanceof IdTable.Entry;
+    /** Gives a new job its row. */
+    public void write(Segment segment, int slot) {
+        table.write(segment, slot);
     }
 
-    private void enqueue(Replica replica) {
-        if (replica instanceof Replica.Spilled row) {
-            spilled.onQueued(row);
-            enqueueRow(row);
-        } else if (standby.exists()) {
-            unsent.add(replica);
-            queued++;
+    /** Notes that workers may get a job, so that the next owner asks them before it grants the job. */
+    public void offer(Segment segment, int slot) {
+        if (!segment.wasOffered(slot)) {
+            table.offer(segment, slot);
+            syncs.onChanged(syncs.of(segment));
         }
     }
 
-    /** The standby gets hints from this commit on, since a row may be removed while it waits here. */
-    private void enqueueRow(Replica.Spilled row) {
-        if (!standby.exists()) {
-            spilled.keep(row);
-        } else if (volumes.get().onSending(standby.node().orElseThrow())) {
-            unsent.add(row);
-            queued++;
-        } else {
-            spilled.giveUp(List.of(row));
-            enqueue(new Replica.Barrier());
-            unstored = queued;
+    /** Keeps a job that was read from the disk in memory. */
+    public void cache(Segment segment, Item item) {
+        table.cache(segment, item);
+        SegmentSync sync = syncs.of(segment);
+        if (sync.target != null) {
+            sync.target.isRepairDue = true;
         }
     }
 
-    @Override
-    public void onPurged(RunId run) {
-        spilled.onPurged(run);
+    /** Removes a job from the memory, if the disk has it. */
+    public void uncache(Segment segment, int slot) {
+        table.uncache(segment, slot);
     }
 
-    @Override
-    public Optional<NodeId> node() {
-        return standby.node();
-    }
-
-    @Override
-    public boolean keepsOptions() {
-        return standby.node()
-                .filter(node -> peers.has(node, Capability.JOB_STATUS))
-                .isPresent();
-    }
-
-    @Override
-    public void onChanged(Job job, JobStatus status) {
-        if (job.serial <= sentSerial) {
-            changes.add(new JobOutcome(job.id, Result.RETURNED, status));
+    public void update(Segment segment, int slot, JobStatus status) {
+        if (table.update(segment, slot, table.nextRevision(segment, slot), status)) {
+            SegmentSync sync = syncs.of(segment);
+            sync.unsentStatuses.put(slot, status);
+            syncs.onChanged(sync);
         }
     }
 
-    @Override
-    public void onRemoved(Job job) {
-        if (job.serial <= sentSerial) {
-            changes.add(new JobOutcome(job.id, Result.DONE));
-        }
-        // The old replica of a job that has spilled may be its only second copy.
-        if (store.get().isRestoring() && !store.get().hasWritten(job) && !former.isStowing(job.id)) {
-            coverage.onWithdrawn(job.id);
-        }
-        former.onRemoved(job.id, job.serial <= everSentSerial);
-    }
-
-    @Override
-    public void onWithdrawn(JobId job) {
-        coverage.onWithdrawn(job);
-        onAdded(new Replica.Replaced(job));
-    }
-
-    @Override
-    public void onReplaced(List<Job> replaced, List<Job> successors) {
-        if (!standby.hasAcknowledged(0)) {
-            List<Job> sent = replaced.stream()
-                    .filter(job -> job.serial <= everSentSerial)
-                    .toList();
-            everSentSerial = Math.max(everSentSerial, former.sendSuccessors(sent, successors));
+    public void end(Segment segment, int slot) {
+        if (!segment.hasEnded(slot)) {
+            table.end(segment, slot);
+            syncs.onChanged(syncs.of(segment));
         }
     }
 
-    @Override
-    public void onStowing(Replica.Spilled row) {
-        former.onStowing(row);
+    /** Has the waits that begin now cover a job that this node has had for some time. */
+    public void confirmAgain(Segment segment, int slot) {
+        SegmentSync sync = syncs.of(segment);
+        sync.unconfirmed.set(slot);
+        sync.unsent.set(slot);
+        syncs.onChanged(sync);
+        sync.progress.onAdded();
+        review();
     }
 
-    @Override
-    public void whenCopied(Consumer<Kept> proceed) {
-        waiters.add(new Waiter(standby.acknowledged(), queued, peers.clock().nowNs(), proceed));
-    }
-
-    @Override
-    public void whenReceived(Runnable proceed) {
-        earlyWaiters.add(new Waiter(0, queued, 0, kept -> proceed.run()));
-    }
-
-    @Override
-    public void onShrunk() {
-        standby.retry();
-    }
-
-    /** Returns whether the running sender of jobs is to keep them as copies, because this node has no standby. */
-    public boolean leaveCopiesIfSingle(NodeId sender, List<JobCopy> jobs) {
-        boolean isSingle = !jobs.isEmpty() && !peers.isDraining(sender) && !standby.exists();
-        if (isSingle) {
-            onCopiesLeft(sender, jobs);
+    /** Sends ids to the holder of their group. The reply is whether that has them all. */
+    public void sendIds(NodeId holder, List<IdTable.Entry> entries, Consumer<Boolean> reply) {
+        PeerLink link = links.to(holder);
+        List<List<IdTable.Entry>> pages = Parts.of(entries, entry -> 1, IdStore.PAGE);
+        List<Boolean> answers = new ArrayList<>();
+        for (List<IdTable.Entry> page : pages) {
+            MergeDraft draft = new MergeDraft(link);
+            draft.addIds(page, peers.clock().nowNs());
+            draft.merge.setOnlyCopy(true);
+            draft.send(answer -> {
+                answers.add(answer != null && !answer.getDeclined());
+                if (answers.size() == pages.size()) {
+                    reply.accept(!answers.contains(false));
+                }
+            });
         }
-        return isSingle;
     }
 
-    /** Counts the sender of jobs as a former standby, since it keeps them as copies. */
-    void onCopiesLeft(NodeId member, List<JobCopy> jobs) {
-        standby.onStaleReplica(member);
-        for (JobCopy copy : jobs) {
-            Job job = store.get().get(copy.id());
-            if (job == null) {
-                former.onRemoved(copy.id(), true);
-            } else {
-                everSentSerial = Math.max(everSentSerial, job.serial);
+    /** Takes a row of {@link Table#FINISHED_SEGMENTS} or {@link Table#SEGMENTS}. */
+    public void restore(Row row) {
+        table.restore(row);
+    }
+
+    /** To be called after the last of these rows and those of the servers, with the keys that have rows of jobs. */
+    public void onRestored(List<Extent> extents, boolean wasUsed) {
+        reader.restore(extents);
+        table.all().forEach(segment -> syncs.of(segment).isRestored = true);
+        servers.onRestored(wasUsed);
+        peers.members(Capability.SEGMENTS).forEach(this::onReset);
+    }
+
+    /** This node can be reached from now on. Reading its jobs earlier would delay that. */
+    public void onStarted() {
+        servers.onStarted();
+        reader.start();
+        review();
+    }
+
+    /** The database was rebuilt from the rows that could be read. */
+    public void onDiskRepaired() {
+        reader.checkAll();
+    }
+
+    public void onNote(NodeId from, SegmentNote note, List<JobCopy> jobs) {
+        PeerLink link = links.to(from);
+        if (link == null) {
+            return;
+        }
+        switch (note.getKindCase()) {
+            case MERGE -> receiver.onMerge(link, note.getSerial(), note.getMerge(), jobs);
+            case COMPARE -> receiver.onCompare(link, note.getSerial(), note.getCompare());
+            case RECEIVED -> link.onReceived(note.getSerial());
+            case STORED -> {
+                if (!link.onStored(note.getSerial(), note.getStored())) {
+                    onReset(from);
+                }
+            }
+            case KIND_NOT_SET -> {}
+        }
+        syncs.announce();
+    }
+
+    /** A member was added to the table of peers. Servers with disks meet even if they are no neighbours. */
+    public void onUp(NodeId member) {
+        review();
+        if (disk.isOn() && peers.placement().hasDisk(member)) {
+            onReset(member);
+        }
+    }
+
+    /** A member is a new neighbour, or notes to or from it may have been lost. The two nodes then compare all their copies. */
+    public void onReset(NodeId member) {
+        boolean areBothStored = disk.isOn() && peers.placement().hasDisk(member);
+        PeerLink link = links.isServer(member) && (areBothStored || !syncs.all().isEmpty()) ? links.to(member) : links.find(member);
+        review();
+        if (link == null) {
+            return;
+        }
+        link.reset();
+        idSender.onReset(link);
+        link.isGreetingDue = areBothStored;
+        link.areEndsDue |= areBothStored;
+        for (SegmentSync sync : syncs.all()) {
+            if (link.equals(sync.target)) {
+                syncs.retarget(sync, link);
+            }
+        }
+        askForAll(link);
+    }
+
+    private void askForAll(PeerLink link) {
+        syncs.all().stream()
+                .filter(sync -> sync.segment.hasJobs() || !sync.segment.isRead() || sync.isCleared)
+                .forEach(link.unasked::add);
+    }
+
+    /** A member was removed. To be called before the table of peers forgets it. */
+    public void onDown(NodeId member) {
+        PeerLink link = links.find(member);
+        assignments.onDown(member);
+        review();
+        if (servers.onDown(member, link != null && link.isRetiring())) {
+            links.all().forEach(other -> other.isGreetingDue |= peers.placement().hasDisk(other.node));
+        }
+        if (link != null) {
+            links.remove(link);
+            link.reset();
+            for (SegmentSync sync : syncs.all()) {
+                sync.reports.remove(member);
+                if (link.equals(sync.target)) {
+                    sync.isInTransit = false;
+                    syncs.retarget(sync, null);
+                }
             }
         }
     }
 
-    /** This node has stored jobs that need a standby. */
-    public void use() {
-        isUsed = true;
+    /** After a freeze, other nodes may have taken the segments over. */
+    public void onThawed() {
+        if (!syncs.all().isEmpty()) {
+            isRecovering = true;
+            links.witnesses().forEach(this::askForAll);
+        }
     }
 
-    /** Whether the standby has the snapshot and its last note on its disk. */
-    public boolean isStored() {
-        return isStored && standby.hasAcknowledged(0);
+    /** Whether the servers in reach have yet to say what has happened during a freeze. */
+    public boolean isRecovering() {
+        isRecovering = isRecovering && (freezes.isThawing() || links.isComparing());
+        return isRecovering;
     }
 
-    /** A condition that holds while the standby has all jobs so far on its disk. */
-    public BooleanSupplier watchStored() {
-        long through = queued;
-        return () -> isStored && standby.hasAcknowledged(through);
+    /** A drain has reached its handover, or a later phase. */
+    public void proceed(DrainPhase phase) {
+        if (assignments.setPhase(phase)) {
+            review();
+            if (phase == DrainPhase.HANDOVER && !(syncs.all().isEmpty() && table.finished().isEmpty())) {
+                links.best(link -> true).ifPresent(link -> link.areEndsDue = true);
+            }
+        }
     }
 
-    @Override
-    public boolean canStore() {
-        for (NodeId member : volumes.get().members()) {
-            if (isEnabled && peers.canStandBy(member) && !unstoredUntilNs.containsKey(member)) {
+    /** Ends the waits that are over. To be called before the jobs are offered, so that new ones are offered in the same turn. */
+    public boolean release() {
+        return durability.release();
+    }
+
+    /** Does what the last inputs allow; returns whether something waits for a timeout. */
+    public boolean advance() {
+        reader.advance();
+        long nowNs = peers.clock().nowNs();
+        boolean isDraining = peers.isDraining(peers.self()) && !syncs.all().isEmpty();
+        boolean waits = isDraining || assignments.isBusy() || isAnyTargetUnfit();
+        if (isDraining && nowNs - polledNs >= Math.max(REVIEW_NS, POLL_NS_PER_SEGMENT * syncs.all().size())) {
+            isPollDue = true;
+        }
+        if (syncs.isReviewDue || isPollDue || (waits && nowNs - reviewedNs >= REVIEW_NS)) {
+            reviewAssignments();
+        }
+        if (idSender.progress.isOpen() || idSender.hasTarget() || ids.heldCount() > 0) {
+            idSender.follow(links.partner(), ids);
+        }
+        for (PeerLink link : links.all()) {
+            if (peers.isReachable(link.node)) {
+                sender.flush(link);
+                repairs.advance(link);
+            }
+        }
+        giveUpOnMissingTargets();
+        table.flush();
+        return waits || assignments.isBusy() || syncs.isReviewDue || durability.isWaiting() || isRecovering;
+    }
+
+    private boolean isAnyTargetUnfit() {
+        for (SegmentSync sync : syncs.open) {
+            if (sync.target != null && !sync.target.isFit()) {
                 return true;
             }
         }
-        return false;
+        return idSender.progress.isOpen() && links.partner() != null && !links.partner().isFit();
     }
 
-    /** Whether the present standby has got a job. */
-    boolean hasSent(Job job) {
-        return job.serial <= sentSerial;
+    private void reviewAssignments() {
+        reviewedNs = peers.clock().nowNs();
+        polledNs = isPollDue ? reviewedNs : polledNs;
+        servers.review();
+        boolean polls = isPollDue;
+        isPollDue = false;
+        // A segment that has become this node's own may have to move on at once.
+        for (int rounds = 0; rounds == 0 || (syncs.isReviewDue && rounds < 2); rounds++) {
+            syncs.isReviewDue = false;
+            assignments.review(polls);
+        }
+        whereabouts.onReviewed();
+        repairs.setDeferred(!peers.isDraining(peers.self())
+                && servers.expectsDisk(node -> links.peek(node).isRetiring())
+                && whereabouts.unreplicatedBytes() > rules.get().backlogBytes());
+        links.all().forEach(link -> link.isRepairDue = !link.behind.isEmpty());
+        if (peers.isDraining(peers.self())) {
+            peers.setJobsToSend(whereabouts.unreplicatedBytes() > 0);
+        }
     }
 
-    /** Whether a standby that stays has jobs, so that it takes them over if this node leaves with them. */
-    boolean covers(List<Job> jobs) {
-        return standby.hasAcknowledged(0)
-                && keepsOptions()
-                && node().filter(peers::canStandBy).isPresent()
-                && jobs.stream().allMatch(this::hasSent);
-    }
-
-    /** Whether the next process of a member will find its data directory. */
-    boolean returnsWithDisk(NodeId member) {
-        return isEnabled && volumes.get().keepsVolume(member);
-    }
-
-    public void onVerdict(NodeId from, Wire.Verdict verdict) {
-        if (verdict.getVacancy() != Wire.Verdict.Vacancy.NO_VACANCY) {
-            standby.onVacancy(from, verdict.getVacancy() == Wire.Verdict.Vacancy.IN_EXCHANGE);
+    /** One copy has to do, unless a member is about to become the replica. */
+    private void giveUpOnMissingTargets() {
+        if (syncs.open.isEmpty() && !idSender.progress.isOpen()) {
             return;
         }
-        if (!node().equals(Optional.of(from))) {
-            return;
-        }
-        if (verdict.getReceipt() != 0) {
-            received = Math.max(received, verdict.getReceipt());
-            return;
-        }
-        if (verdict.getAccepted() && !verdict.getStored() && volumes.get().stores(from)) {
-            unstoredUntilNs.putIfAbsent(from, peers.clock().nowNs() + UNSTORED_NS);
-            // Its acknowledgement would release the former standby, which has the jobs on its disk.
-            standby.reconsider();
-            appointLastDisk();
-            if (!node().equals(Optional.of(from))) {
-                return;
+        for (SegmentSync sync : List.copyOf(syncs.open)) {
+            if (sync.target == null ? !expectsPartner() : sync.isDeclined ? links.partner() == null || !syncs.isOwner(sync) : !sync.target.answers() && !expectsPartner()) {
+                sender.giveUp(sync);
+            } else if (sync.isDeclined) {
+                // The next review chooses the partner. If that is the same node, it has room again.
+                syncs.retarget(sync, sync.target);
+                review();
             }
         }
-        boolean isSnapshot = !standby.hasAcknowledged(0);
-        standby.onVerdict(from, verdict);
-        if (isSnapshot && standby.hasAcknowledged(0)) {
-            store.get().onRepaired(confirmedInSnapshot);
+        if (idSender.progress.isOpen() && !idSender.hasTarget() && !expectsPartner()) {
+            idSender.giveUp();
         }
-        if (verdict.getAccepted()) {
-            isStored = verdict.getStored();
-            unstored = isStored ? unstored : Math.max(unstored, standby.acknowledged());
-            spilled.onAcknowledged(standby.acknowledged(), Optional.of(from).filter(any -> isStored), isSnapshot);
-            if (isStored) {
-                unstoredUntilNs.remove(from);
+    }
+
+    private boolean expectsPartner() {
+        return links.isEnabled() && links.partner() == null && peers.isAnyArriving();
+    }
+
+    /** To be called about once a second, with the test for the groups that exist. */
+    public void tick(Predicate<String> isGroup) {
+        isPollDue = true;
+        reader.tick();
+        ids.tick();
+        durability.tick();
+        admitting.tick(isGroup);
+        table.expire().forEach(syncs::remove);
+        for (Segment segment : table.writeOverflow()) {
+            syncs.retarget(syncs.of(segment), null);
+        }
+        List<FinishedSeries> finished = List.of();
+        if (disk.isOn() && ++ticks % TICKS_BETWEEN_ENDS == 0) {
+            finished = table.finished().changedWithin(peers.clock().nowNs() - endsSentNs);
+            endsSentNs = peers.clock().nowNs();
+        }
+        for (PeerLink link : links.all()) {
+            if (peers.isReachable(link.node) && (link.openRequests() == 0 ? link.needsProbe() : link.silentNs() >= Freezes.THAW_NS)) {
+                sender.probe(link);
+            }
+            if (peers.isReachable(link.node) && peers.placement().hasDisk(link.node)) {
+                sender.sendFinished(link, finished);
             }
         }
     }
 
-    /** A draining member whose disk is the only other one that works and has room. It keeps its replicas while it is away. */
-    private Optional<NodeId> lastDisk() {
-        NodeId last = null;
-        for (NodeId member : volumes.get().members()) {
-            last = peers.isDraining(member)
-                            && peers.isReachable(member)
-                            && (last == null || node().equals(Optional.of(member)))
-                    ? member
-                    : last;
-        }
-        return Optional.ofNullable(last)
-                .filter(draining -> volumes.get().members().stream()
-                        .noneMatch(member -> peers.canStandBy(member)
-                                && !standby.hasDeclined(member)
-                                && !(unstoredUntilNs.containsKey(member) && storesBetter(draining))));
+    /** Whether a member has room on a disk that is not slow, and answers without delay. */
+    public boolean isFit(NodeId member) {
+        return links.isServer(member) && links.peek(member).isFit() && links.peek(member).hasDiskRoom();
     }
 
-    private boolean storesBetter(NodeId draining) {
-        return !unstoredUntilNs.containsKey(draining) && volumes.get().keepsVolume(draining);
+    /** Whether two other servers are {@linkplain #isFit fit}, so that a job is confirmed sooner without this node. */
+    public boolean hasTwoFitServers() {
+        return peers.members(Capability.SEGMENTS).stream().filter(this::isFit).count() >= 2;
     }
 
-    private Optional<NodeId> appointLastDisk() {
-        Optional<NodeId> last = lastDisk();
-        last.filter(any -> isEnabled && isUsed && !peers.isDraining(peers.self()))
-                .ifPresent(standby::appoint);
-        return last;
-    }
-
-    @Override
-    public void whenCopiedOrLagging(Consumer<Kept> proceed) {
-        impatient.add(proceed);
-        whenCopied(kept -> {
-            if (impatient.remove(proceed)) {
-                proceed.accept(kept);
-            }
-        });
-    }
-
-    /** Sends what the window allows, and releases publishers; returns whether some still wait. */
-    public boolean advance() {
-        former.sendRows();
-        // The jobs of a draining node go to new owners instead.
-        boolean isWanted = isEnabled && isUsed && !(peers.isDraining(peers.self()) && waiters.isEmpty());
-        Optional<NodeId> lastDisk = appointLastDisk();
-        standby.choose(node -> !peers.canStandBy(node) && !lastDisk.equals(Optional.of(node)), isWanted);
-        former.sendRemovals();
-        if (!standby.exists()
-                && store.get().stowing().isEmpty()
-                && (store.get().isEmpty() || store.get().all().iterator().next().serial > everSentSerial)) {
-            standby.releaseFormer();
-        }
-
-        standby.flush();
-        release();
-        if (!standby.exists() && (waiters.isEmpty() || isAlone())) {
-            spilled.giveUp();
-        }
-        while (!earlyWaiters.isEmpty() && isAlone()) {
-            earlyWaiters.remove().proceed().accept(Kept.NOWHERE);
-        }
-        while (!waiters.isEmpty() && isAlone()) {
-            waiters.remove().proceed().accept(Kept.NOWHERE);
-        }
-        while (!impatient.isEmpty() && peers.clock().nowNs() - waiters.element().sinceNs() > LAG_NS) {
-            impatient.remove().accept(Kept.NOWHERE);
-        }
-        return !waiters.isEmpty();
-    }
-
-    /** Releases the publishers whose jobs the standby has confirmed. */
-    public void release() {
-        while (!earlyWaiters.isEmpty()
-                && standby.hasAcknowledged(
-                        earlyWaiters.peek().through() <= received
-                                ? 0
-                                : earlyWaiters.peek().through())) {
-            earlyWaiters.remove().proceed().accept(Kept.IN_MEMORY);
-        }
-        while (!waiters.isEmpty() && standby.hasAcknowledged(waiters.peek().through())) {
-            Waiter waiter = waiters.remove();
-            waiter.proceed().accept(isStored && unstored <= waiter.after() ? Kept.ON_DISK : Kept.IN_MEMORY);
-        }
-    }
-
-    /** A standby before 0.4 keeps a job, but not its status. The failure domain counts first, unless jobs have options. */
-    @Override
-    public int preference(NodeId node) {
-        return (peers.has(node, Capability.JOB_STATUS) ? (hasOptions ? 8 : 1) : 0)
-                - (unstoredUntilNs.containsKey(node) ? 8 : 0);
-    }
-
-    @Override
-    public Capability capability() {
-        return Capability.JOBS;
-    }
-
-    @Override
-    public Note releaseNote() {
-        return Note.newBuilder().setDiscard(true).build();
-    }
-
-    @Override
-    public void restart() {
-        coverage.restart();
-        isStored = false;
-        spilled.rewind(unsent);
-        unsent.clear();
-        sentSerial = 0;
-
-        changes.clear();
-        if (standby.exists()) {
-            Stream.concat(store.get().all().stream(), store.get().stowing().keySet().stream())
-                    .sorted(Comparator.comparingLong(job -> job.serial))
-                    .forEach(this::enqueue);
-            store.get().ids().table().all().forEach(this::enqueue);
-            // The standby deletes its replicas of these jobs once they have left the memory.
-            former.stowing().forEach(spilled::repeat);
-            spilled.takeWaiting().forEach(this::enqueueRow);
-            coverage.withdrawn().map(Replica.Replaced::new).forEach(this::enqueue);
-            initial = queued;
-            confirmedInSnapshot = store.get().all().stream()
-                    .filter(job -> job.state() != Job.State.UNCONFIRMED)
-                    .count();
-        }
-    }
-
-    @Override
-    public boolean hasUnsent() {
-        return !unsent.isEmpty() || !changes.isEmpty() || coverage.hasUnsent();
-    }
-
-    @Override
-    public Standby.Sent send(NodeId to, long serial, boolean isFirst) {
-        List<JobOutcome> outcomes = Job.takeForNote(changes);
-        List<JobCopy> copies = new ArrayList<>();
-        List<Replica.Spilled> rows = new ArrayList<>(0);
-        Map<String, Map<UUID, IdTable.Entry>> entries = new LinkedHashMap<>();
-        boolean isPartial = hasOptions && !keepsOptions();
-        List<JobId> replaced = new ArrayList<>(0);
-        boolean followsJob = false;
-        // A job that has returned from the disk must not overtake the removal of its earlier copy.
-        for (int room = Standby.NOTE_BYTES; changes.isEmpty() && !unsent.isEmpty(); unsent.remove()) {
-            if (isPartial && hasOptions(unsent.peek())) {
-                continue;
-            }
-            if (unsent.peek() instanceof IdTable.Entry entry) {
-                // Replicate an id together with its job.
-                if (room < 0 && !followsJob) {
-                    break;
-                }
-                room -= IdTable.ENCODED_BYTES;
-                followsJob = false;
-                entries.computeIfAbsent(entry.group(), group -> new LinkedHashMap<>())
-                        .put(entry.digest(), entry);
-            } else if (unsent.peek() instanceof Job job
-                    && (job.isOpen() || store.get().stowing().containsKey(job))) {
-                JobCopy replica =
-                        job.isOpen() ? job.replica() : store.get().stowing().get(job);
-                if (room < Job.noteBytes(replica) && room < Standby.NOTE_BYTES) {
-                    break;
-                }
-                room -= Job.noteBytes(replica);
-                followsJob = true;
-                sentSerial = job.serial;
-                everSentSerial = Math.max(everSentSerial, sentSerial);
-                copies.add(replica);
-            } else if (unsent.peek() instanceof Replica.Spilled row) {
-                int bytes = Job.noteBytes(row.job());
-                if (room < bytes && room < Standby.NOTE_BYTES) {
-                    break;
-                }
-                room -= bytes;
-                rows.add(row);
-            } else if (unsent.peek() instanceof Replica.Replaced old) {
-                replaced.add(old.job());
-            }
-        }
-        long through = queued - unsent.size();
-
-        List<RememberedIds> encoded = new ArrayList<>(entries.size());
-        entries.forEach((group, latest) -> encoded.add(
-                IdTable.encode(group, latest.values(), 0, peers.clock().nowNs())));
-        Copy.Builder copy = Copy.newBuilder()
-                .setSerial(serial)
-                .setFirst(isFirst)
-                .setComplete(through >= initial)
-                .setJobs(JobCodec.encodeForOwner(copies, peers.clock().nowNs()))
-                .addAllOutcomes(
-                        JobCodec.encodeOutcomes(outcomes, peers.clock().nowNs()).getOutcomesList())
-                .setStoredThrough(isPartial ? 0 : coverage.storedThrough(through, queued))
-                .addAllIds(encoded);
-        if (!replaced.isEmpty()) {
-            copy.addAllReplaced(JobCodec.encodeIds(replaced));
-        }
-        coverage.addLoaded(copies, copy, unsent.isEmpty());
-        coverage.addTakeovers(copy, unsent.isEmpty(), isPartial);
-        if (volumes.get().stores(to)) {
-            copy.setVolume(volumes.get().ownId()).setReceipt(earlyWaiters.isEmpty() ? 0 : through);
-        }
-        if (!rows.isEmpty()
-                && !spilled.send(rows, to, through, copy, peers.clock().nowNs())) {
-            unstored = Math.max(unstored, through);
-        }
-        peers.send(to, Note.newBuilder().setCopy(copy));
-        return new Standby.Sent(through, through >= initial, true);
-    }
-
-    /** To be called about once a second. Publishers wait for a snapshot, so only a small one is sent for the sake of balance. */
-    public void tick() {
-        unstoredUntilNs.values().removeIf(untilNs -> untilNs - peers.clock().nowNs() <= 0);
-        if (!isStored
-                && !standby.isBehind()
-                && node().filter(volumes.get()::stores).isPresent()) {
-            // Its answer says whether its disk has recovered.
-            enqueue(new Replica.Barrier());
-        }
-        if (isStored() && !store.get().isRestoring()) {
-            coverage.forgetWithdrawn();
-        }
-        Collection<Job> jobs = store.get().all();
-        standby.reconsider();
-        if (standby.exists()
-                && jobs.size() <= FEW_JOBS
-                && store.get().ids().table().bytes()
-                                + jobs.stream().mapToLong(Job::noteBytes).sum()
-                        <= Standby.NOTE_BYTES) {
-            standby.rebalance();
-        }
-    }
-
-    public long bytes() {
-        return coverage.bytes();
-    }
-
-    public Standby standby() {
-        return standby;
-    }
-
-    /** Whether no member is the standby, or is about to become it. */
-    private boolean isAlone() {
-        return !standby.exists() && !(isEnabled && isUsed && peers.isAnyArriving());
-    }
-
-    @Override
+    /** Whether a new job can be expected to get a second copy. */
     public boolean canCopy() {
-        return isEnabled && (standby.exists() || peers.isAnyArriving() || standby.hasCandidate());
+        
+        return links.partner() != null || expectsPartner();
     }
 
-    @Override
+    /** The number of nodes that have each confirmed job of this node. */
     public int copies() {
-        return isEnabled && (isUsed ? standby.hasAcknowledged(0) : standby.hasCandidate()) ? 2 : 1;
+        return links.partner() != null && whereabouts.singleCopies().isEmpty() ? 2 : 1;
+    }
+
+    /** Whether each job that this node owns is on a second disk. */
+    public boolean isOnTwoDisks() {
+        return syncs.all().stream()
+                .filter(sync -> syncs.isOwner(sync) && sync.segment.hasJobs())
+                .allMatch(sync -> sync.isCompared && sync.missing().isEmpty() && sync.isTargetOnDisk && sync.unconfirmed.isEmpty());
+    }
+
+    /** Whether this node has no copy of a job, and no id. */
+    public boolean isEmpty() {
+        return table.all().isEmpty() && ids.table().bytes() == 0;
+    }
+
+    /** The size of all jobs in memory, owned or not. */
+    public long bodyBytes() {
+        return table.bodyBytes();
+    }
+
+    /** The memory of heads, indexes and links. */
+    public long overheadBytes() {
+        return table.overheadBytes() + links.bytes() + servers.bytes() + admitting.bytes();
+    }
+
+    public SegmentReader reader() {
+        return reader;
+    }
+
+    public Durability durability() {
+        return durability;
+    }
+
+    public IdStore ids() {
+        return ids;
+    }
+
+    public Servers servers() {
+        return servers;
+    }
+
+    public Whereabouts whereabouts() {
+        return whereabouts;
     }
 }

@@ -1,2 +1,2 @@
-/** Copies jobs to a standby ({@code Replication}), and moves them to other owners ({@code JobHandover}, {@code Adoption}). */
+/** Keeps each segment on two nodes, and decides which node owns it. Start at {@code Replication}; docs/internals/segments.md has the protocol. */
 package io.nexusd.core.jobs.replication;

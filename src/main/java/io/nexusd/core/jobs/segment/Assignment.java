@@ -1,37 +1,31 @@
 package io.nexusd.core.jobs.segment;
 
-import java.util.Arrays;
+import io.nexusd.model.NodeId;
 import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 
-/** The stores that are to keep a segment. Only the owner grants its jobs. Of two assignments, the higher one holds. */
-public record Assignment(long epoch, StoreId owner, List<StoreId> replicas) implements Comparable<Assignment> {
-    /** The replicas break ties, because a store whose disk has gone back in time may use an epoch again. */
+/** The processes that are to keep a segment. Only the owner grants its jobs. Of two assignments, the higher one holds. */
+public record Assignment(long epoch, NodeId owner, Optional<NodeId> replica) implements Comparable<Assignment> {
+    /** That of a segment whose head is lost. It is below all others. */
+    public static final Assignment UNKNOWN = new Assignment(0, new NodeId("unknown"), Optional.empty());
+
     private static final Comparator<Assignment> ORDER = Comparator.comparingLong(Assignment::epoch)
             .thenComparing(Assignment::owner)
-            .thenComparing(assignment -> assignment.replicas.toArray(StoreId[]::new), Arrays::compare);
+            .thenComparing(assignment -> assignment.replica.map(NodeId::value).orElse(""));
 
     public Assignment {
-        replicas = replicas.stream().distinct().sorted().toList();
-        if (replicas.contains(owner)) {
-            throw new IllegalArgumentException(
-                    "the owner " + owner + " is among the replicas " + replicas + "; a replica must be another store");
+        if (replica.filter(owner::equals).isPresent()) {
+            throw new IllegalArgumentException("the owner " + owner + " is also the replica; a replica must be another node");
         }
     }
 
     /** Returns an assignment that replaces this one. */
-    public Assignment next(StoreId nextOwner, List<StoreId> nextReplicas) {
-        return new Assignment(epoch + 1, nextOwner, nextReplicas);
+    public Assignment next(NodeId nextOwner, Optional<NodeId> nextReplica) {
+        return new Assignment(epoch + 1, nextOwner, nextReplica);
     }
 
-    /** The owner, and then the replicas. */
-    public List<StoreId> stores() {
-        return Stream.concat(Stream.of(owner), replicas.stream()).toList();
-    }
-
-    public boolean names(StoreId store) {
-        return owner.equals(store) || replicas.contains(store);
+    public boolean names(NodeId node) {
+        return owner.equals(node) || node.equals(replica.orElse(null));
     }
 
     @Override

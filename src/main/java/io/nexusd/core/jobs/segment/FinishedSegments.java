@@ -1,7 +1,18 @@
 package io.nexusd.core.jobs.segment;
 
-import io.nexusd.core.jobs.segment.SegmentId.Series;
-import java.util.HashMap;
+import com.google.protobuf.ByteString;
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.RowStates;
+import io.nexusd.model.Bytes;
+import io.nexusd.proto.jobs.FinishedSeries;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -10,32 +21,111 @@ import org.roaringbitmap.RoaringBitmap;
  * number of jobs, so it needs no cap. Does no I/O. Not thread-safe.
  */
 public final class FinishedSegments {
-    private final Map<Series, RoaringBitmap> indexes = new HashMap<>();
+    private static final int SERIES_BYTES = 400;
 
-    public void add(SegmentId segment) {
-        RoaringBitmap finished = indexes.computeIfAbsent(segment.series(), first -> new RoaringBitmap());
-        finished.add(segment.index());
-        finished.runOptimize();
+    private static final class Indexes {
+        private final RoaringBitmap finished = new RoaringBitmap();
+        private long changedNs;
+    }
+
+    private final JobDisk disk;
+    private final MeshClock clock;
+    private final Map<Series, Indexes> bySeries = new LinkedHashMap<>();
+
+    FinishedSegments(JobDisk disk, MeshClock clock) {
+        this.disk = disk;
+        this.clock = clock;
+    }
+
+    void add(SegmentId segment) {
+        add(segment.series(), RoaringBitmap.bitmapOf(segment.index()), clock.nowNs());
+        store(segment.series());
+    }
+
+    private boolean add(Series series, RoaringBitmap finished, long changedNs) {
+        Indexes known = bySeries.computeIfAbsent(series, first -> new Indexes());
+        boolean isNew = !known.finished.contains(finished);
+        if (isNew) {
+            known.changedNs = known.finished.isEmpty() || changedNs - known.changedNs > 0 ? changedNs : known.changedNs;
+            known.finished.or(finished);
+            known.finished.runOptimize();
+        }
+        return isNew;
     }
 
     public boolean contains(SegmentId segment) {
-        RoaringBitmap finished = indexes.get(segment.series());
-        return finished != null && finished.contains(segment.index());
+        Indexes known = bySeries.get(segment.series());
+        return known != null && known.finished.contains(segment.index());
     }
 
-    /** Adds what another store knows. */
-    public void merge(FinishedSegments other) {
-        other.indexes.forEach((series, theirs) -> {
-            RoaringBitmap finished = indexes.computeIfAbsent(series, first -> new RoaringBitmap());
-            finished.or(theirs);
-            finished.runOptimize();
+    /** Adds what another node knows, and returns whether any of it was new. */
+    public boolean merge(FinishedSeries stated) {
+        boolean isNew = merge(stated, 0);
+        if (isNew) {
+            store(new Series(stated.getGroup(), stated.getSeries()));
+        }
+        return isNew;
+    }
+
+    void restore(Row row) {
+        merge(RowStates.parse(row, FinishedSeries.parser()), disk.rowMs());
+    }
+
+    private boolean merge(FinishedSeries stated, long nowMs) {
+        RoaringBitmap finished = new RoaringBitmap();
+        try {
+            finished.deserialize(stated.getIndexes().asReadOnlyByteBuffer());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return add(
+                new Series(stated.getGroup().intern(), stated.getSeries()),
+                finished,
+                clock.nowNs() + (stated.getChangedMs() - nowMs) * 1_000_000);
+    }
+
+    private void store(Series series) {
+        if (disk.isOn()) {
+            disk.put(Table.FINISHED_SEGMENTS, series.key(), 0, Bytes.wrap(encode(series, disk.rowMs()).toByteArray()), null);
+        }
+    }
+
+    /** For a note, the series that have changed within a time. */
+    public List<FinishedSeries> changedWithin(long ns) {
+        return bySeries.keySet().stream()
+                .filter(series -> clock.nowNs() - bySeries.get(series).changedNs <= ns)
+                .map(series -> encode(series, 0))
+                .toList();
+    }
+
+    private FinishedSeries encode(Series series, long nowMs) {
+        Indexes known = bySeries.get(series);
+        ByteBuffer indexes = ByteBuffer.allocate(known.finished.serializedSizeInBytes());
+        known.finished.serialize(indexes);
+        return FinishedSeries.newBuilder()
+                .setGroup(series.group())
+                .setSeries(series.name())
+                .setIndexes(ByteString.copyFrom(indexes.array()))
+                .setChangedMs(nowMs + (known.changedNs - clock.nowNs()) / 1_000_000)
+                .build();
+    }
+
+    /** Forgets the series in which nothing has finished for a time. */
+    void expire(long ageNs) {
+        bySeries.entrySet().removeIf(series -> {
+            boolean isOld = clock.nowNs() - series.getValue().changedNs > ageNs;
+            if (isOld) {
+                disk.delete(Table.FINISHED_SEGMENTS, series.getKey().key(), 0, 0);
+            }
+            return isOld;
         });
     }
 
-    /** The size of the ranges. */
-    public long bytes() {
-        return indexes.values().stream()
-                .mapToLong(RoaringBitmap::getLongSizeInBytes)
-                .sum();
+    public boolean isEmpty() {
+        return bySeries.isEmpty();
+    }
+
+    long bytes() {
+        return (long) SERIES_BYTES * bySeries.size();
     }
 }

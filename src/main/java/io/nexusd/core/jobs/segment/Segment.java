@@ -1,172 +1,329 @@
 package io.nexusd.core.jobs.segment;
 
-import io.nexusd.model.Packed;
+import io.nexusd.core.jobs.context.OrderKey;
+import io.nexusd.core.memory.Heap;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobStatus;
+import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
- * A copy of a run of jobs, or any part of one. Copies {@link #merge} to the same result in any order and any number of times, so a message
- * with a part may be repeated, reordered or lost. A job is named by its number in the segment, which it keeps for life. Does no I/O. Not
+ * One node's copy of a run of jobs. Copies merge to the same result in any order and any number of times, so a note with a part of one may be
+ * repeated, reordered or lost. Each body is in memory, on the disk, or in both. Only the {@link SegmentTable} changes a copy. Does no I/O. Not
  * thread-safe.
  */
 public final class Segment {
-    /** The jobs of a segment have the numbers below this. */
+    /** The jobs of a segment have the numbers, or slots, below this. */
     public static final int JOBS = 1024;
 
-    private final NavigableMap<Integer, Packed> bodies = new TreeMap<>();
-    private final Map<Integer, Status> statuses = new HashMap<>();
-    private final BitSet ended = new BitSet();
+    /** The objects and entries around the record of a message. */
+    private static final int JOB_OVERHEAD_BYTES = 240;
+
+    /** The objects and sets of a segment in all parts of a node, when it is small and for each eight slots. */
+    private static final int OVERHEAD_BYTES = 1000;
+
+    private static final int SETS = 12;
+    private static final JobCopy[] NO_JOBS = {};
+    private static final long[] NO_REVISIONS = {};
+
+    public final SegmentId id;
+
+    /** The bodies that have no row. */
+    final BitSet unwritten = new BitSet(0);
+
+    /** The ended jobs whose rows have yet to be deleted. */
+    final BitSet obsolete = new BitSet(0);
+
+    /** Whether the rows of earlier processes are known. */
+    boolean isRead = true;
+
+    /** When the head last changed. */
+    long changedNs;
+
+    private final BitSet ended = new BitSet(0);
+    private final BitSet offered = new BitSet(0);
+    private final BitSet bodies = new BitSet(0);
+    private final SegmentIndex index = new SegmentIndex();
+    private final LongConsumer onMemory;
+    private JobCopy[] inMemory = NO_JOBS;
+    private long[] revisions = NO_REVISIONS;
     private Assignment assignment;
+    private int size;
+    private int jobsInMemory;
+    private long errorBytes;
 
-    /** Creates a part that has nothing but an assignment. */
-    public Segment(Assignment assignment) {
+    /** The number and size of all bodies that this copy has had. */
+    private long addedJobs;
+
+    private long addedBytes;
+
+    /** Creates an empty copy, which reports each change of the size of its bodies in memory. */
+    Segment(SegmentId id, Assignment assignment, LongConsumer onMemory) {
+        this.id = id;
         this.assignment = assignment;
+        this.onMemory = onMemory;
     }
 
-    /** Adds a body, unless this copy has the job or its end. Returns whether the copy has changed. */
-    public boolean add(int job, Packed body) {
-        return !ended.get(Objects.checkIndex(job, JOBS)) && bodies.putIfAbsent(job, body) == null;
+    /** The memory that a job takes. */
+    public static int bytes(int recordBytes) {
+        return (int) Heap.ofArray(recordBytes) + JOB_OVERHEAD_BYTES;
     }
 
-    /** Sets a status, unless this copy has a later one or the end of the job. Returns whether the copy has changed. */
-    public boolean update(int job, Status status) {
-        boolean isNew =
-                !ended.get(Objects.checkIndex(job, JOBS)) && status.revision().isAbove(revision(job));
+    public static int bytes(JobCopy job) {
+        return bytes(job.message().records().size());
+    }
+
+    /** Adds what another head knows, and returns whether any of it was new. */
+    boolean merge(Head other) {
+        boolean isNew = isBehind(assignment, size, ended, offered, other);
+        assignment = other.assignment().compareTo(assignment) > 0 ? other.assignment() : assignment;
+        size = Math.max(size, other.size());
+        offered.or(other.offered());
+        BitSet ends = (BitSet) other.ended().clone();
+        ends.andNot(ended);
+        ends.stream().forEach(this::end);
+        offered.andNot(ended);
+        return isNew;
+    }
+
+    /** Whether the node with a head lacks anything of the head of this copy. */
+    public boolean isAheadOf(Head other) {
+        return isBehind(
+                other.assignment(), other.size(), other.ended(), other.offered(), new Head(id, assignment, size, ended, offered));
+    }
+
+    private static boolean isBehind(Assignment assignment, int size, BitSet ended, BitSet offered, Head other) {
+        BitSet news = (BitSet) other.offered().clone();
+        news.andNot(offered);
+        news.or(other.ended());
+        news.andNot(ended);
+        return !news.isEmpty() || other.size() > size || other.assignment().compareTo(assignment) > 0;
+    }
+
+    /** Adds a body that is in memory only, unless this copy has the job or its end. Returns whether it did. */
+    boolean add(Item item) {
+        int slot = item.slot();
+        if (ended.get(slot) || bodies.get(slot)) {
+            return false;
+        }
+        JobCopy job = item.job();
+        OrderKey order = id.series().isOrdered() ? OrderKey.of(job.message()) : null;
+        addBody(slot, job.message().number(), bytes(job));
+        if (order != null) {
+            index.addOrdered(slot, SegmentIndex.hash(order.key()), order.number());
+        }
+        setStatus(slot, item.revision(), job.status());
+        unwritten.set(slot);
+        hold(slot, job);
+        return true;
+    }
+
+    void addBody(int slot, long messageNumber, int jobBytes) {
+        bodies.set(slot);
+        size = Math.max(size, slot + 1);
+        addedJobs++;
+        addedBytes += jobBytes;
+        index.add(messageNumber);
+    }
+
+    /** Sets a status, unless this copy has a later one or lacks the body. Returns whether it did. */
+    boolean update(int slot, long revision, JobStatus status) {
+        boolean isNew = bodies.get(slot) && revision > revision(slot);
         if (isNew) {
-            statuses.put(job, status);
+            setStatus(slot, revision, status);
         }
         return isNew;
     }
 
-    /** Ends a job for good, whether or not this copy has its body. Returns whether the copy has changed. */
-    public boolean end(int job) {
-        boolean isNew = !ended.get(Objects.checkIndex(job, JOBS));
-        ended.set(job);
-        bodies.remove(job);
-        statuses.remove(job);
-        return isNew;
-    }
-
-    /** Ends the numbers from the first unused one on. Only the admitting process knows that number, because any other copy may lack jobs. */
-    public void close(int firstUnused) {
-        for (int job = firstUnused; job < JOBS; job++) {
-            end(job);
+    void setStatus(int slot, long revision, JobStatus status) {
+        setRevision(slot, revision);
+        index.setStatus(slot, status);
+        JobCopy job = inMemory(slot);
+        if (job != null) {
+            hold(slot, new JobCopy(job.group(), job.message(), status, job.principal()));
         }
     }
 
-    /** Adds what another part has. Returns the part that was new, which is what a disk has to write; empty if nothing was. */
-    public Optional<Segment> merge(Segment part) {
-        boolean isReassigned = part.assignment.compareTo(assignment) > 0;
-        assignment = isReassigned ? part.assignment : assignment;
-        Segment news = new Segment(assignment);
-        for (int job = part.ended.nextSetBit(0); job >= 0; job = part.ended.nextSetBit(job + 1)) {
-            if (end(job)) {
-                news.end(job);
-            }
+    private void setRevision(int slot, long revision) {
+        if (revision != revision(slot)) {
+            revisions = slot < revisions.length ? revisions : Arrays.copyOf(revisions, SegmentIndex.lengthFor(slot));
+            revisions[slot] = revision;
         }
-        part.bodies.forEach((job, body) -> {
-            if (add(job, body)) {
-                news.add(job, body);
-            }
-        });
-        part.statuses.forEach((job, status) -> {
-            if (update(job, status)) {
-                news.update(job, status);
-            }
-        });
-        return isReassigned || news.hasContent() ? Optional.of(news) : Optional.empty();
+    }
+
+    /** Ends a job for good, whether or not this copy has its body. */
+    void end(int slot) {
+        if (!ended.get(slot)) {
+            obsolete.set(slot, isRead ? bodies.get(slot) && !unwritten.get(slot) : slot < size);
+            ended.set(slot);
+            offered.clear(slot);
+            forget(slot);
+        }
+    }
+
+    /** Removes a body without ending its job. */
+    void forget(int slot) {
+        bodies.clear(slot);
+        unwritten.clear(slot);
+        setRevision(slot, 0);
+        hold(slot, null);
+    }
+
+    void offer(int slot) {
+        offered.set(slot, !ended.get(slot));
+    }
+
+    void assign(Assignment next) {
+        assignment = next;
+    }
+
+    /** Puts a body into the memory, or with null removes it from there. */
+    void hold(int slot, JobCopy job) {
+        JobCopy before = inMemory(slot);
+        if (before == null && job == null) {
+            return;
+        }
+        inMemory = slot < inMemory.length ? inMemory : Arrays.copyOf(inMemory, SegmentIndex.lengthFor(slot));
+        inMemory[slot] = job;
+        count(job, 1);
+        count(before, -1);
+        inMemory = jobsInMemory == 0 ? NO_JOBS : inMemory;
+    }
+
+    private void count(JobCopy job, int sign) {
+        if (job != null) {
+            jobsInMemory += sign;
+            errorBytes += (long) sign * job.status().error().length();
+            onMemory.accept((long) sign * bytes(job));
+        }
+    }
+
+    public Head head() {
+        return new Head(id, assignment, size, (BitSet) ended.clone(), (BitSet) offered.clone());
     }
 
     public Digest digest() {
-        BitSet present = new BitSet();
-        bodies.keySet().forEach(present::set);
-        Map<Integer, Revision> revisions = new HashMap<>();
-        statuses.forEach((job, status) -> revisions.put(job, status.revision()));
-        return new Digest(assignment, present, (BitSet) ended.clone(), revisions);
+        int length = Math.min(revisions.length, bodies.length());
+        while (length > 0 && revisions[length - 1] == 0) {
+            length--;
+        }
+        return new Digest(head(), bodies(), Arrays.copyOf(revisions, length), isOnDisk(), isRead);
     }
 
-    /** Returns the part of this copy that the store with a digest lacks; empty if it lacks nothing. */
-    public Optional<Segment> missingFrom(Digest other) {
-        Segment part = new Segment(assignment);
-        part.ended.or(ended);
-        part.ended.andNot(other.ended);
-        bodies.forEach((job, body) -> {
-            if (!other.has(job)) {
-                part.add(job, body);
-            }
-        });
-        statuses.forEach((job, status) -> {
-            if (!other.ended.get(job) && status.revision().isAbove(other.revision(job))) {
-                part.update(job, status);
-            }
-        });
-        return assignment.compareTo(other.assignment()) > 0 || part.hasContent() ? Optional.of(part) : Optional.empty();
+    /** The jobs of which the node with a digest has neither the end, nor the body with the status of this copy. */
+    public BitSet missingFrom(Digest other) {
+        BitSet missing = bodies();
+        missing.andNot(other.head().ended());
+        for (int slot = missing.nextSetBit(0); slot >= 0; slot = missing.nextSetBit(slot + 1)) {
+            missing.set(slot, !other.bodies().get(slot) || other.revision(slot) < revision(slot));
+        }
+        return missing;
     }
 
-    /** Returns the assignment and the ends, which is what a store keeps of a segment that it is not assigned. */
-    public Segment head() {
-        Segment head = new Segment(assignment);
-        head.ended.or(ended);
-        return head;
+    public String group() {
+        return id.series().group();
     }
 
-    private boolean hasContent() {
-        return hasJobs() || !ended.isEmpty();
-    }
-
-    /** Whether this copy has more than its {@link #head}. */
-    public boolean hasJobs() {
-        return !bodies.isEmpty() || !statuses.isEmpty();
-    }
-
-    /** Whether every number has ended, so that the segment can never change again. */
-    public boolean isFinished() {
-        return ended.cardinality() == JOBS;
-    }
-
-    public boolean hasEnded(int job) {
-        return ended.get(job);
+    public boolean isOrdered() {
+        return id.series().isOrdered();
     }
 
     public Assignment assignment() {
         return assignment;
     }
 
-    /** The bodies of the open jobs, by number. */
-    public NavigableMap<Integer, Packed> bodies() {
-        return Collections.unmodifiableNavigableMap(bodies);
+    public SegmentIndex index() {
+        return index;
     }
 
-    public Optional<Status> status(int job) {
-        return Optional.ofNullable(statuses.get(job));
+    public int size() {
+        return size;
     }
 
-    public Revision revision(int job) {
-        return status(job).map(Status::revision).orElse(Revision.NONE);
+    /** A copy of the slots whose bodies this copy has. */
+    public BitSet bodies() {
+        return (BitSet) bodies.clone();
     }
 
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Segment copy
-                && assignment.equals(copy.assignment)
-                && ended.equals(copy.ended)
-                && bodies.equals(copy.bodies)
-                && statuses.equals(copy.statuses);
+    public boolean has(int slot) {
+        return bodies.get(slot);
     }
 
-    @Override
-    public int hashCode() {
-        return Objects.hash(assignment, ended, bodies.keySet(), statuses);
+    public int jobs() {
+        return bodies.cardinality();
+    }
+
+    public boolean hasJobs() {
+        return !bodies.isEmpty();
+    }
+
+    /** Whether any known job has not ended. */
+    public boolean hasOpenJobs() {
+        return ended.nextClearBit(0) < size;
+    }
+
+    /** The number of open jobs that are known to exist, and that this copy lacks. */
+    public int missingJobs() {
+        return isRead ? size - ended.get(0, size).cardinality() - jobs() : 0;
+    }
+
+    public boolean hasEnded(int slot) {
+        return ended.get(slot);
+    }
+
+    /** Whether every number has ended, so that the segment can never change again. */
+    public boolean isFinished() {
+        return ended.nextClearBit(0) >= JOBS;
+    }
+
+    public boolean wasOffered(int slot) {
+        return offered.get(slot);
+    }
+
+    public boolean isRead() {
+        return isRead;
+    }
+
+    /** Whether each body has a row. */
+    public boolean isOnDisk() {
+        return unwritten.isEmpty();
+    }
+
+    public boolean isOnDisk(int slot) {
+        return !unwritten.get(slot);
+    }
+
+    public long revision(int slot) {
+        return slot < revisions.length ? revisions[slot] : 0;
+    }
+
+    /** Null for a job that is not in memory. */
+    public JobCopy inMemory(int slot) {
+        return slot < inMemory.length ? inMemory[slot] : null;
+    }
+
+    /** The size of all bodies that this copy has had. */
+    public long addedBytes() {
+        return addedBytes;
+    }
+
+    /** The mean size of a job. The size of a single job on the disk is not kept in memory. */
+    public long jobBytes() {
+        return addedBytes / Math.max(1, addedJobs);
+    }
+
+    /** The memory besides the bodies, with the errors of jobs unless their owner has charged these. */
+    long overheadBytes(boolean withErrors) {
+        return OVERHEAD_BYTES
+                + (long) SETS * size / Byte.SIZE
+                + index.bytes()
+                + (long) Long.BYTES * revisions.length
+                + (withErrors ? errorBytes : 0);
     }
 
     @Override
     public String toString() {
-        return assignment + ", bodies " + bodies.keySet() + ", statuses " + statuses.keySet() + ", ended " + ended;
+        return id + " " + assignment + ", bodies " + bodies + ", size " + size;
     }
 }

@@ -1,93 +1,277 @@
 package io.nexusd.core.jobs.segment;
 
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.RowStates;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobStatus;
+import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.SegmentHead;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
-/** The segments of one store. This class alone deletes jobs: because they have ended, or in {@link #release}. Does no I/O. Not thread-safe. */
+/**
+ * The segments of one node, in memory and on its disk. This class alone deletes jobs: because they have ended, or in {@link #release}. Does no
+ * I/O. Not thread-safe.
+ */
 public final class SegmentTable {
-    private final StoreId self;
+    /** How long ends are remembered: for a disk that returns, or else for a process that was cut off. */
+    private static final long REMEMBERED_ON_DISK_NS = TimeUnit.DAYS.toNanos(30);
+
+    private static final long REMEMBERED_NS = TimeUnit.DAYS.toNanos(1);
+
+    final SegmentRows rows;
+    private final JobDisk disk;
+    private final MeshClock clock;
+    private final NodeId self;
     private final Map<SegmentId, Segment> open = new LinkedHashMap<>();
-    private final Map<SegmentId, Acknowledgements> acknowledgements = new HashMap<>();
-    private final FinishedSegments finished = new FinishedSegments();
+    private final FinishedSegments finished;
 
-    public SegmentTable(StoreId self) {
+    /** The segments whose heads differ from their rows. */
+    private final Set<Segment> unflushed = new LinkedHashSet<>();
+
+    /** The segments with bodies that the disk has had no room for. */
+    private final Set<Segment> overflowing = new LinkedHashSet<>();
+
+    private long bodyBytes;
+    private long overheadBytes;
+
+    public SegmentTable(NodeId self, MeshClock clock, JobDisk disk) {
         this.self = self;
+        this.clock = clock;
+        this.disk = disk;
+        rows = new SegmentRows(disk, clock);
+        finished = new FinishedSegments(disk, clock);
     }
 
-    /** Adds a copy from the disk of this store, before any merge. It may have jobs that the store has yet to pass on. */
-    public void restore(SegmentId id, Segment copy) {
-        open.put(id, copy);
-    }
-
-    /**
-     * Merges a part from this store or another one, and returns what was new. A store takes only the head of a segment that it is not assigned.
-     * A caller without room passes only the head too, and its digest then shows what it lacks.
-     */
-    public Optional<Segment> merge(SegmentId id, Segment part) {
-        if (finished.contains(id)) {
-            return Optional.empty();
+    /** Takes a row of {@link Table#FINISHED_SEGMENTS} or {@link Table#SEGMENTS}. A {@link SegmentReader} finds the bodies later. */
+    public void restore(Row row) {
+        if (row.table() == Table.FINISHED_SEGMENTS) {
+            finished.restore(row);
+            return;
         }
-        boolean isFirst = !open.containsKey(id);
-        Segment copy = open.computeIfAbsent(id, first -> new Segment(part.assignment()));
-        Assignment highest = copy.assignment().compareTo(part.assignment()) > 0 ? copy.assignment() : part.assignment();
-        Optional<Segment> news = copy.merge(highest.names(self) ? part : part.head());
-        if (copy.isFinished()) {
-            finished.add(id);
-            open.remove(id);
-            acknowledgements.remove(id);
-        }
-        return isFirst ? news.or(() -> Optional.of(copy.head())) : news;
+        SegmentHead stored = RowStates.parse(row, SegmentHead.parser());
+        Head head = SegmentCodec.decode(stored);
+        Segment segment = obtain(head.id(), head.assignment());
+        segment.merge(head);
+        segment.changedNs = clock.nowNs() + (stored.getChangedMs() - disk.rowMs()) * 1_000_000;
+        unflushed.remove(segment);
     }
 
-    /** Merges the finished segments of another store, and deletes whatever this store still has of them. */
-    public void merge(FinishedSegments other) {
-        finished.merge(other);
-        open.keySet().removeIf(finished::contains);
-        acknowledgements.keySet().removeIf(finished::contains);
+    /** Null for a segment that is finished or unknown. */
+    public Segment get(SegmentId id) {
+        return open.get(id);
     }
 
-    /** Notes the digest that a store, which may be this one, has sent after a commit. */
-    public void onStored(SegmentId id, StoreId store, Digest digest) {
-        if (open.containsKey(id)) {
-            acknowledgements
-                    .computeIfAbsent(id, first -> new Acknowledgements())
-                    .onStored(store, digest);
-        }
+    /** The segments that are not finished, in the order in which this node has learned of them. */
+    public Collection<Segment> all() {
+        return Collections.unmodifiableCollection(open.values());
     }
 
-    /** The number of copies that the confirmation of a job may state. */
-    public int copies(SegmentId id, int job) {
-        return acknowledgements.containsKey(id) ? acknowledgements.get(id).copies(job) : 0;
-    }
-
-    /** Deletes the open jobs of a segment that has moved to other stores, if these have acknowledged them. Returns whether it did. */
-    public boolean release(SegmentId id) {
-        Segment copy = open.get(id);
-        boolean isAllowed = copy != null
-                && copy.hasJobs()
-                && acknowledgements.containsKey(id)
-                && acknowledgements.get(id).allowRelease(self, copy);
-        if (isAllowed) {
-            open.put(id, copy.head());
-            acknowledgements.remove(id);
-        }
-        return isAllowed;
-    }
-
-    public boolean hasEnded(SegmentId id, int job) {
-        return open.containsKey(id) ? open.get(id).hasEnded(job) : finished.contains(id);
-    }
-
-    /** The segments that are not finished. The caller must not change them. */
-    public Map<SegmentId, Segment> open() {
-        return Collections.unmodifiableMap(open);
-    }
-
-    /** The caller must not change them. */
     public FinishedSegments finished() {
         return finished;
+    }
+
+    /** Begins a segment in which this node admits jobs. */
+    public Segment begin(SegmentId id, Assignment assignment) {
+        rows.addOwn(id.series());
+        return obtain(id, assignment);
+    }
+
+    /** Returns the copy of a segment that is not finished. A new copy is empty. */
+    public Segment obtain(SegmentId id, Assignment assignment) {
+        return open.computeIfAbsent(id, first -> {
+            Segment segment = new Segment(id, assignment, change -> bodyBytes += change);
+            overheadBytes += segment.overheadBytes(false);
+            onChanged(segment);
+            return segment;
+        });
+    }
+
+    private void onChanged(Segment segment) {
+        unflushed.add(segment);
+    }
+
+    /** Returns whether any part of a head was new. */
+    public boolean merge(Segment segment, Head head) {
+        boolean isNew = segment.merge(head);
+        if (isNew) {
+            onChanged(segment);
+        }
+        return isNew;
+    }
+
+    /** Adds the next job of a segment that this node has begun, and returns its slot. It is in memory only until {@link #write}. */
+    public int admit(Segment segment, JobCopy job) {
+        int slot = segment.size();
+        segment.add(new Item(slot, 0, job));
+        onChanged(segment);
+        return slot;
+    }
+
+    /** Adds a job from another node, or only its status if this copy has the body. Returns whether anything was new. */
+    public boolean merge(Segment segment, Item item, boolean toDisk) {
+        if (!segment.add(item)) {
+            return update(segment, item.slot(), item.revision(), item.job().status());
+        }
+        if (toDisk) {
+            write(segment, item.slot());
+            uncache(segment, item.slot());
+        } else if (disk.isOn()) {
+            overflowing.add(segment);
+        }
+        return true;
+    }
+
+    /** Gives a body its row, unless it has one or has ended. */
+    public void write(Segment segment, int slot) {
+        if (disk.isOn() && !segment.isOnDisk(slot)) {
+            segment.unwritten.clear(slot);
+            rows.putBody(segment, slot, segment.inMemory(slot));
+        }
+    }
+
+    /** Keeps a body that was read from the disk in memory too. */
+    public void cache(Segment segment, Item item) {
+        segment.hold(item.slot(), item.job());
+    }
+
+    /** Removes a body from the memory if it has a row. */
+    public void uncache(Segment segment, int slot) {
+        if (segment.isOnDisk(slot)) {
+            segment.hold(slot, null);
+        }
+    }
+
+    /** Sets the status of a job if its revision is higher, and returns whether it was. */
+    public boolean update(Segment segment, int slot, long revision, JobStatus status) {
+        boolean isNew = segment.update(slot, revision, status);
+        if (isNew && segment.isOnDisk(slot)) {
+            rows.putStatus(segment, slot, status);
+        }
+        return isNew;
+    }
+
+    /** A revision above that of a job. Its lower half names this process, since two owners may reach the same count. */
+    public long nextRevision(Segment segment, int slot) {
+        return ((segment.revision(slot) >>> Integer.SIZE) + 1) << Integer.SIZE | Integer.toUnsignedLong(self.hashCode());
+    }
+
+    public void end(Segment segment, int slot) {
+        segment.end(slot);
+        onChanged(segment);
+    }
+
+    /** Ends the unused numbers. Only the admitting process knows which these are, because any other copy may lack jobs. */
+    public void close(Segment segment) {
+        for (int slot = segment.size(); slot < Segment.JOBS; slot++) {
+            segment.end(slot);
+        }
+        onChanged(segment);
+    }
+
+    /** Notes that workers may get a job. */
+    public void offer(Segment segment, int slot) {
+        segment.offer(slot);
+        onChanged(segment);
+    }
+
+    public void assign(Segment segment, Assignment next) {
+        segment.assign(next);
+        onChanged(segment);
+    }
+
+    /** Deletes the jobs of a segment and keeps its head. The caller has made sure that two other nodes have them. */
+    public void release(Segment segment) {
+        segment.bodies().stream().forEach(segment::forget);
+        rows.delete(rows.range(segment.id, 0, Segment.JOBS));
+    }
+
+    /** Reduces a finished segment to its entry in the ranges. */
+    public void finish(Segment segment) {
+        finished.add(segment.id);
+        remove(segment);
+    }
+
+    private void remove(Segment segment) {
+        open.remove(segment.id);
+        unflushed.remove(segment);
+        rows.deleteHead(segment.id);
+        rows.delete(rows.range(segment.id, 0, Segment.JOBS));
+    }
+
+    /** Passes the changed heads to the disk, together with the deletion of the ended jobs. */
+    public void flush() {
+        for (Segment segment : unflushed) {
+            segment.changedNs = clock.nowNs();
+            if (disk.isOn()) {
+                rows.putHead(segment);
+                rows.ranges(segment.id, segment.obsolete).forEach(rows::delete);
+            }
+            segment.obsolete.clear();
+        }
+        unflushed.clear();
+    }
+
+    /** Writes all heads again, because the disk may have lost some. */
+    void rewriteHeads() {
+        unflushed.addAll(open.values());
+    }
+
+    /** Writes the bodies that have waited for room on the disk, and returns their segments. */
+    public List<Segment> writeOverflow() {
+        if (overflowing.isEmpty() || !disk.takesReplicas()) {
+            return List.of();
+        }
+        List<Segment> written = List.copyOf(overflowing);
+        overflowing.clear();
+        for (Segment segment : written) {
+            for (int slot : segment.unwritten.stream().toArray()) {
+                write(segment, slot);
+                if (!segment.assignment().owner().equals(self)) {
+                    uncache(segment, slot);
+                }
+            }
+        }
+        return written;
+    }
+
+    /** Forgets old ends, and returns the segments that are removed. To be called about once a second. */
+    public List<Segment> expire() {
+        long ageNs = disk.isOn() ? REMEMBERED_ON_DISK_NS : REMEMBERED_NS;
+        finished.expire(ageNs);
+        List<Segment> old = new ArrayList<>(0);
+        Set<Series> inUse = new HashSet<>();
+        overheadBytes = finished.bytes();
+        for (Segment segment : open.values()) {
+            overheadBytes += segment.overheadBytes(!segment.assignment().owner().equals(self));
+            inUse.add(segment.id.series());
+            if (segment.isRead && !segment.hasJobs() && clock.nowNs() - segment.changedNs > ageNs && !unflushed.contains(segment)) {
+                old.add(segment);
+            }
+        }
+        old.forEach(this::remove);
+        rows.retainOwn(inUse);
+        return old;
+    }
+
+    /** The size of the bodies in memory. */
+    public long bodyBytes() {
+        return bodyBytes;
+    }
+
+    /** The memory of heads, indexes and ranges. */
+    public long overheadBytes() {
+        return overheadBytes;
     }
 }

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.service;
 
 import io.nexusd.core.cluster.Drainable;
+import io.nexusd.core.jobs.JobNode;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.telemetry.Meters;
 import java.util.Optional;
@@ -13,7 +14,7 @@ public record JobDrain(JobService jobs) implements Drainable {
 
     @Override
     public void handOver(int withinMs) {
-        jobs.handOver(withinMs);
+        jobs.handOver();
     }
 
     @Override
@@ -33,31 +34,29 @@ public record JobDrain(JobService jobs) implements Drainable {
         }
         return Optional.of(
                 jobs.node().open() == 0
-                        ? "another standby for the replicas of other nodes' jobs; add a server, or stop this one and leave those jobs with one copy"
+                        ? "another server for the replicas of other nodes' jobs; add a server, or stop this one and leave those jobs with one copy"
                         : "a server with a data directory and room for the jobs (data.max-bytes)");
     }
 
     @Override
     public void reportLeftovers(boolean isOnDisk, Drainable.Losses losses) {
         jobs.logMoves();
+        JobNode node = jobs.node();
+        long onlyHere = node.replication().whereabouts().onlyHere();
         if (!isOnDisk) {
-            long unread = jobs.node().spilled();
-            losses.add(Meters.Unplaced.JOBS, jobs.node().open() - unread, "they are lost unless a standby has them");
+            long unread = Math.min(onlyHere, node.spilled());
+            losses.add(Meters.Unplaced.JOBS, onlyHere - unread, "they are lost");
             if (unread > 0) {
-                LOG.warn(
-                        "jobs stay in a data directory that fails; repair it and start this node again jobs={}",
-                        unread);
+                LOG.warn("jobs stay in a data directory that fails; repair it and start this node again jobs={}", unread);
             }
-        } else if (jobs.node().open() > 0) {
+        } else if (node.open() > 0) {
             LOG.info(
                     "jobs stay in the data directory until this node starts again jobs={} replicated={}",
-                    jobs.node().open(),
-                    jobs.node().volumes().replicated());
+                    node.open(),
+                    Math.max(0, node.open() - onlyHere));
         }
-        if (jobs.node().needsAnotherStandby()) {
-            LOG.warn(
-                    "jobs of other nodes lose their second copy bytes={}",
-                    jobs.node().copyBytes());
+        if (!isOnDisk && node.replication().whereabouts().hasReplicas()) {
+            LOG.warn("jobs of other nodes lose their second copy bytes={}", node.copyBytes());
         }
     }
 }

@@ -5,6 +5,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobEffects.Move;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
@@ -181,18 +182,29 @@ public final class JobOutlet implements JobEffects {
         }
     }
 
-    /** Logs the jobs that have changed their owner or their standby since the last call. */
+    /** Logs the jobs that have changed their owner or their replica since the last call. */
     void logMoves() {
-        moves.forEach((what, jobs) -> LOG.info(
-                switch (what.getKey()) {
-                    case TAKEN_OVER -> "jobs taken over from={} jobs={}";
-                    case HANDED_OVER -> "jobs handed over to={} jobs={}";
-                    case RECEIVED -> "jobs received in a handover from={} jobs={}";
-                    case REPAIRED -> "second copy of jobs restored on={} jobs={}";
-                },
-                what.getValue(),
-                jobs));
+        moves.forEach((what, jobs) -> {
+            String node = what.getValue();
+            switch (what.getKey()) {
+                case TAKEN_OVER -> LOG.info("jobs taken over from={} jobs={}", node, jobs);
+                case HANDED_OVER -> LOG.info("jobs handed over to={} jobs={}", node, jobs);
+                case RECEIVED -> LOG.info("jobs received in a handover from={} jobs={}", node, jobs);
+                case REPAIRED -> LOG.info("second copy of jobs restored on={} jobs={}", node, jobs);
+                case MIGRATED -> LOG.info("jobs migrated from format 1 of the data directory jobs={}", jobs);
+            }
+        });
         moves.clear();
+    }
+
+    @Override
+    public void damaged(String group, int jobs, boolean haveReplicas) {
+        if (haveReplicas) {
+            LOG.error("rows of jobs are damaged, and are restored from another node group={} jobs={}; check the disk of data.dir", shown(group), jobs);
+        } else {
+            meters.targets(jobs);
+            dropped(Removal.UNREADABLE, group, jobs);
+        }
     }
 
     /** A group as jobs.groups has it. */

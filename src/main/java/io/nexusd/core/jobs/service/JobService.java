@@ -7,7 +7,6 @@ import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Refused.Cause;
-import io.nexusd.bus.Storage;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -23,6 +22,7 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -52,6 +52,9 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     /** Groups and other bookkeeping expire on an idle node too. */
     private static final int MAX_SKIPPED_TICKS = 10;
+
+    /** The part of the budget that the only copies of a draining node may take beyond the room for replicas. */
+    private static final int RESERVE_DIVISOR = 10;
 
     private static final String NOT_JOINED =
             "this node has not joined its mesh, and jobs.min-copies is 2; publish again later, or check its peers and the network";
@@ -146,16 +149,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     /** Reads the groups and jobs of the data directory, if there is one. */
     public Future<Void> restore() {
         return disk.isOn()
-                ? disk.load(Storage.Table.CLOCK, storage.clock()::restore)
-                        .compose(v -> disk.load(Storage.Table.PAUSES, node.pauses()::restore))
-                        .compose(v -> storage.restore(node.restoration()))
-                        .compose(v -> disk.load(Storage.Table.VOLUMES, node.volumes()::restore))
-                        .compose(v -> disk.load(Storage.Table.REPLICA_OWNERS, node.volumes()::restore))
-                        .onSuccess(v -> node.onRestored())
-                        .compose(v -> disk.load(Storage.Table.KEY_HOLDERS, node.keyed()::restore))
-                        .onSuccess(v -> node.keyed().onRestored())
-                        .compose(v -> disk.load(Storage.Table.JOB_IDS, node.keyed()::restore))
-                        .onSuccess(v -> meters.update(node, rules.backlogBytes()))
+                ? storage.restore(node).onSuccess(v -> meters.update(node, rules.backlogBytes()))
                 : Future.succeededFuture();
     }
 
@@ -202,7 +196,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                 resumed -> notes.when(() -> resumed.wasHere() || peers.joining().isSettled(true))
                         .map(v -> (resumed.wasHere()
                                         || peers.joining().hasMet()
-                                        || node.restoration().isRestart())
+                                        || node.replication().servers().isRestart())
                                 && node.members().predate(resumed.handle(), this::isPulled)));
     }
 
@@ -263,7 +257,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
         boolean isResent = !options.resendId().isEmpty()
                 && node.resends().isKnown(node.resends().idOf(envelope, options));
-        return options.isKeyed() || isResent || peers.placement().submitsJobs()
+        return options.isKeyed() || isResent || peers.placement().submitsKeylessJobs()
                 ? node.admissions().planWithoutRoom(envelope, options, hasOlderMembers)
                 : node.admissions()
                         .plan(envelope, options, hasOlderMembers, pulling -> hasOtherReceivers(envelope, pulling));
@@ -309,7 +303,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
         if (refusesAll()
                 || (!plan.takers().isEmpty()
-                        && !peers.placement().submitsJobs()
+                        && !peers.placement().submitsKeylessJobs()
                         && !node.intake().hasEnoughNodes())) {
             return Optional.of(
                     new Routing.Refused(index, refusesAll() ? NOT_JOINED : Intake.NO_STANDBY, Cause.UNAVAILABLE));
@@ -384,16 +378,16 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     public long unhandable() {
         return peers.isDraining(peers.self())
                         && !disk.isOn()
-                        && peers.standby(id -> peers.has(id, Capability.JOBS)).isEmpty()
+                        && peers.standby(id -> peers.has(id, Capability.SEGMENTS)).isEmpty()
                 ? node.attended()
                 : 0;
     }
 
-    /** Hands over the running jobs too, and pushes those that no worker can pull. */
-    public void handOver(int withinMs) {
+    /** Grants no further job, and pushes those that no worker can pull. */
+ public void handOver() {
         followWallClock();
         pushStranded(Integer.MAX_VALUE);
-        node.handOver(withinMs);
+        node.proceed(DrainPhase.HANDOVER);
         notes.wake();
     }
 
@@ -411,7 +405,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     @Override
     public void onNote(NodeId from, Note note) {
 
-        node.setRoom(budget.room(Holder.JOB_COPIES));
+        node.setRoom(budget.room(Holder.JOB_COPIES), budget.limit() / RESERVE_DIVISOR);
         node.onNote(from, note);
         charge();
     }
@@ -450,7 +444,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     }
 
     private void followWallClock() {
-        long stepMs = storage.clock().takeStepMs(node.open() + node.ids() > 0);
+        long stepMs = storage.clock().takeStepMs(!node.replication().isEmpty());
         if (stepMs != 0) {
             node.onClockStep(stepMs);
         }

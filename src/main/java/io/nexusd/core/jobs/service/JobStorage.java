@@ -1,11 +1,12 @@
 package io.nexusd.core.jobs.service;
 
+import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.disk.Disk;
+import io.nexusd.core.jobs.JobNode;
 import io.nexusd.core.jobs.context.JobDisk;
-import io.nexusd.core.jobs.replication.Restoration;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.vertx.core.Future;
@@ -20,20 +21,15 @@ import java.util.function.Consumer;
  */
 record JobStorage(Disk disk, DirectoryClock clock, Runnable wake) implements JobDisk {
     /** Reads what the earlier processes have left. */
-    Future<Void> restore(Restoration found) {
-        return disk.load(Table.PROCESSES, found::addProcess)
-                .compose(v -> {
-                    found.begin();
-                    return disk.load(Table.TAKEOVERS, found::addTakeover);
-                })
-                .compose(v -> disk.load(Table.DELAYED_COUNT, found::setDelayedCount))
-                .compose(v -> disk.load(Table.GROUPS, found::addGroup))
-                .compose(v -> disk.load(Table.DECLARERS, found::addDeclarers))
-                .compose(v -> disk.found())
-                .map(start -> {
-                    found.addJobs(start.jobs());
-                    return null;
-                });
+    Future<Void> restore(JobNode node) {
+        Future<Void> loaded = disk.load(Table.CLOCK, clock::restore);
+        for (Table table : JobNode.TABLES) {
+            loaded = loaded.compose(v -> disk.load(table, node::restore));
+        }
+        return loaded.compose(v -> disk.found()).map(start -> {
+            node.onRestored(start.jobs());
+            return null;
+        });
     }
 
     @Override
@@ -102,6 +98,19 @@ record JobStorage(Disk disk, DirectoryClock clock, Runnable wake) implements Job
                     reply.accept(rows);
                     wake.run();
                 });
+    }
+
+    @Override
+    public void select(Storage.Select wanted, Consumer<Optional<List<Row>>> reply) {
+        disk.select(wanted).map(Optional::of).otherwise(Optional.empty()).onSuccess(rows -> {
+            reply.accept(rows);
+            wake.run();
+        });
+    }
+
+    @Override
+    public boolean isSlow() {
+        return disk.isSlow();
     }
 
     @Override

@@ -1,30 +1,31 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 
 /** Corrects the due times of scheduled jobs, in memory and on disk, after the wall clock was set. Does no I/O. Not thread-safe. */
-public final class ClockSteps implements RowVisitor {
+public final class ClockSteps  {
     private static final long TOLERANCE_MS = 100;
 
     private final JobParts parts;
     private final JobStore store;
 
-    /** The groups whose rows have yet to be read. */
-    private final Deque<RunId> unread = new ArrayDeque<>();
+    /** The segments whose delayed jobs on the disk have yet to be read. */
+    private final Deque<OwnedSegment> unread = new ArrayDeque<>();
 
     private final long startNumber;
     private boolean isDue;
     private boolean isReading;
     private boolean wasSetBack;
-    private long row;
-
     public ClockSteps(JobParts parts) {
         this.parts = parts;
         store = parts.store();
@@ -44,14 +45,34 @@ public final class ClockSteps implements RowVisitor {
     }
 
     public void advance() {
-        if (isDue && unread.isEmpty() && !store.isRestoring()) {
+        if (isDue && unread.isEmpty() && !isReading && !parts.replication().reader().isScanning()) {
             isDue = false;
             correctInMemory();
-            unread.addAll(store.spill().firstDueMs().keySet());
+            store.segments().all().stream().filter(OwnedSegment::hasUnloaded).forEach(unread::add);
         }
-        if (!unread.isEmpty() && !isReading && !parts.disk().isFailing()) {
+        while (!unread.isEmpty() && !isReading && !parts.disk().isFailing()) {
+            OwnedSegment owned = unread.remove();
+            BitSet slots = new BitSet();
+            owned.unloaded().stream().filter(slot -> owned.segment.index().dueSecond(slot) != Integer.MIN_VALUE).forEach(slots::set);
             isReading = true;
-            store.visit(unread.element(), row, this);
+            parts.replication().reader().read(owned.segment, slots, items -> {
+                isReading = false;
+                items.orElse(List.of()).forEach(item -> correct(owned, item));
+                if (unread.isEmpty()) {
+                    // Jobs may have been loaded before their turn.
+                    correctInMemory();
+                }
+            });
+        }
+    }
+
+    private void correct(OwnedSegment owned, Item item) {
+        if (owned.isUnloaded(item.slot())) {
+            corrected(item.job()).ifPresent(status -> {
+                store.backlog().remove(owned, item.slot());
+                parts.replication().update(owned.segment, item.slot(), status);
+                store.backlog().add(owned, item.slot());
+            });
         }
     }
 
@@ -74,21 +95,4 @@ public final class ClockSteps implements RowVisitor {
         return dueMs > 0 && isWrong ? Optional.of(JobStatus.due(0, delayMs, "", nowNs)) : Optional.empty();
     }
 
-    @Override
-    public boolean take(JobCopy job, long itsRow) {
-        Optional<JobStatus> status = corrected(job);
-        status.ifPresent(due -> store.spill().add(new JobCopy(job.group(), job.message(), due, job.principal())));
-        return status.isPresent();
-    }
-
-    @Override
-    public void onPage(long lastRow) {
-        isReading = false;
-        row = lastRow < 0 ? row : lastRow;
-        if (lastRow == 0) {
-            unread.remove();
-            // Rows may have been loaded before their turn.
-            correctInMemory();
-        }
-    }
 }

@@ -33,7 +33,6 @@ public final class GroupQueue {
     private final Set<Job> uncertain = new LinkedHashSet<>();
     private final Set<Job> leased = new LinkedHashSet<>();
     private final Set<Job> unconfirmed = new LinkedHashSet<>();
-    private final Set<Job> leaving = new LinkedHashSet<>();
     private final Set<Job> blocked = new LinkedHashSet<>();
 
     /** Gets each change of {@link #scheduledBytes}. */
@@ -41,9 +40,6 @@ public final class GroupQueue {
 
     long bytes;
     long failedBytes;
-
-    /** Whether the workers were asked about the first jobs of an earlier process. Later ones had not started. */
-    boolean isRecovered;
 
     long scheduledBytes;
     long done;
@@ -67,8 +63,7 @@ public final class GroupQueue {
             avoiding.computeIfPresent(job.node, (avoided, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
         }
         boolean isDelayed = state == State.DELAYED
-                || ((state == State.UNCONFIRMED || state == State.LEAVING)
-                        && job.status.phase() == JobStatus.Phase.DELAYED);
+                || (state == State.UNCONFIRMED && job.status.phase() == JobStatus.Phase.DELAYED);
         if (job.isScheduled != (isDelayed && job.status.deliveries() == 0)) {
             job.isScheduled = !job.isScheduled;
             long change = job.isScheduled ? Job.bytes(job.message) : -Job.bytes(job.message);
@@ -97,7 +92,7 @@ public final class GroupQueue {
             case DELAYED, AVOIDING -> timed;
             case UNCERTAIN -> uncertain;
             case UNCONFIRMED -> unconfirmed;
-            case LEAVING -> leaving;
+            
             case BLOCKED -> blocked;
             case LEASED -> leased;
             case DETACHED -> detached;
@@ -137,6 +132,11 @@ public final class GroupQueue {
         return !blocked.isEmpty() ? blocked.iterator().next() : timed.isEmpty() ? null : timed.first();
     }
 
+    /** The waiting job that would start last; null if there is none. */
+    Job newest() {
+        return waiting.isEmpty() ? null : waiting.last();
+    }
+
     /** The failed jobs, in the order of their failures. */
     NavigableSet<Job> failed() {
         return failed;
@@ -162,7 +162,7 @@ public final class GroupQueue {
 
     /** The number of jobs that are neither running nor failed. */
     public int queued() {
-        return waiting.size() + timed.size() + uncertain.size() + unconfirmed.size() + leaving.size() + blocked.size();
+        return waiting.size() + timed.size() + uncertain.size() + unconfirmed.size()  + blocked.size();
     }
 
     public long bytes() {

@@ -1,7 +1,9 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.MeshClock;
-import io.nexusd.core.memory.Heap;
+import io.nexusd.core.jobs.context.OrderKey;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -13,16 +15,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 
 /** A job that this node owns and has in memory. Only its {@link JobStore} changes it. */
-public final class Job implements Replica {
+public final class Job {
     public static final Comparator<Job> OLDEST_FIRST = (one, other) -> one.id.number() == other.id.number()
             ? one.id.source().compareTo(other.id.source())
             : Long.compare(one.id.number(), other.id.number());
-
-    /** The objects and entries around the record of a message. */
-    private static final int OVERHEAD_BYTES = 240;
 
     private static final int NOTE_ERROR_CHARS = 64 * 1024;
 
@@ -30,7 +28,7 @@ public final class Job implements Replica {
     public enum State {
         /** It is not in the store yet. */
         NEW,
-        /** Its publish waits for the disk or the replica, and may still fail. A successor, or a job that returns from the spill, waits for them too. */
+        /** Its publish waits for the disk or the replica, and may still fail. A successor, or a job that was read from the disk, waits for them too. */
         UNCONFIRMED,
         WAITING,
         /** It waits until it is due for another delivery. */
@@ -41,8 +39,7 @@ public final class Job implements Replica {
         BLOCKED,
         /** It was taken over, and may be running somewhere. */
         UNCERTAIN,
-        /** It is on its way to another owner. */
-        LEAVING,
+        
         LEASED,
         /** It runs without a connection until its lease ends: a poll has taken it, or the node of its worker has ended. */
         DETACHED,
@@ -56,6 +53,8 @@ public final class Job implements Replica {
     public final long serial;
 
     final String principal;
+ final OwnedSegment owned;
+ final int slot;
 
     /** Null unless it is ordered. */
     public final OrderKey order;
@@ -68,7 +67,7 @@ public final class Job implements Replica {
 
     /** Whether it is delayed at the request of its publisher. */
     boolean isScheduled;
-    /** Null once the job is closed, because a queue of the standby may still refer to it. */
+    /** Null once the job is closed, because a queue of leases may still refer to it. */
     Packed message;
 
     State state = State.NEW;
@@ -82,30 +81,22 @@ public final class Job implements Replica {
 
     /** Null unless a publisher waits for the outcome. */
     Receipt receipt;
-    /** The number of its row in the data directory, 0 for none. */
-    long row;
+    /** The revision of its status in its segment. */
+    long revision;
 
     /** How long a leased job stays with its worker if the node of that worker ends. */
     int holdMs;
 
     /** Whether a session of this node accounts for it in the ledger. */
     boolean isInSession;
-    /** The owner from which it was taken without consent, and which may be alive and still own it; otherwise null. */
-    NodeId takenFrom;
-
-    /** Whether that owner may have given it up. */
-    boolean isKept;
-    /** Whether another owner has given up its own job for this one, so that a failed publish must not withdraw it. */
-    boolean isMerged;
-
-    /** Whether another owner has admitted it, so that it takes no room from new jobs. */
+    /** Whether another owner has had it in memory, so that it takes no room from new jobs. */
     boolean isInherited;
 
-    /** Whether the standby counts its present lease as a delivery. */
+    /** Whether its segment counts its present lease as a delivery. */
     boolean isLeaseCopied;
 
-    /** Whether it is on its way to another owner, which a running job can be too. */
-    boolean isLeaving;
+    /** Whether it leaves the memory once it is confirmed. */
+    boolean isSurplus;
 
     /** A publisher that waits for the outcome of a job. */
     public interface Receipt {
@@ -115,7 +106,9 @@ public final class Job implements Replica {
         void settle(NodeId node, boolean isDelivered);
     }
 
-    Job(JobCopy copy, long serial) {
+    Job(JobCopy copy, long serial, OwnedSegment owned, int slot) {
+ this.owned = owned;
+ this.slot = slot;
         this.serial = serial;
         id = copy.id();
         principal = copy.principal();
@@ -148,24 +141,17 @@ public final class Job implements Replica {
         return isInSession;
     }
 
-    public Optional<NodeId> takenFrom() {
-        return Optional.ofNullable(takenFrom);
-    }
-
     public boolean isInherited() {
         return isInherited;
     }
 
-    public boolean isMerged() {
-        return isMerged;
-    }
-
-    public boolean isKept() {
-        return isKept;
-    }
-
+    /** Whether this node has stopped granting the jobs of its segment, and keeps it only until its worker or its publisher is answered. */
     public boolean isLeaving() {
-        return isLeaving;
+        return !owned.isOwned;
+    }
+
+    public Place place() {
+        return new Place(owned.segment, slot);
     }
 
     public boolean isOpen() {
@@ -185,11 +171,6 @@ public final class Job implements Replica {
     /** The status that a leased job has if the node of its worker ends. */
     public JobStatus running() {
         return status.started().with(new JobStatus.Lease(0, holdMs));
-    }
-
-    /** The job as its standby has it. */
-    public JobCopy replica() {
-        return new JobCopy(id.group(), message, isLeaseCopied ? running() : status, principal);
     }
 
     /** Whether a node before 0.4 would run it too early. */
@@ -215,11 +196,11 @@ public final class Job implements Replica {
     }
 
     public static int bytes(Envelope message) {
-        return (int) Heap.ofArray(Packed.length(message, Packed.tail(message))) + OVERHEAD_BYTES;
+        return Segment.bytes(Packed.length(message, Packed.tail(message)));
     }
 
     public static int bytes(Packed message) {
-        return (int) Heap.ofArray(message.records().size()) + OVERHEAD_BYTES;
+        return Segment.bytes(message.records().size());
     }
 
     /** Removes as many outcomes as one note carries, which depends on their errors. */

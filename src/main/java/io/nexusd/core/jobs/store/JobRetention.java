@@ -34,11 +34,11 @@ public final class JobRetention {
         startedNs = clock.nowNs();
     }
 
-    /** To be called about once a second. */
-    public void tick(JobRules rules) {
+    /** To be called about once a second, with whether this node has a disk. */
+    public void tick(JobRules rules, boolean isStored) {
         long nowNs = clock.nowNs();
-        boolean isInGrace = store.rows().isOn() && nowNs - startedNs < Math.min(GRACE_NS, rules.failedRetentionNs());
-        store.spill().firstDueMs().keySet().forEach(run -> keep(run.group()));
+        boolean isInGrace = isStored && nowNs - startedNs < Math.min(GRACE_NS, rules.failedRetentionNs());
+        store.backlog().groups().stream().filter(group -> group.delayed() > 0).forEach(group -> keep(group.group));
         for (GroupQueue queue : store.queues()) {
             if (queue.scheduledBytes > 0) {
                 keep(queue.group);

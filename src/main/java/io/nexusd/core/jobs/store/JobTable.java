@@ -14,7 +14,7 @@ import java.util.Set;
 
 /** The jobs in memory, with their indexes and sizes. Each change of a state passes {@link #move}. Not thread-safe. */
 final class JobTable {
-    /** In the order of their arrival, on which a standby without room relies. */
+    /** In the order of their arrival. */
     final Map<JobId, Job> jobs = new LinkedHashMap<>();
 
     final Map<String, GroupQueue> queues = new LinkedHashMap<>();
@@ -36,14 +36,16 @@ final class JobTable {
     private final NotePeers peers;
     long serial;
 
-    JobTable(NotePeers peers, GroupTable groups) {
+    JobTable(NotePeers peers, GroupTable groups, DiskBacklog backlog) {
         this.peers = peers;
-        keyQueues = new KeyQueues(groups, this);
+        keyQueues = new KeyQueues(groups, this, backlog);
     }
 
     /** Adds a job that is {@link State#NEW}. */
-    Job add(JobCopy copy, boolean isInherited) {
-        Job job = new Job(copy, ++serial);
+    Job add(JobCopy copy, OwnedSegment owned, int slot, boolean isInherited) {
+ Job job = new Job(copy, ++serial, owned, slot);
+ owned.put(slot, job);
+ job.revision = owned.segment.revision(slot);
         job.isInherited = isInherited;
         job.status = errors.retain(job.status.inherited(peers.clock().nowNs()));
         jobs.put(job.id, job);
@@ -57,6 +59,7 @@ final class JobTable {
     void close(Job job, Transition transition) {
         move(job, transition, State.CLOSED, null, 0);
         jobs.remove(job.id);
+ job.owned.put(job.slot, null);
         count(job, -1);
         errors.release(job.status);
         job.message = null;
@@ -75,7 +78,7 @@ final class JobTable {
         return queues.get(job.id.group());
     }
 
-    /** Gives a job the state in which it rests: leaving, or else as its status says. */
+    /** Gives a job the state in which it rests, as its status says. */
     void rest(Job job, Transition transition) {
         State state =
                 switch (job.status.phase()) {
@@ -83,7 +86,7 @@ final class JobTable {
                     case DELAYED -> job.status.hasLease() ? State.DETACHED : State.DELAYED;
                     case FAILED -> State.FAILED;
                 };
-        move(job, transition, job.isLeaving ? State.LEAVING : state, null, job.status.atNs());
+        move(job, transition, state, null, job.status.atNs());
     }
 
     /** Changes the state of a job. Its key blocks a job that would be offered out of turn. */

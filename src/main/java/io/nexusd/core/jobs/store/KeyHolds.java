@@ -1,5 +1,8 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.core.jobs.context.OrderKey;
+import io.nexusd.core.jobs.replication.IdStore;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
@@ -16,7 +19,7 @@ final class KeyHolds {
 
     private static final long FNV_PRIME = 0x100_0000_01b3L;
 
-    private final OwnedIds ids;
+    private final IdStore ids;
 
     /** The value of an entry is the number of its job and the attempt. The node of the worker is null unless this node has granted the job. */
     private record Hold(IdTable.Entry entry, NodeId node) {}
@@ -24,7 +27,7 @@ final class KeyHolds {
     /** The holds that this node has made or met, by the number of their job. */
     private final Map<Long, Hold> known = new HashMap<>();
 
-    KeyHolds(OwnedIds ids) {
+    KeyHolds(IdStore ids) {
         this.ids = ids;
     }
 
@@ -43,9 +46,9 @@ final class KeyHolds {
         int attempt = job.deliveries() + (node == null ? 0 : 1);
         IdTable.Entry hold = new IdTable.Entry(
                 name, digest(OrderKey.of(job.message()).key()), job.id().number(), attempt, untilNs);
-        known.put(hold.high(), new Hold(hold, node));
-        ids.put(hold);
-        ids.store(name, List.of(hold));
+        IdTable.Entry written = ids.put(hold);
+ known.put(hold.high(), new Hold(written, node));
+ ids.store(name, List.of(written));
     }
 
     boolean blocks(String name, String key) {
@@ -69,7 +72,7 @@ final class KeyHolds {
         }
         known.remove(job.number());
         if (hold.equals(ids.get(hold.group(), hold.digest()))) {
-            ids.remove(hold);
+            ids.remove(hold.group(), List.of(hold));
         }
         return true;
     }

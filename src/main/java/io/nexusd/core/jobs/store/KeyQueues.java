@@ -1,7 +1,11 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.core.jobs.replication.Durability;
+import io.nexusd.core.jobs.replication.IdStore;
+import io.nexusd.core.jobs.segment.SegmentIndex;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -11,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,13 +25,13 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The ordered jobs of this node by key. Only the first job of a key is waiting or delayed, and only on the holder of its group; the others
- * are blocked. A job is unblocked when standby and disk know that the one before has ended, so that no failover runs that one after it.
+ * are blocked. A job is unblocked when replica and disk know that the one before has ended, so that no failover runs that one after it,
+ * and when no earlier job of its key is on the disk alone.
  * Does no I/O. Not thread-safe.
  */
 public final class KeyQueues {
@@ -51,10 +56,16 @@ public final class KeyQueues {
         /** The job that was unblocked last; null for none. */
         private Job unblocked;
 
-        /** The jobs that workers have or may have, and the ends that standby and disk have yet to confirm. */
-        private int obstacles;
+        /** The jobs that workers have or may have. */
+        private int running;
+
+        /** The ends that replica and disk have yet to confirm. */
+        private int unconfirmedEnds;
 
         private long bytes;
+        /** No job of the key that is only on the disk has an order number up to this one. */
+        private long horizon;
+
         /** When it began, or its first job last ended. */
         private long progressNs;
 
@@ -90,42 +101,96 @@ public final class KeyQueues {
     private final List<KeyQueue> unconfirmed = new ArrayList<>();
     private final Set<KeyQueue> onHold = new LinkedHashSet<>();
     private KeyHolds holds;
-    /** The keys whose first job waits for a horizon or a move. */
+    /** The keys whose first job waits for a job on the disk, or for the end of a move. */
     private final Set<KeyQueue> hidden = new LinkedHashSet<>();
 
-    private final Horizons horizons = new Horizons(() -> {
-        changed.addAll(hidden);
-        hidden.clear();
-    });
-    private Consumer<Job> onJoined = job -> {};
+    /** The keys whose first job is beyond their horizon. */
+    private final Set<KeyQueue> unsearched = new LinkedHashSet<>();
+
+    /** The names under which earlier jobs may yet turn up, as far as keys wait for that. */
+    private final Set<String> incomplete = new HashSet<>();
+
+    /** The groups whose jobs an operator is moving, or that get those jobs, once for each command. */
+    private final List<String> moving = new ArrayList<>();
+
+    private final DiskBacklog backlog;
+    private Predicate<String> isIncomplete = name -> false;
+    private long backlogRevision;
     private Predicate<Job> divert = job -> false;
-    private Consumer<String> onFirstJob = name -> {};
     private long revision;
     private long lastNumber;
     private long jobBytes;
     private long indexBytes;
 
-    KeyQueues(GroupTable groups, JobTable table) {
+    KeyQueues(GroupTable groups, JobTable table, DiskBacklog backlog) {
+ this.backlog = backlog;
         this.groups = groups;
         this.table = table;
     }
 
-    /** Sets what gets the name of a group that has had no ordered job here. */
-    public void onFirstJob(Consumer<String> action) {
-        onFirstJob = action;
+    /** Sets the test for the names under which this node may yet get jobs that precede those that it has. */
+    public void setIncomplete(Predicate<String> test) {
+        isIncomplete = test;
     }
 
-    void onJoined(Consumer<Job> action) {
-        onJoined = action;
+    /** Keeps the ordered jobs of a group from starting, and from leaving this node. */
+    public void beginMove(String group) {
+        moving.add(group);
+        onJobsFound(SharedFilter.nameOf(group));
     }
 
-    Horizons horizons() {
-        return horizons;
+    public void endMove(String group) {
+        moving.remove(group);
+        wakeHidden();
     }
 
-    /** Has the holder of a group informed that this node has got ids for it. */
-    public void onIdsAdded(String name) {
-        onFirstJob.accept(name);
+    boolean isInMove(String name) {
+        return moving.stream().map(SharedFilter::nameOf).anyMatch(name::equals);
+    }
+
+    private void wakeHidden() {
+        changed.addAll(hidden);
+        hidden.clear();
+    }
+
+    /** Jobs under a name have turned up on the disk that may have any order number. */
+    void onJobsFound(String name) {
+        if (byName.containsKey(name)) {
+            byName.get(name).queues.values().forEach(queue -> queue.horizon = 0);
+            changed.addAll(byName.get(name).queues.values());
+        }
+    }
+
+    /** An ordered job is about to leave the memory, and stays on the disk. */
+    void onUnloading(Job job) {
+        job.keyQueue.horizon = Math.min(job.keyQueue.horizon, job.order.number() - 1);
+        changed.add(job.keyQueue);
+    }
+
+    /** Makes new order numbers greater than one of a job on the disk. */
+    public void onNumber(long number) {
+        lastNumber = Math.max(lastNumber, number);
+    }
+
+    /** By the hashes of their keys, the size of the jobs in memory that share their keys with a group. */
+    Map<Integer, Long> bytesByKey(String name, String group) {
+        Map<Integer, Long> bytes = new HashMap<>();
+        Stream.ofNullable(byName.get(name))
+                .flatMap(of -> of.queues.values().stream())
+                .filter(queue -> sharesScope(queue, group))
+                .forEach(queue -> bytes.merge(SegmentIndex.hash(queue.key.key()), queue.bytes, Long::sum));
+        return bytes;
+    }
+
+    /** Whether a worker has a job of a key, or may have one. */
+    public boolean isBusy(Group group, String key) {
+        KeyQueue queue = find(group, key);
+        return queue != null && queue.running > 0;
+    }
+
+    /** Whether no job of the key of an ordered job in memory precedes it on the disk. */
+    public boolean isBeforeDisk(Job job) {
+        return job.order.number() <= job.keyQueue.horizon || backlog.withOrderedJobs(job.keyQueue.group.name).isEmpty();
     }
 
     /** Sets what gets each job whose turn has come, and returns whether it has removed the job. */
@@ -157,7 +222,7 @@ public final class KeyQueues {
     }
 
     /** To be called before the first job. */
-    void keepHoldsIn(OwnedIds ids) {
+    void keepHoldsIn(IdStore ids) {
         holds = new KeyHolds(ids);
     }
 
@@ -204,7 +269,7 @@ public final class KeyQueues {
             return wanted;
         }
         KeyQueue queue = job.keyQueue == null ? join(job) : job.keyQueue;
-        queue.obstacles += mayRun(wanted) - mayRun(job.state);
+        queue.running += mayRun(wanted) - mayRun(job.state);
         changed.add(queue);
         if (wanted != State.WAITING && wanted != State.DELAYED) {
             return wanted;
@@ -222,7 +287,7 @@ public final class KeyQueues {
 
     /** Null while no job of the key may start. */
     private Job next(KeyQueue queue) {
-        return queue.obstacles == 0 && !queue.jobs.isEmpty() && held.contains(queue.group.name) && !isOnHold(queue)
+        return queue.running + queue.unconfirmedEnds == 0 && !queue.jobs.isEmpty() && held.contains(queue.group.name) && !isOnHold(queue)
                 ? queue.jobs.first()
                 : null;
     }
@@ -231,9 +296,7 @@ public final class KeyQueues {
         OfGroup group =
                 byName.computeIfAbsent(table.queueOf(job).name, name -> new OfGroup(name, new KeyScopes(groups)));
 
-        if (group.queues.isEmpty()) {
-            onFirstJob.accept(group.name);
-        }
+        
         Key key = new Key(group.scopes.of(job.id.group()), job.order.key());
         if (group.scopes.size() > Math.max(1, group.revisedFilters)) {
             revision = -1;
@@ -244,7 +307,7 @@ public final class KeyQueues {
         queue.jobs.add(job);
         job.keyQueue = queue;
         lastNumber = Math.max(lastNumber, job.order.number());
-        onJoined.accept(job);
+        
         return queue;
     }
 
@@ -263,7 +326,7 @@ public final class KeyQueues {
             queue.group.queues.remove(queue.key);
             hidden.remove(queue);
         } else if (wasAhead) {
-            queue.obstacles++;
+            queue.unconfirmedEnds++;
             queue.progressNs = table.nowNs();
             unconfirmed.add(queue);
         }
@@ -275,7 +338,7 @@ public final class KeyQueues {
     /** To be called while the job is not in the queue. */
     private void count(KeyQueue queue, Job job, int sign) {
         long size = (long) sign * Job.bytes(job.message);
-        queue.obstacles += sign * mayRun(job.state);
+        queue.running += sign * mayRun(job.state);
         queue.bytes += size;
         jobBytes += size;
         indexBytes += (long) sign * (JOB_BYTES + job.order.key().length() + (queue.jobs.isEmpty() ? QUEUE_BYTES : 0));
@@ -298,64 +361,94 @@ public final class KeyQueues {
             revision = groups.revision();
             List.copyOf(byName.values()).forEach(this::rescope);
         }
+        if (backlogRevision != backlog.revision() || (!incomplete.isEmpty() && incomplete.removeIf(name -> !mayGetEarlierJobs(name)))) {
+            backlogRevision = backlog.revision();
+            wakeHidden();
+        }
         while (!changed.isEmpty()) {
-            KeyQueue queue = changed.remove();
-            Job next = next(queue);
-            if (queue.unblocked != null && !queue.unblocked.equals(next) && isOffered(queue.unblocked)) {
-                block(queue.unblocked);
+            while (!changed.isEmpty()) {
+                advance(changed.remove());
             }
-            if (next != null && next.state == State.BLOCKED) {
-                unblock(queue, next);
-            }
+            searchDisk();
         }
         if (!unconfirmed.isEmpty()) {
             List<KeyQueue> queues = List.copyOf(unconfirmed);
             unconfirmed.clear();
             durability.awaitSuccess(() -> {
-                queues.forEach(queue -> queue.obstacles--);
+                queues.forEach(queue -> queue.unconfirmedEnds--);
                 changed.addAll(queues);
             });
         }
     }
 
-    private void unblock(KeyQueue queue, Job first) {
-        if (isHidden(queue, first) || (!divert.test(first) && horizons.isMoving(first.id.group()))) {
-            hidden.add(queue);
-        } else if (first.isOpen()) {
-            queue.unblocked = first;
-            table.rest(first, Transition.UNBLOCK);
-        }
-    }
-
-    /** The filters of one scope share their keys, so each of their horizons applies. */
-    private boolean isHidden(KeyQueue queue, Job job) {
-        for (Horizon horizon : horizons.all()) {
-            if (horizon.name.equals(queue.group.name)
-                    && horizon.hides(job.order)
-                    && queue.group.scopes.of(horizon.group) == queue.key.scope()) {
-                return true;
+    private void advance(KeyQueue queue) {
+        Job next = next(queue);
+        if (next != null && (next.state == State.BLOCKED || isOffered(next))) {
+            if (mayGetEarlierJobs(queue.group.name)) {
+                incomplete.add(queue.group.name);
+                hide(queue);
+                return;
+            }
+            if (!isBeforeDisk(next)) {
+                unsearched.add(queue);
+                return;
+            }
+            if (moving.contains(next.id.group())) {
+                hide(queue);
+                return;
             }
         }
-        return false;
+        if (queue.unblocked != null && !queue.unblocked.equals(next) && isOffered(queue.unblocked)) {
+            block(queue.unblocked);
+        }
+        if (next != null && next.state == State.BLOCKED && !divert.test(next)) {
+            queue.unblocked = next;
+            table.rest(next, Transition.UNBLOCK);
+        }
     }
 
-    /** The jobs of a key that are in memory. */
-    record KeyLoad(Job first, long bytes, boolean isStalled) {}
-
-    private KeyLoad load(KeyQueue queue) {
-        return new KeyLoad(queue.jobs.first(), queue.bytes, table.nowNs() - queue.progressNs >= STALLED_NS);
+    /** A job that a worker may have counts, whatever its number. */
+    private boolean mayGetEarlierJobs(String name) {
+        return isIncomplete.test(name) || backlog.withOrderedJobs(name).stream().anyMatch(group -> group.doubtful() > 0);
     }
 
-    Optional<KeyLoad> load(Group group, String key) {
-        return Optional.ofNullable(find(group, key)).map(this::load);
+    private void hide(KeyQueue queue) {
+        if (queue.unblocked != null && isOffered(queue.unblocked)) {
+            block(queue.unblocked);
+        }
+        hidden.add(queue);
     }
 
-    /** The keys whose first job is in a group. */
-    Stream<KeyLoad> loads(Group group) {
-        return Stream.ofNullable(byName.get(group.shared.group()))
-                .flatMap(of -> of.queues.values().stream())
-                .map(this::load)
-                .filter(load -> load.first().id.group().equals(group.key));
+    /** Finds the horizons of all keys in question with one pass over the indexes. */
+    private void searchDisk() {
+        if (unsearched.isEmpty()) {
+            return;
+        }
+        Map<String, List<KeyHorizons.Search>> searches = new LinkedHashMap<>();
+        for (KeyQueue queue : unsearched) {
+            if (!queue.jobs.isEmpty()) {
+                searches.computeIfAbsent(queue.group.name, first -> new ArrayList<>())
+                        .add(new KeyHorizons.Search(
+                                queue, queue.key.key(), queue.jobs.first().order.number(), queue.jobs.last().order.number()));
+            }
+        }
+        unsearched.clear();
+        searches.forEach((name, ofName) -> {
+            KeyHorizons.search(backlog, name, ofName, KeyQueues::sharesScope);
+            for (KeyHorizons.Search search : ofName) {
+                KeyQueue queue = search.queue();
+                queue.horizon = search.horizon;
+                if (queue.jobs.first().order.number() <= queue.horizon) {
+                    changed.add(queue);
+                } else {
+                    hide(queue);
+                }
+            }
+        });
+    }
+
+    private static boolean sharesScope(KeyQueue queue, String group) {
+        return queue.group.scopes.of(group) == queue.key.scope();
     }
 
     private void block(Job job) {
@@ -377,17 +470,9 @@ public final class KeyQueues {
         return !changed.isEmpty() || !unconfirmed.isEmpty();
     }
 
-    /** The names of the groups that have ordered jobs here. */
-    public Set<String> groups() {
-        return byName.keySet();
-    }
-
     /** The jobs under a name, those of each key in order. */
-    public List<Job> jobs(String name) {
-        return Stream.ofNullable(byName.get(name))
-                .flatMap(group -> group.queues.values().stream())
-                .flatMap(queue -> queue.jobs.stream())
-                .toList();
+    private List<Job> jobs(String name) {
+        return byName.get(name).queues.values().stream().flatMap(queue -> queue.jobs.stream()).toList();
     }
 
     /** The size of the jobs of one key. */

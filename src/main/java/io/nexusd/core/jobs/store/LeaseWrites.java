@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.function.BiConsumer;
 
 /**
- * Records the leases of workers on this node as deliveries, on the disk and the standby, because a job may take down both its worker and its
+ * Records the leases of workers on this node as deliveries, on the disk and the replica, because a job may take down both its worker and its
  * owner. Long leases of other nodes are recorded too, since these may be out of reach when the next owner asks. Does no I/O. Not thread-safe.
  */
 final class LeaseWrites {
@@ -29,10 +29,8 @@ final class LeaseWrites {
     }
 
     /** A job that has run before, or whose owner has ended, is recorded at once. */
-    void add(Job job, boolean hasCopies) {
-        if (!hasCopies) {
-            job.isLeaseCopied = true;
-        } else if (job.status.deliveries() > 0 || job.isInherited) {
+    void add(Job job) {
+ if (job.status.deliveries() > 0 || job.isInherited) {
             write(job);
         } else {
             unwritten.add(new Lease(job, clock.nowNs() + GRACE_NS));

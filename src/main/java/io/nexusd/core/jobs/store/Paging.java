@@ -1,103 +1,213 @@
 package io.nexusd.core.jobs.store;
 
-import io.nexusd.bus.Storage.Extent;
-import io.nexusd.bus.Storage.Row;
-import io.nexusd.bus.Storage.Table;
-import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.model.JobId;
-import io.nexusd.model.NodeId;
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.SegmentIndex;
+import io.nexusd.core.jobs.segment.SegmentReader;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
-/** Loads the jobs that are on disk alone into a store, as it has room: those of earlier processes, and spilled ones. Does no I/O. Not thread-safe. */
+/**
+ * Keeps the jobs in memory that workers need next, and the others on the disk alone. It chooses by the indexes of the segments, and reads one
+ * page at a time. Does no I/O. Not thread-safe.
+ */
 public final class Paging {
+    /** Several ticks, and enough for a read and a commit. */
+    private static final int LEAD_SECONDS = 4;
+
+    /** Each segment of a page takes a request to the disk. */
+    private static final int MAX_SEGMENTS = 64;
+
+    private static final int SHED_PAGES = 4;
+
+    /** The jobs that one step reads. */
+    static final class Page {
+        private final Map<OwnedSegment, BitSet> slots = new LinkedHashMap<>();
+        private long roomBytes;
+
+        Page(long bytes) {
+            roomBytes = bytes;
+        }
+
+        boolean isFull() {
+            return roomBytes <= 0 || slots.size() > MAX_SEGMENTS;
+        }
+
+        void add(OwnedSegment owned, int slot) {
+            BitSet chosen = slots.computeIfAbsent(owned, first -> new BitSet());
+            roomBytes -= chosen.get(slot) ? 0 : owned.segment.jobBytes();
+            chosen.set(slot);
+        }
+
+        boolean isEmpty() {
+            return slots.isEmpty();
+        }
+    }
+
+    private final MeshClock clock;
     private final JobStore store;
-    private final Predicate<RunId> stays;
+    private final DiskBacklog backlog;
+    private final SegmentReader reader;
+    private final JobDisk disk;
     private final Room room;
-    private final DueJobs dueJobs;
-    private final Shedding shedding;
+    private final OrderedChoice ordered;
+    private int openReads;
+    private boolean hasFailed;
+    private boolean isTurnOfOrdered;
 
-    /** Creates the paging of a store. A run that {@code stays} is not loaded during a drain, because other volumes have it. */
-    public Paging(JobParts parts, Room room, Predicate<RunId> stays) {
+    public Paging(JobParts parts, Room room) {
+        clock = parts.peers().clock();
         store = parts.store();
-        this.stays = stays;
+        backlog = store.backlog();
+        reader = parts.replication().reader();
+        disk = parts.disk();
         this.room = room;
-        dueJobs = new DueJobs(parts, room, stays);
-        shedding = new Shedding(parts, room);
+        ordered = new OrderedChoice(clock, store, room);
     }
 
-    /** A standby has had no room for the jobs in memory. */
-    public void onDeclined() {
-        shedding.begin();
-    }
-
-    /** A member was removed. To be called before the table of peers forgets it. */
-    public void onDown(NodeId member) {
-        shedding.onDown(member);
-    }
-
-    /** Whether a job was taken from an owner that runs, or may only be cut off. */
-    public boolean mayBeGivenBack(Job job) {
-        return shedding.mayBeGivenBack(job);
-    }
-
-    /** Sets how many processes the directory has had, this one included. */
-    public void setGeneration(long generation) {
-        store.rows().setGeneration(generation);
-    }
-
-    public void restoreDelayedCount(Row row) {
-        store.rows().restoreDelayedCount(row);
-    }
-
-    public void restore(Extent extent) {
-        store.spill().restore(RunId.own(extent.table(), extent.key()), extent.rows());
-    }
-
-    /** Drops the rows of earlier processes that other nodes have taken over. Returns whether any of their jobs remain. */
-    public boolean dropTaken(long throughRow, long ownThroughRow, List<JobId> named) {
-        TakenRows taken = store.spill().takenRows();
-        taken.add(throughRow, ownThroughRow, named);
-        List<Job> found = store.select(job -> !store.hasWritten(job));
-        found.stream()
-                .filter(job -> (taken.covers(job.row) || taken.names(Table.JOBS, job.row, job.copy()))
-                        && job.state != Job.State.LEASED)
-                .forEach(job -> {
-                    taken.drop(job.copy());
-                    store.drop(job, Removal.MOVED);
-                });
-        return store.isRestoring() || found.stream().anyMatch(Job::isOpen);
-    }
-
-    public long bytes() {
-        return store.spill().takenRows().bytes();
-    }
-
-    /** Whether all jobs that are left on the disk can stay there during a drain. */
-    public boolean isDrained() {
-        return store.spill().runs().stream().allMatch(run -> run.table() == Table.DELAYED_JOBS || stays.test(run))
-                && dueJobs.isIdle();
-    }
-
-    /**
-     * Reads the next page, and returns whether something waits for a timeout.
-     *
-     * @param isNeeded the rows of a table and a group that are loaded beyond the usual room
-     */
-    public boolean advance(Predicate<RunId> mayLoad, BiPredicate<Table, String> isNeeded) {
-        store.confirmPending();
-        shedding.advance();
+    /** Reads the next page, and returns whether something waits for a timeout. */
+    public boolean advance() {
+        store.confirmLoaded();
         room.advance();
-        boolean waits = dueJobs.advance(mayLoad);
-        store.spill()
-                .advance(
-                        run -> mayLoad.test(run)
-                                && !stays.test(run)
-                                && (room.hasRoomForPage(run.table(), run.group())
-                                        || isNeeded.test(run.table(), run.group())
-                                        || (run.table() == Table.JOBS && shedding.passesFound(run.group()))),
-                        room.pageBytes());
-        return waits;
+        if (backlog.jobs() == 0 || openReads > 0 || hasFailed) {
+            return false;
+        }
+        Page page = new Page(room.pageBytes());
+        chooseDemanded(page);
+        for (DiskBacklog.OfGroup group : List.copyOf(backlog.groups())) {
+            if (!page.isFull() && choose(group, page)) {
+                backlog.moveToEnd(group);
+            }
+        }
+        openReads = page.slots.size();
+        page.slots.forEach((owned, slots) -> reader.read(owned.segment, slots, items -> onRead(owned, items)));
+        // Jobs that have no row are read at once.
+        return ordered.takeIsWaiting() || (openReads == 0 && !page.isEmpty() && !hasFailed);
+    }
+
+    private void onRead(OwnedSegment owned, Optional<List<Item>> items) {
+        openReads--;
+        hasFailed |= items.isEmpty();
+        for (Item item : items.orElse(List.of())) {
+            if (owned.isUnloaded(item.slot())) {
+                store.load(owned, item);
+            }
+        }
+    }
+
+    private void chooseDemanded(Page page) {
+        for (Iterator<Place> all = backlog.demanded().iterator(); all.hasNext() && !page.isFull() && room.hasMemoryForPage(); all.remove()) {
+            Place place = all.next();
+            OwnedSegment owned = store.segments().of(place.segment());
+            if (owned != null && owned.isUnloaded(place.slot())) {
+                page.add(owned, place.slot());
+            }
+        }
+    }
+
+    /** Adds the next jobs of a group to a page, and returns whether there were any. */
+    private boolean choose(DiskBacklog.OfGroup group, Page page) {
+        long before = page.roomBytes;
+        if (group.doubtful() > 0) {
+            // Their workers may want to report, so they are read beyond the limit.
+            if (room.hasMemoryForPage() || shed()) {
+                add(group, page, owned -> owned.doubtful, (owned, slot) -> true);
+            }
+            return page.roomBytes < before;
+        }
+        chooseDue(group, page);
+        if (group.plain() + group.ordered() > 0 && room.hasRoomForPage(group.group)) {
+            isTurnOfOrdered = !isTurnOfOrdered;
+            if (group.ordered() > 0 && isTurnOfOrdered) {
+                ordered.choose(group, page);
+            }
+            if (group.plain() > 0) {
+                add(group, page, owned -> owned.segment.isOrdered() ? new BitSet() : owned.waiting, (owned, slot) -> true);
+            }
+            if (group.ordered() > 0 && !isTurnOfOrdered) {
+                ordered.choose(group, page);
+            }
+        }
+        if (group.failed() > 0 && room.hasRoomForFailed()) {
+            add(group, page, owned -> owned.failed, (owned, slot) -> true);
+        }
+        return page.roomBytes < before;
+    }
+
+    private void chooseDue(DiskBacklog.OfGroup group, Page page) {
+        int nowSecond = SegmentIndex.second(clock.nowNs());
+        if (group.delayed() == 0 || group.firstDueSecond > nowSecond + LEAD_SECONDS) {
+            return;
+        }
+        int throughSecond = nowSecond + (room.hasRoomForDelayed(group.group, false) ? LEAD_SECONDS : 1);
+        if (group.firstDueSecond <= throughSecond && room.hasRoomForDelayed(group.group, true)) {
+            backlog.wake(group, throughSecond);
+            add(
+                    group,
+                    page,
+                    owned -> owned.firstDueSecond <= throughSecond ? owned.delayed : new BitSet(),
+                    (owned, slot) -> owned.segment.index().dueSecond(slot) <= throughSecond);
+        }
+    }
+
+    private static void add(
+            DiskBacklog.OfGroup group, Page page, Function<OwnedSegment, BitSet> slotsOf, BiPredicate<OwnedSegment, Integer> isWanted) {
+        for (OwnedSegment owned : group.segments) {
+            BitSet slots = slotsOf.apply(owned);
+            for (int slot = slots.nextSetBit(0); slot >= 0 && !page.isFull(); slot = slots.nextSetBit(slot + 1)) {
+                if (isWanted.test(owned, slot)) {
+                    page.add(owned, slot);
+                }
+            }
+            if (page.isFull()) {
+                return;
+            }
+        }
+    }
+
+    /** Takes some of the jobs that came last out of the memory, and returns whether that has made room for a page. */
+    private boolean shed() {
+        List<Job> resting = store.select(job -> job.state == Job.State.WAITING || job.state == Job.State.BLOCKED || job.state == Job.State.DELAYED);
+        long owed = (long) SHED_PAGES * room.pageBytes();
+        for (int i = resting.size() - 1; i >= 0 && owed > 0; i--) {
+            Job job = resting.get(i);
+            if (job.owned.segment.isOnDisk(job.slot)) {
+                owed -= Job.bytes(job.message);
+                store.unload(job);
+            }
+        }
+        return room.hasMemoryForPage();
+    }
+
+    /** To be called about once a second. */
+    public void tick() {
+        ordered.tick(hasFailed);
+ hasFailed = false;
+ int nowSecond = SegmentIndex.second(clock.nowNs());
+        for (DiskBacklog.OfGroup group : backlog.groups()) {
+            if (group.firstDueSecond < nowSecond) {
+                backlog.wake(group, nowSecond);
+            }
+        }
+        
+        // After a takeover, a node has two backlogs in memory.
+        while (disk.isOn() && !disk.isFailing() && room.isFarAboveLimit()) {
+            GroupQueue largest = Collections.max(store.queues(), Comparator.comparingInt(queue -> queue.jobs(Job.State.WAITING).size()));
+            Job newest = largest.newest();
+            if (newest == null || newest.isInOrder() || !newest.owned.segment.isOnDisk(newest.slot)) {
+                return;
+            }
+            store.unload(newest);
+        }
     }
 }

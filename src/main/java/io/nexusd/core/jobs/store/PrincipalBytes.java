@@ -18,4 +18,10 @@ final class PrincipalBytes {
     long of(String principal) {
         return bytes.getOrDefault(principal, 0L);
     }
+
+    /** Subtracts all sizes from a total, and forgets them. */
+    void moveOutOf(PrincipalBytes total) {
+        bytes.forEach((principal, size) -> total.add(principal, -size));
+        bytes.clear();
+    }
 }

@@ -1,13 +1,14 @@
 package io.nexusd.core.jobs.store;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
+import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.ArrayDeque;
@@ -15,7 +16,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -35,9 +35,8 @@ public final class Room {
     private final JobStore store;
     private final JobEffects effects;
     private final JobDisk disk;
+ private final Replication replication;
     private final Supplier<JobRules> rules;
-    private final OrderedSpill ordered;
-
     /** The queues of abandoned groups at the last tick, the largest first. */
     private final Deque<GroupQueue> abandoned = new ArrayDeque<>();
 
@@ -49,8 +48,6 @@ public final class Room {
 
     private long mostFailedBytes;
 
-    private boolean awaitsCommit;
-
     public Room(JobParts parts, Supplier<JobRules> rules) {
         peers = parts.peers();
         groups = parts.groups();
@@ -58,11 +55,7 @@ public final class Room {
         effects = parts.effects();
         disk = parts.disk();
         this.rules = rules;
-        ordered = new OrderedSpill(parts, this);
-    }
-
-    public OrderedSpill ordered() {
-        return ordered;
+        replication = parts.replication();
     }
 
     public BacklogPolicy policy(Group group) {
@@ -74,7 +67,7 @@ public final class Room {
 
     /** Whether jobs for which the memory is full are kept on disk alone. */
     public boolean spills() {
-        return disk.isOn() && (!rules.get().needsStandby() || store.replicator().canStore());
+        return disk.isOn();
     }
 
     long limit() {
@@ -85,9 +78,19 @@ public final class Room {
         return limit() / MARGIN_DIVISOR;
     }
 
-    /** Whether a backlog of this size has outgrown the limit and its margin, as after a takeover. */
-    public boolean exceedsMargin(long bytes) {
-        return bytes > limit() + margin();
+    /** Whether the jobs that could wait on the disk take more memory than reading pages ever gives them. */
+    boolean isFarAboveLimit() {
+        return store.bytes() - store.keyQueues().jobBytes() - store.table().scheduledBytes > limit() + 2 * margin();
+    }
+
+    /** Whether a further job fits into the memory while the workers are asked for it. */
+    public boolean hasRoomToAsk() {
+        return store.bytes() < 2 * limit() + margin() && hasMemory(2L * pageBytes());
+    }
+
+    /** Whether the memory has room for the index of a further job on the disk. */
+    public boolean hasRoomForIndex(long jobBytes) {
+        return replication.overheadBytes() < limit() || hasMemory(jobBytes);
     }
 
     /** The room that failed jobs keep when new ones need it. With a disk for them, it is what they keep in memory. */
@@ -115,23 +118,14 @@ public final class Room {
         return store.bytes() + bytes <= limit() && hasMemory(bytes);
     }
 
-    /** Whether this node has few jobs of its own, as after a restart, and stays within its limit with those of another. */
-    public boolean takesSurplus(List<JobCopy> jobs) {
-        return store.bytes() - store.table().inheritedBytes < limit() / 2
-                && store.bytes()
-                                + jobs.stream()
-                                        .mapToLong(job -> Job.bytes(job.message()))
-                                        .sum()
-                        <= limit();
-    }
-
     /** Whether a job can stay in memory, on a node that {@link #spills}. */
     public boolean fitsInMemory(Group group, JobCopy job) {
         int bytes = Job.bytes(job.message());
         if (job.status().isScheduled(peers.clock().nowNs())) {
             return store.table().scheduledBytes + bytes <= limit() / 4 && isFree(bytes);
         }
-        return store.spilled(group.key) == store.spilled(Table.ORDERED_JOBS, group.key)
+        DiskBacklog.OfGroup onDisk = store.backlog().of(group.key);
+ return (onDisk.queued() == 0 || (OrderKey.of(job.message()) == null ? onDisk.plain() : onDisk.ordered()) == 0)
                 && hasMemory(bytes)
                 && (fits(bytes, limit()) || fitsInMargin(group, bytes, limit()));
     }
@@ -144,17 +138,13 @@ public final class Room {
 
     /** Whether the jobs of a key have as much room as is left for all others. */
     public boolean isKeyFull(Group group, String key) {
-        long used = spills() ? store.keyQueues().jobBytes() : store.bytes();
-        return store.keyQueues().jobBytes(group, key) > Math.max(limit() - used, margin() / MARGIN_DIVISOR);
+        
+        return store.keyQueues().jobBytes(group, key) > Math.max(limit() - store.bytes(), margin() / MARGIN_DIVISOR);
     }
 
-    /** Whether a job with a key has room, which for an ordered one means memory. */
-    public boolean reserveKeyed(Group group, long bytes, boolean isOrdered) {
-        if (!spills()) {
-            return reserve(group, bytes, limit());
-        }
-        long allowed = bytes(group) < margin() ? limit() + margin() : limit();
-        return !isOrdered || (hasMemory(bytes) && store.keyQueues().jobBytes() + bytes <= allowed);
+    /** Whether a job with a key has room. It displaces no job of its own group. */
+    public boolean reserveKeyed(Group group, long bytes) {
+        return spills() ? hasRoomForIndex(bytes) : reserve(group, bytes, limit());
     }
 
     private boolean fits(long bytes, long limit) {
@@ -273,23 +263,23 @@ public final class Room {
         return (int) Math.min(MAX_PAGE_BYTES, margin());
     }
 
-    /**
-     * Whether jobs of a group may return from the disk: while the memory is half empty, and whenever its workers are about to run out.
-     * Those that an earlier process had in memory return up to the limit, and get their second copy. This one may have less memory, and
-     * must keep some for the groups with workers.
-     */
-    boolean hasRoomForPage(Table table, String key) {
-        if (!hasMemory(pageBytes()) && !store.isEmpty()) {
-            return false;
-        }
-        boolean isHalfEmpty = store.bytes() < (limit() + store.table().scheduledBytes) / 2;
-        if (table == Table.FAILED_JOBS) {
-            return isHalfEmpty && store.stowing().isEmpty() && store.table().failedBytes < failedShare() / 4;
-        }
+    boolean hasMemoryForPage() {
+        return hasMemory(pageBytes()) || store.isEmpty();
+    }
+
+    private boolean isHalfEmpty() {
+        return store.bytes() < (limit() + store.table().scheduledBytes) / 2;
+    }
+
+    /** Whether jobs of a group may be read from the disk: while the memory is half empty, and whenever its workers are about to run out. */
+    boolean hasRoomForPage(String key) {
         Group group = groups.get(key);
-        return (table == Table.JOBS && (store.bytes() < limit() + margin() || (!spills() && hasMemory(2 * margin()))))
-                || isHalfEmpty
-                || (group != null && group.workers() > 0 && (isRunningOut(key) || fitsInMargin(group, 0, base(group))));
+        return hasMemoryForPage()
+                && (isHalfEmpty() || (group != null && group.workers() > 0 && (isRunningOut(key) || fitsInMargin(group, 0, base(group)))));
+    }
+
+    boolean hasRoomForFailed() {
+        return hasMemoryForPage() && isHalfEmpty() && store.table().failedBytes < failedShare() / 4;
     }
 
     /** Whether a group has no job for its workers in memory. Jobs that wait for their time or their key do not keep further ones out. */
@@ -306,39 +296,20 @@ public final class Room {
                                 < limit() + margin());
     }
 
-    /** Whether delayed jobs may return from the disk. One page that is due returns even without workers, so that they can be scaled up. */
+    /** Whether delayed jobs may be read from the disk. */
     boolean hasRoomForDelayed(String key, boolean isDue) {
-        return (hasMemory(pageBytes()) || store.isEmpty())
-                && (store.bytes() < limit() - margin() || (isDue && isRunningOut(key)));
+        return hasMemoryForPage() && (store.bytes() < limit() - margin() || (isDue && isRunningOut(key)));
     }
 
-    /** Moves a job to the disk alone. */
-    public void stow(Job job) {
-        store.stow(job);
-    }
-
-    /** Moves failed jobs beyond their share to the disk. The oldest stay, because they expire first. */
+    /** Takes failed jobs beyond their share out of the memory. The oldest stay, because they expire first. */
     void advance() {
-        if (awaitsCommit || !disk.isOn() || disk.isFailing()) {
-            return;
-        }
-        // A quarter of the share stays even if the jobs are large, or they would return at once.
-        long keptBytes = Math.max(failedShare(), store.table().failedBytes - 4L * MAX_PAGE_BYTES);
-        while (spills()
-                && store.table().failedBytes > keptBytes
-                && !peers.isDraining(peers.self())
-                && store.table().failedBytes - Job.bytes(mostFailed().failed().last().message) >= failedShare() / 4) {
-            stow(mostFailed().failed().last());
-        }
-        if (!store.stowing().isEmpty()) {
-            awaitsCommit = true;
-            List<Job> stowed = List.copyOf(store.stowing().keySet());
-            store.durability().await(Durability.Scope.ADDITIONS, outcome -> {
-                awaitsCommit = false;
-                if (outcome.isCommitted()) {
-                    stowed.forEach(store::onStowed);
-                }
-            });
+        while (spills() && !disk.isFailing() && store.table().failedBytes > failedShare()) {
+            Job latest = mostFailed().failed().last();
+            // A quarter of the share stays even if the jobs are large, or they would return at once.
+            if (store.table().failedBytes - Job.bytes(latest.message) < failedShare() / 4 || !latest.owned.segment.isOnDisk(latest.slot)) {
+                return;
+            }
+            store.unload(latest);
         }
     }
 

@@ -7,7 +7,6 @@ import static io.nexusd.core.jobs.store.Job.State.DELAYED;
 import static io.nexusd.core.jobs.store.Job.State.DETACHED;
 import static io.nexusd.core.jobs.store.Job.State.FAILED;
 import static io.nexusd.core.jobs.store.Job.State.LEASED;
-import static io.nexusd.core.jobs.store.Job.State.LEAVING;
 import static io.nexusd.core.jobs.store.Job.State.NEW;
 import static io.nexusd.core.jobs.store.Job.State.UNCERTAIN;
 import static io.nexusd.core.jobs.store.Job.State.UNCONFIRMED;
@@ -20,15 +19,13 @@ import java.util.Set;
 /** The legal changes of the state of a job. Where several may follow, its status and its key decide. */
 @SuppressWarnings("ImmutableEnumChecker") // Its sets are private, and never change.
 public enum Transition {
-    /** A publish or an operator makes a job. */
-    ADMIT(Set.of(NEW), UNCONFIRMED, WAITING, DELAYED, BLOCKED, FAILED),
-    /** Disk and standby have it. */
-    CONFIRM(Set.of(UNCONFIRMED), WAITING, DELAYED, BLOCKED, FAILED),
-    /** It comes from another owner. */
-    ADOPT(Set.of(NEW), DETACHED, UNCERTAIN, WAITING, DELAYED, BLOCKED, FAILED),
+    /** A publish, an operator or a node of an older release makes a job. */
+    ADMIT(Set.of(NEW), UNCONFIRMED, UNCERTAIN, DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
+    /** Disk and replica have it. */
+    CONFIRM(Set.of(UNCONFIRMED), DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
     /** No worker turns out to have it. */
-    RESOLVE(Set.of(UNCERTAIN), DETACHED, WAITING, DELAYED, BLOCKED, LEAVING),
-    /** It returns from the disk. */
+    RESOLVE(Set.of(UNCERTAIN), DETACHED, WAITING, DELAYED, BLOCKED),
+    /** It comes from the disk, or from a segment that this node has begun to own. */
     LOAD(Set.of(NEW), UNCONFIRMED, DETACHED, UNCERTAIN, WAITING, DELAYED, BLOCKED, FAILED),
     /** Its time has come. */
     WAKE(Set.of(DELAYED, AVOIDING), AVOIDING, WAITING),
@@ -36,27 +33,16 @@ public enum Transition {
     UNBLOCK(Set.of(BLOCKED), WAITING, DELAYED),
     LEASE(Set.of(WAITING, AVOIDING), LEASED),
     /** A worker has it from an earlier owner, or through another node. */
-    CLAIM(Set.of(LEASED, DETACHED, UNCONFIRMED, UNCERTAIN, WAITING, DELAYED, AVOIDING, BLOCKED, LEAVING), LEASED),
+    CLAIM(Set.of(LEASED, DETACHED, UNCONFIRMED, UNCERTAIN, WAITING, DELAYED, AVOIDING, BLOCKED), LEASED),
     /** A lease without a connection begins, or is extended. */
-    DETACH(Set.of(WAITING, DELAYED, AVOIDING, BLOCKED, UNCERTAIN, LEASED, DETACHED), DETACHED, LEAVING),
-    RETRY(Set.of(LEASED, DETACHED), WAITING, DELAYED, BLOCKED, LEAVING),
-    FAIL(Set.of(LEASED, DETACHED), FAILED, LEAVING),
+    DETACH(Set.of(WAITING, DELAYED, AVOIDING, BLOCKED, UNCERTAIN, LEASED, DETACHED), DETACHED),
+    RETRY(Set.of(LEASED, DETACHED), WAITING, DELAYED, BLOCKED),
+    FAIL(Set.of(LEASED, DETACHED), FAILED),
     /** Another node knows of a later attempt. */
-    MERGE(
-            Set.of(UNCONFIRMED, UNCERTAIN, WAITING, DELAYED, AVOIDING, BLOCKED, LEAVING, DETACHED),
-            DETACHED,
-            WAITING,
-            DELAYED,
-            BLOCKED,
-            FAILED,
-            LEAVING),
-    /** It is offered to another owner. */
-    SEND(Set.of(DETACHED, UNCONFIRMED, WAITING, DELAYED, AVOIDING, BLOCKED, FAILED), LEAVING),
-    /** That owner has not taken it. */
-    RECALL(Set.of(LEAVING), DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
-    /** It continues on the disk alone. */
-    SPILL(Set.of(WAITING, DELAYED, BLOCKED, FAILED), CLOSED),
-    /** It ends for one of the reasons of {@code Removal}, or continues elsewhere. */
+    MERGE(Set.of(UNCONFIRMED, UNCERTAIN, WAITING, DELAYED, AVOIDING, BLOCKED, DETACHED), DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
+    /** It leaves the memory, and continues on the disk or with another owner. */
+    UNLOAD(EnumSet.complementOf(EnumSet.of(NEW, LEASED, CLOSED)), CLOSED),
+    /** It ends for one of the reasons of {@code Removal}. */
     REMOVE(EnumSet.complementOf(EnumSet.of(NEW, CLOSED)), CLOSED);
 
     private final Set<State> sources;

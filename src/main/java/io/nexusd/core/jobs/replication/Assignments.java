@@ -1,0 +1,295 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.core.cluster.Freezes;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobEffects.Move;
+import io.nexusd.core.jobs.segment.Assignment;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentTable;
+import io.nexusd.model.BoundedMap;
+import io.nexusd.model.DrainPhase;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Keeps each segment assigned to a running owner and a replica. A kill, a drain, a restart and a partition all come down to the same steps: a
+ * node raises the epoch, compares its copy with the other servers, and sends its replica what that lacks. Does no I/O. Not thread-safe.
+ */
+final class Assignments {
+    private static final int MAX_NAMES = 64;
+
+    private final NotePeers peers;
+    private final NodeId self;
+    private final SegmentTable table;
+    private final JobDisk disk;
+    private final JobEffects effects;
+    private final Freezes freezes;
+    private final Syncs syncs;
+    private final PeerLinks links;
+    private final Servers servers;
+    private final ReplicaChoice choice;
+    private final OpenSegments admitting;
+
+    /** The segments that this node has begun to own, until the servers in reach have answered. */
+    private final Set<SegmentSync> clearing = new LinkedHashSet<>();
+
+    /** The names of the last members that were removed, for the log. */
+    private final Map<NodeId, String> names = new BoundedMap<>(MAX_NAMES);
+
+    /** By the name of a group, the node that has to own its ordered jobs; empty if none is known. */
+    private Function<String, Optional<NodeId>> holders = name -> Optional.empty();
+
+    private DrainPhase phase = DrainPhase.PUBLISHES;
+    private boolean isBusy;
+
+    Assignments(ReplicationParts parts, ReplicaChoice choice, OpenSegments admitting) {
+        peers = parts.peers();
+        self = peers.self();
+        table = parts.table();
+        disk = parts.disk();
+        effects = parts.effects();
+        freezes = parts.freezes();
+        syncs = parts.syncs();
+        links = parts.links();
+        servers = parts.servers();
+        this.choice = choice;
+        this.admitting = admitting;
+    }
+
+    void setHolders(Function<String, Optional<NodeId>> holderOfName) {
+        holders = holderOfName;
+    }
+
+    /** Returns whether the drain has reached a new phase. */
+    boolean setPhase(DrainPhase reached) {
+        boolean isNew = reached != phase;
+        phase = reached;
+        return isNew;
+    }
+
+    /** A member is about to be removed. */
+    void onDown(NodeId member) {
+        names.put(member, peers.name(member));
+    }
+
+    /** Whether the last review has left steps that only time or a later review brings about. */
+    boolean isBusy() {
+        return isBusy || !clearing.isEmpty();
+    }
+
+    /** Takes the next step for each segment. With {@code polls}, it also repeats the questions whose answers may have changed. */
+    void review(boolean polls) {
+        choice.begin(phase);
+        isBusy = false;
+        boolean mayClaimRestored = servers.isCurrent() && !links.isComparing();
+        Map<String, List<SegmentSync>> orderedByName = new LinkedHashMap<>();
+        for (SegmentSync sync : List.copyOf(syncs.all())) {
+            Segment segment = sync.segment;
+            if (segment.isFinished() && !sync.progress.isOpen()) {
+                syncs.remove(segment);
+                table.finish(segment);
+                continue;
+            }
+            if (!syncs.isOwner(sync) && isOrphaned(sync)) {
+                isBusy = true;
+                if (segment.isRead() && (mayClaimRestored || !sync.isRestored) && sync.ownerExpectedUntilNs - peers.clock().nowNs() <= 0) {
+                    claim(sync);
+                }
+            }
+            if (!syncs.isOwner(sync)) {
+                follow(sync, polls);
+            } else if (segment.hasOpenJobs() || sync.progress.isOpen()) {
+                keep(sync, polls);
+                if (sync.heir != null && segment.isOrdered()) {
+                    orderedByName.computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new ArrayList<>()).add(sync);
+                } else if (sync.heir != null) {
+                    handOver(List.of(sync));
+                }
+            } else if (choice.mustLeave()) {
+                admitting.close(segment);
+            }
+        }
+        // A holder must not get the later jobs of a key first.
+        orderedByName.values().forEach(this::handOver);
+        clear();
+    }
+
+    /** A draining node will not be there when a silent member counts as dead. */
+    private boolean isGone(NodeId node) {
+        return !peers.isMember(node)
+                || (peers.isDraining(self) && !peers.isReachable(node) && (peers.isRefused(node) || phase.compareTo(DrainPhase.TAKEOVER) >= 0));
+    }
+
+    /** Whether this node is the next that could own a segment. A replica also takes over jobs that it lacks, so that others know of them. */
+    private boolean isOrphaned(SegmentSync sync) {
+        Segment segment = sync.segment;
+        Assignment assignment = segment.assignment();
+        if (!segment.hasOpenJobs() || !isGone(assignment.owner())) {
+            return false;
+        }
+        return assignment.names(self) || ((segment.hasJobs() || !segment.isRead()) && assignment.replica().map(this::isGone).orElse(true));
+    }
+
+    private void claim(SegmentSync sync) {
+        NodeId former = sync.segment.assignment().owner();
+        if (!sync.isRestored || names.containsKey(former)) {
+            effects.moved(Move.TAKEN_OVER, names.getOrDefault(former, peers.name(former)), sync.segment.jobs());
+        }
+        sync.isRestored = false;
+        sync.isInTransit = false;
+        assign(sync, self, null);
+    }
+
+    private void assign(SegmentSync sync, NodeId owner, NodeId replica) {
+        table.assign(sync.segment, sync.segment.assignment().next(owner, Optional.ofNullable(replica)));
+        if (replica != null || !owner.equals(self)) {
+            servers.onReplica();
+        }
+        if (sync.target != null && sync.isCompared) {
+            // The former target may be the best choice again later.
+            int lacking = sync.missing().cardinality();
+            sync.reports.put(sync.target.node, new SegmentSync.Report(Assignment.UNKNOWN, lacking, false, sync.isTargetOnDisk, false, false));
+        }
+        NodeId target = owner.equals(self) ? replica : owner;
+        syncs.retarget(sync, target == null ? null : links.to(target));
+    }
+
+    /** The steps of an owner. */
+    private void keep(SegmentSync sync, boolean polls) {
+        Segment segment = sync.segment;
+        PeerLink heir = heirOf(sync);
+        sync.heir = heir == null ? null : heir.node;
+        sync.isLeaving &= heir != null && heir.equals(sync.target) && sync.missing().isEmpty();
+        PeerLink replica = heir == null ? choice.replicaOf(sync) : heir;
+        if (!segment.assignment().replica().equals(Optional.ofNullable(replica).map(link -> link.node))) {
+            assign(sync, self, replica == null ? null : replica.node);
+        } else if (!Objects.equals(sync.target, replica)) {
+            syncs.retarget(sync, replica);
+        }
+        if (!sync.isCleared && !sync.isLeaving && clearing.add(sync)) {
+            sync.completeNs = peers.clock().nowNs();
+            links.witnesses().forEach(link -> link.unasked.add(sync));
+        }
+        if (segment.missingJobs() == 0) {
+            sync.completeNs = peers.clock().nowNs();
+        } else if (polls) {
+            sync.reports.forEach((node, report) -> ask(report.hasMore() ? node : self, sync));
+        }
+        if (polls && replica != null && !sync.isCompared) {
+            ask(replica.node, sync);
+        }
+    }
+
+    /** Null if this node stays the owner for now. */
+    private PeerLink heirOf(SegmentSync sync) {
+        Segment segment = sync.segment;
+        if (!segment.hasOpenJobs() || !(sync.isCleared || sync.isLeaving)) {
+            return null;
+        }
+        boolean isLastAttempt = phase == DrainPhase.LAST_ATTEMPT;
+        if (segment.isOrdered() && !isLastAttempt) {
+            String name = SharedFilter.nameOf(segment.group());
+            NodeId holder = holders.apply(name).orElse(null);
+            if (self.equals(holder) || syncs.ownership.isPinned(name)) {
+                return null;
+            }
+            if (holder != null && links.keepsSegments(holder) && peers.canStandBy(holder)) {
+                return closed(sync) ? links.to(holder) : null;
+            }
+        }
+        if (choice.mustLeave()) {
+            return closed(sync) ? choice.heirOf(sync) : null;
+        }
+        // The jobs on a failing disk cannot be read, but those of the replica can.
+        boolean isBetterThere = disk.isFailing() && !segment.isOrdered() && sync.target != null && sync.isCompared && sync.missing().isEmpty()
+                && sync.target.isFit() && sync.target.hasDiskRoom();
+        return isBetterThere && closed(sync) ? sync.target : null;
+    }
+
+    /** Ends the admission into a segment, and returns whether its last jobs are confirmed. */
+    private boolean closed(SegmentSync sync) {
+        admitting.close(sync.segment);
+        isBusy = true;
+        return sync.unconfirmed.isEmpty();
+    }
+
+    /** Makes the heirs the owners, once they have all jobs of all the segments. */
+    private void handOver(List<SegmentSync> segments) {
+        if (!segments.stream().allMatch(sync -> sync.isCompared && sync.missing().isEmpty())) {
+            return;
+        }
+        boolean isReady = true;
+        for (SegmentSync sync : segments) {
+            sync.isLeaving = true;
+            syncs.disown(sync);
+        }
+        for (SegmentSync sync : segments) {
+            isReady &= syncs.ownership.mayHandOver(sync.segment) || phase == DrainPhase.LAST_ATTEMPT;
+        }
+        for (SegmentSync sync : isReady ? segments : List.<SegmentSync>of()) {
+            NodeId heir = sync.heir;
+            effects.moved(Move.HANDED_OVER, peers.name(heir), sync.segment.jobs());
+            assign(sync, heir, choice.mustLeave() || disk.isFailing() || !links.isEnabled() ? null : self);
+            sync.heir = null;
+            sync.isLeaving = false;
+            sync.isInTransit = true;
+        }
+    }
+
+    /** The steps of any other node: it sends the owner what that lacks, and deletes its jobs when two other nodes have them. */
+    private void follow(SegmentSync sync, boolean polls) {
+        Segment segment = sync.segment;
+        Assignment assignment = segment.assignment();
+        sync.heir = null;
+        boolean hasPart = segment.hasJobs() || !segment.isRead() || sync.progress.isOpen() || sync.isInTransit || assignment.names(self);
+        PeerLink owner = hasPart ? links.to(assignment.owner()) : null;
+        if (!Objects.equals(owner, sync.target)) {
+            syncs.retarget(sync, owner);
+        }
+        if (!segment.hasJobs() || !segment.isRead()) {
+            return;
+        }
+        if (sync.mayRelease(self) && !sync.progress.isOpen() && !syncs.ownership.isInUse(segment)) {
+            table.release(segment);
+            sync.reports.clear();
+        } else if (polls && (!assignment.names(self) || !sync.isCompared || peers.isDraining(self))) {
+            ask(assignment.owner(), sync);
+            assignment.replica().ifPresent(replica -> ask(replica, sync));
+        }
+    }
+
+    private void ask(NodeId node, SegmentSync sync) {
+        PeerLink link = links.to(node);
+        if (link != null && link.silentNs() < Freezes.THAW_NS) {
+            link.unasked.add(sync);
+        }
+    }
+
+    /** Lets the store grant the jobs of the new segments. After a freeze, the members need a moment to meet this node again. */
+    private void clear() {
+        if (clearing.isEmpty() || links.isComparing() || freezes.isThawing()) {
+            return;
+        }
+        List<SegmentSync> cleared = List.copyOf(clearing);
+        clearing.clear();
+        for (SegmentSync sync : cleared) {
+            if (syncs.isOwner(sync) && !sync.isCleared && !sync.segment.isFinished()) {
+                sync.isCleared = true;
+                syncs.ownership.onOwned(sync.segment);
+                syncs.onMissing(sync);
+            }
+        }
+        syncs.isReviewDue = true;
+    }
+}

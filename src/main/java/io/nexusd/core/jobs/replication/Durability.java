@@ -1,0 +1,201 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.segment.SegmentTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The one wait for the disk and the replicas, which work at the same time. Does no I/O. Not thread-safe. */
+public final class Durability {
+    /** What the replicas must have. The disk commits all changes in each case. */
+    public enum Scope {
+        /** The jobs and ids that were added. */
+        ADDITIONS,
+        /** Also the statuses and the ends. */
+        CHANGES
+    }
+
+    /** Where another node has something, the worst first. */
+    public enum Kept {
+        NOWHERE,
+        IN_MEMORY,
+        ON_DISK
+    }
+
+    /**
+     * How safe the changes are.
+     *
+     * @param replica where another node has acknowledged them
+     * @param mayBeCopied whether another node may have some, even without an acknowledgement
+     * @param failure why the disk of this node does not have them
+     */
+    public record Outcome(Kept replica, boolean mayBeCopied, Optional<String> failure) {
+        public boolean isCommitted() {
+            return failure.isEmpty();
+        }
+    }
+
+    /** The changes after one count, up to another. */
+    private record Span(Progress progress, long after, long through) {}
+
+    /** When the rows of this node are written. */
+    private enum Order {
+        AT_ONCE,
+        AFTER_RECEIPT,
+        AFTER_ANSWER
+    }
+
+    private final class Wait {
+        private final List<Span> spans;
+        private final Order order;
+        private final Runnable write;
+        private final Consumer<Outcome> proceed;
+        private boolean isWritten;
+        private boolean hasDiskAnswered;
+        private Optional<String> failure = Optional.empty();
+
+        Wait(List<Span> spans, Order order, Runnable write, Consumer<Outcome> proceed) {
+            this.spans = spans;
+            this.order = order;
+            this.write = write;
+            this.proceed = proceed;
+        }
+
+        void commit() {
+            isWritten = true;
+            write.run();
+            table.flush();
+            disk.whenCommitted(problem -> {
+                hasDiskAnswered = true;
+                failure = problem;
+            });
+        }
+
+        /** Returns whether it has ended. */
+        boolean advance() {
+            boolean isAnswered = true;
+            boolean isReceived = true;
+            for (Span span : spans) {
+                isAnswered &= span.progress().answered >= span.through();
+                isReceived &= span.progress().received >= span.through();
+            }
+            if (!isWritten && (order == Order.AFTER_RECEIPT ? isReceived : isAnswered)) {
+                commit();
+            }
+            if (isAnswered && hasDiskAnswered) {
+                proceed.accept(outcome());
+            }
+            return isAnswered && hasDiskAnswered;
+        }
+
+        private Outcome outcome() {
+            Kept kept = spans.isEmpty() ? expected.get() : Kept.ON_DISK;
+            boolean mayBeCopied = false;
+            for (Span span : spans) {
+                Kept ofSpan = span.progress().keptAfter(span.after());
+                kept = ofSpan.compareTo(kept) < 0 ? ofSpan : kept;
+                mayBeCopied |= span.progress().mayBeCopiedAfter(span.after());
+            }
+            return new Outcome(kept, mayBeCopied, failure);
+        }
+    }
+
+    private final JobDisk disk;
+    private final SegmentTable table;
+    private final Supplier<Stream<Progress>> open;
+    private final Supplier<Kept> expected;
+    private final List<Runnable> failed = new ArrayList<>();
+    private List<Wait> waits = new ArrayList<>();
+
+    /**
+     * Creates the waits of a node.
+     *
+     * @param open all that has unanswered changes
+     * @param expected where a new job would be kept
+     */
+    Durability(JobDisk disk, SegmentTable table, Supplier<Stream<Progress>> open, Supplier<Kept> expected) {
+        this.disk = disk;
+        this.table = table;
+        this.open = open;
+        this.expected = expected;
+    }
+
+    /** Runs an action, never at once, when disk and replicas have answered for the changes so far. */
+    public void await(Scope scope, Consumer<Outcome> proceed) {
+        begin(scope, Order.AT_ONCE, () -> {}, proceed);
+    }
+
+    /**
+     * Writes rows when the replica has received their jobs, and waits for both commits. This is for a job that its sender submits to another
+     * node if this node ends: a row without a replica would return beside that second job.
+     */
+    public void awaitReplicaFirst(Runnable write, Consumer<Outcome> proceed) {
+        begin(Scope.ADDITIONS, disk.isOn() ? Order.AFTER_RECEIPT : Order.AT_ONCE, write, proceed);
+    }
+
+    /** Writes rows when the replica has committed their jobs. Otherwise it could return from a power loss with the predecessors of these. */
+    public void awaitStoredReplicaFirst(Runnable write, Consumer<Outcome> proceed) {
+        begin(Scope.ADDITIONS, Order.AFTER_ANSWER, write, proceed);
+    }
+
+    private void begin(Scope scope, Order order, Runnable write, Consumer<Outcome> proceed) {
+        List<Span> spans = open.get()
+                .map(progress -> new Span(progress, progress.answered, scope == Scope.CHANGES ? progress.changed : progress.added))
+                .filter(span -> span.through() > span.after())
+                .toList();
+        Wait wait = new Wait(spans, order, write, proceed);
+        waits.add(wait);
+        if (order == Order.AT_ONCE) {
+            wait.commit();
+        }
+    }
+
+    /** Runs an action when disk and replicas have all changes so far, however often the commit has to be repeated. */
+    public void awaitSuccess(Runnable proceed) {
+        await(Scope.CHANGES, outcome -> {
+            if (outcome.isCommitted()) {
+                proceed.run();
+            } else {
+                failed.add(proceed);
+            }
+        });
+    }
+
+    boolean wantsReceipt() {
+        return waits.stream().anyMatch(wait -> !wait.isWritten && wait.order == Order.AFTER_RECEIPT);
+    }
+
+    boolean isWaiting() {
+        return !waits.isEmpty();
+    }
+
+    /** Ends the waits that are over, and returns whether there were any. Their actions may begin further waits. */
+    boolean release() {
+        if (waits.isEmpty()) {
+            return false;
+        }
+        List<Wait> earlier = waits;
+        waits = new ArrayList<>();
+        List<Wait> left = new ArrayList<>();
+        for (Wait wait : earlier) {
+            if (!wait.advance()) {
+                left.add(wait);
+            }
+        }
+        waits.addAll(0, left);
+        return left.size() < earlier.size();
+    }
+
+    /** To be called about once a second. */
+    void tick() {
+        if (!failed.isEmpty() && !disk.isFailing()) {
+            List<Runnable> due = List.copyOf(failed);
+            failed.clear();
+            awaitSuccess(() -> due.forEach(Runnable::run));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.proto.jobs.RememberedIds;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Remembered ids by the name of their group, each with a value and an end. Not thread-safe. */
+public final class IdTable {
+    /** The memory of an id, whatever its length. */
+    public static final int ENTRY_BYTES = 128;
+
+    /** No group has this name. The marks of keyless submissions are kept under it, and have no holder. */
+    public static final String MARKS = "/";
+
+    private static final int NUMBERS = 5;
+
+    /** The size of an id in a note. */
+    public static final int ENCODED_BYTES = (NUMBERS + 1) * Long.BYTES;
+
+    /**
+     * The digest of an id, a value of 128 bits, and its end on the monotonic clock.
+     *
+     * @param version the clock of the mesh when it was written; 0 before that, and from a node up to release 0.5
+     */
+    public record Entry(String group, UUID digest, long high, long low, long untilNs, long version) {
+        public Entry(String group, UUID digest, long high, long low, long untilNs) {
+            this(group, digest, high, low, untilNs, 0);
+        }
+
+        public String messageId() {
+            return new UUID(high, low).toString();
+        }
+
+        /** Whether it replaces another entry for its id. */
+        boolean follows(Entry other) {
+            return version == 0 ? untilNs - other.untilNs > 0 : version > other.version;
+        }
+    }
+
+    /** The entries of a group are roughly in the order of their ends. */
+    private final Map<String, Map<UUID, Entry>> byGroup = new LinkedHashMap<>();
+
+    private long size;
+
+    /** Null for an id that is unknown or has ended. */
+    public Entry get(String group, UUID digest, long nowNs) {
+        Entry entry = byGroup.getOrDefault(group, Map.of()).get(digest);
+        return entry == null || entry.untilNs() - nowNs <= 0 ? null : entry;
+    }
+
+    /** Sets an entry, or removes its id if it has ended. */
+    public void put(Entry entry, long nowNs) {
+        Map<UUID, Entry> entries = byGroup.computeIfAbsent(entry.group(), group -> new LinkedHashMap<>());
+        size -= entries.remove(entry.digest()) == null ? 0 : 1;
+        if (entry.untilNs() - nowNs > 0) {
+            entries.put(entry.digest(), entry);
+            size++;
+        } else if (entries.isEmpty()) {
+            byGroup.remove(entry.group());
+        }
+    }
+
+    public void expire(long nowNs) {
+        for (Map<UUID, Entry> entries : byGroup.values()) {
+            for (Iterator<Entry> all = entries.values().iterator();
+                    all.hasNext() && all.next().untilNs() - nowNs <= 0;
+                    size--) {
+                all.remove();
+            }
+        }
+        byGroup.values().removeIf(Map::isEmpty);
+    }
+
+    public Set<String> groups() {
+        return byGroup.keySet();
+    }
+
+    public Collection<Entry> of(String group) {
+        return byGroup.getOrDefault(group, Map.of()).values();
+    }
+
+    public Stream<Entry> all() {
+        return byGroup.values().stream().flatMap(entries -> entries.values().stream());
+    }
+
+    public long bytes() {
+        return size * ENTRY_BYTES;
+    }
+
+    /** Encodes entries of one group, with their ends on a clock that reads {@code nowMs}. */
+    public static RememberedIds encode(String group, Collection<Entry> entries, long nowMs, long nowNs) {
+        RememberedIds.Builder out = RememberedIds.newBuilder().setGroup(group);
+        for (Entry entry : entries) {
+            out.addEntries(entry.digest().getMostSignificantBits())
+                    .addEntries(entry.digest().getLeastSignificantBits())
+                    .addEntries(entry.high())
+                    .addEntries(entry.low())
+                    .addEntries(nowMs + Math.max(0, (entry.untilNs() - nowNs + 999_999) / 1_000_000))
+.addVersions(entry.version());
+}
+        return out.build();
+    }
+
+    public static List<Entry> decode(RememberedIds in, long nowMs, long nowNs) {
+        String group = in.getGroup().intern();
+        List<Entry> entries = new ArrayList<>();
+        for (int at = 0; at + NUMBERS <= in.getEntriesCount(); at += NUMBERS) {
+            entries.add(new Entry(
+                    group,
+                    new UUID(in.getEntries(at), in.getEntries(at + 1)),
+                    in.getEntries(at + 2),
+                    in.getEntries(at + 3),
+                    nowNs + (in.getEntries(at + 4) - nowMs) * 1_000_000,
+ at / NUMBERS < in.getVersionsCount() ? in.getVersions(at / NUMBERS) : 0));
+        }
+        return entries;
+    }
+
+    /** The names of the groups that have ids. */
+    public List<String> names() {
+        return byGroup.keySet().stream().filter(name -> !name.equals(MARKS)).toList();
+    }
+}

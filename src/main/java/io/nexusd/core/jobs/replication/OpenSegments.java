@@ -1,0 +1,119 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.core.jobs.context.Digests;
+import io.nexusd.core.jobs.segment.Assignment;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentId;
+import io.nexusd.core.jobs.segment.Series;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** The segments into which this process admits jobs, one for each series. Does no I/O. Not thread-safe. */
+final class OpenSegments {
+    /** A segment is the unit of a repair and of a handover, so its size is limited too. */
+    private static final long SEGMENT_BYTES = 1024 * 1024;
+
+    /** A segment can finish only once it is closed. */
+    private static final long IDLE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final int SERIES_BYTES = 200;
+
+    private static final class Open {
+        private final Series series;
+        private int nextIndex;
+
+        /** Null between two segments. */
+        private SegmentSync sync;
+
+        private int sizeAtTick;
+        private long usedNs;
+
+        Open(Series series) {
+            this.series = series;
+        }
+    }
+
+    private final ReplicationParts parts;
+    private final Map<String, Open> plain = new LinkedHashMap<>();
+    private final Map<String, Open> ordered = new LinkedHashMap<>();
+    private final Digests digests = new Digests();
+    private long lastSeries;
+
+    OpenSegments(ReplicationParts parts) {
+        this.parts = parts;
+    }
+
+    /** The segment for the next job of a group. Its replica is the partner, if there is one. */
+    SegmentSync next(String group, boolean isOrdered) {
+        Open open = (isOrdered ? ordered : plain).computeIfAbsent(group, first -> {
+            UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
+            return new Open(Series.of(group, name.getMostSignificantBits(), isOrdered));
+        });
+        PeerLink partner = parts.links().partner();
+        SegmentSync last = open.sync;
+        if (last != null
+                && (last.segment.size() == Segment.JOBS
+                        || last.segment.addedBytes() >= SEGMENT_BYTES
+                        || !last.isCleared
+                        || (partner != null && !partner.equals(last.target)))) {
+            close(open);
+        }
+        if (open.sync == null) {
+            begin(open, partner);
+        }
+        return open.sync;
+    }
+
+    private void begin(Open open, PeerLink partner) {
+        Assignment assignment = new Assignment(1, parts.peers().self(), Optional.ofNullable(partner).map(link -> link.node));
+        open.sync = parts.syncs().of(parts.table().begin(new SegmentId(open.series, open.nextIndex++), assignment));
+        open.sync.isCleared = true;
+        open.sizeAtTick = -1;
+        parts.syncs().begin(open.sync, partner);
+        if (partner != null) {
+            parts.servers().onReplica();
+        }
+        parts.syncs().ownership.onOwned(open.sync.segment);
+    }
+
+    /** Admits no further job into a segment, which need not be open. */
+    void close(Segment segment) {
+        Open open = (segment.isOrdered() ? ordered : plain).get(segment.group());
+        if (open != null && open.sync != null && open.sync.segment.equals(segment)) {
+            close(open);
+        }
+    }
+
+    private void close(Open open) {
+        if (open.sync.segment.equals(parts.table().get(open.sync.segment.id))) {
+            parts.table().close(open.sync.segment);
+            parts.syncs().onChanged(open.sync);
+        }
+        open.sync = null;
+    }
+
+    /** Closes the idle segments, and forgets the series of groups that have ended. To be called about once a second. */
+    void tick(Predicate<String> isGroup) {
+        long nowNs = parts.peers().clock().nowNs();
+        for (Map<String, Open> byGroup : List.of(plain, ordered)) {
+            byGroup.values().removeIf(open -> {
+                if (open.sync != null && open.sync.segment.size() != open.sizeAtTick) {
+                    open.sizeAtTick = open.sync.segment.size();
+                    open.usedNs = nowNs;
+                } else if (open.sync != null && nowNs - open.usedNs >= IDLE_NS) {
+                    close(open);
+                }
+                return open.sync == null && !isGroup.test(open.series.group());
+            });
+        }
+    }
+
+    long bytes() {
+        return (long) SERIES_BYTES * (plain.size() + ordered.size());
+    }
+}

@@ -1,0 +1,131 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobEffects.Move;
+import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentReader;
+import io.nexusd.proto.jobs.SegmentPart;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
+final class Repairs {
+    private static final long WINDOW_BYTES = 2L * 1024 * 1024;
+
+    /** A node that is about to end offers its only copies again after this time. */
+    private static final long RETRY_NS = 250_000_000L;
+
+    private final NotePeers peers;
+    private final JobDisk disk;
+    private final JobEffects effects;
+    private final SegmentReader reader;
+    private final Syncs syncs;
+    private final SegmentSender sender;
+
+    /** Whether the jobs that are only on the disk wait for a server that is about to return with their copies. */
+    private boolean isDeferred;
+
+    Repairs(NotePeers peers, JobDisk disk, JobEffects effects, SegmentReader reader, Syncs syncs, SegmentSender sender) {
+        this.peers = peers;
+        this.disk = disk;
+        this.effects = effects;
+        this.reader = reader;
+        this.syncs = syncs;
+        this.sender = sender;
+    }
+
+    void setDeferred(boolean defers) {
+        isDeferred = defers;
+    }
+
+    /** Whether the jobs of this node would end with its drain. */
+    boolean hasOnlyCopies() {
+        return peers.isDraining(peers.self()) && (!disk.isOn() || disk.isFailing());
+    }
+
+    /** Whether a node can be expected to take the jobs of a segment. */
+    boolean takes(PeerLink link, Segment segment) {
+        if (hasOnlyCopies()) {
+            return link.hasRoom() || link.sinceDeclinedNs() >= RETRY_NS;
+        }
+        return link.hasRoom() && (link.hasDiskRoom() || !needsDisk(segment) || !peers.placement().hasDisk(link.node));
+    }
+
+    private boolean needsDisk(Segment segment) {
+        return disk.isOn() && segment.isOnDisk() && !hasOnlyCopies();
+    }
+
+    /** Begins the repairs for a node in reach that its window allows. */
+    void advance(PeerLink link) {
+        if (!link.isRepairDue) {
+            return;
+        }
+        link.isRepairDue = false;
+        for (SegmentSync sync : List.copyOf(link.behind)) {
+            if (link.repairBytes >= WINDOW_BYTES) {
+                return;
+            }
+            if (sync.missing().isEmpty()) {
+                link.behind.remove(sync);
+            } else if (sync.isCompared && !sync.isRepairing && takes(link, sync.segment) && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
+                begin(link, sync);
+            }
+        }
+    }
+
+    private void begin(PeerLink link, SegmentSync sync) {
+        Segment segment = sync.segment;
+        BitSet slots = (BitSet) sync.missing().clone();
+        slots.andNot(sync.unconfirmed);
+        if ((isDeferred && syncs.isOwner(sync) && !link.node.equals(sync.heir)) || disk.isFailing()) {
+            sync.missing().stream().filter(slot -> segment.inMemory(slot) == null).forEach(slots::clear);
+        }
+        if (slots.isEmpty()) {
+            return;
+        }
+        long bytes = slots.cardinality() * segment.jobBytes();
+        int generation = sync.generation;
+        sync.isRepairing = true;
+        link.repairBytes += bytes;
+        Consumer<Boolean> end = continues -> {
+            sync.isRepairing = false;
+            link.repairBytes -= bytes;
+            link.isRepairDue |= continues;
+        };
+        reader.read(segment, slots, items -> {
+            if (items.isEmpty() || items.get().isEmpty() || generation != sync.generation) {
+                end.accept(items.isPresent());
+            } else {
+                send(link, sync, items.get(), end);
+            }
+        });
+    }
+
+    private void send(PeerLink link, SegmentSync sync, List<Item> items, Consumer<Boolean> end) {
+        MergeDraft draft = new MergeDraft(link);
+        SegmentPart.Builder part = draft.addPart(sync.segment);
+        BitSet sent = new BitSet();
+        for (Item item : items) {
+            sent.set(item.slot());
+            draft.addJob(part, item);
+        }
+        draft.merge.setNeedsDisk(needsDisk(sync.segment)).setOnlyCopy(hasOnlyCopies());
+        int generation = sync.generation;
+        draft.onAnswer(answer -> {
+            end.accept(true);
+            if (MergeDraft.isTaken(answer) && generation == sync.generation) {
+                sync.missing().andNot(sent);
+                sync.isTargetOnDisk &= answer.getOnDisk();
+                syncs.isReviewDue = true;
+                if (syncs.isOwner(sync) && sync.heir == null) {
+                    effects.moved(Move.REPAIRED, peers.name(link.node), sent.cardinality());
+                }
+            }
+        });
+        draft.send(answer -> sender.onAnswer(link, answer));
+    }
+}

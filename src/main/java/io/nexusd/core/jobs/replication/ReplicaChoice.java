@@ -1,0 +1,148 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.model.DrainPhase;
+import io.nexusd.model.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Chooses the replica of an owned segment, and the node that is to own it next. Does no I/O. Not thread-safe. */
+final class ReplicaChoice {
+    /** Each heir that is no neighbour needs a link. */
+    private static final int MAX_HEIRS = 8;
+
+    private final NotePeers peers;
+    private final JobDisk disk;
+    private final PeerLinks links;
+    private final Repairs repairs;
+
+    /** The nodes that can take over from this node; null until they are needed in the present review. */
+    private List<PeerLink> heirs;
+
+    /** The server that gets the heads while none has room, and whether the present review has looked for one. */
+    private Optional<PeerLink> fallback = Optional.empty();
+
+    private boolean hasFallback;
+
+    private DrainPhase phase = DrainPhase.PUBLISHES;
+
+    ReplicaChoice(NotePeers peers, JobDisk disk, PeerLinks links, Repairs repairs) {
+        this.peers = peers;
+        this.disk = disk;
+        this.links = links;
+        this.repairs = repairs;
+    }
+
+    /** Forgets what was found of the members. */
+    void begin(DrainPhase present) {
+        phase = present;
+        heirs = null;
+        hasFallback = false; links.reconsider();
+    }
+
+    /** The replica for a segment that stays with this node; null for none. */
+    PeerLink replicaOf(SegmentSync sync) {
+        if (!links.isEnabled()) {
+            return null;
+        }
+        PeerLink partner = links.partner();
+        PeerLink current = sync.segment.assignment().replica().filter(links::isServer).map(links::to).orElse(null);
+        // New jobs go where their ids and marks go.
+        if (partner != null && !sync.unconfirmed.isEmpty()) {
+            return partner;
+        }
+        // A short silence is no reason to copy jobs for which nobody waits.
+        if (current != null && !peers.isDraining(current.node) && (current.isFit() ? !sync.isCompared : !sync.progress.isOpen())) {
+            return current;
+        }
+        Stream<PeerLink> known = sync.reports.keySet().stream().filter(links::isServer).map(links::to);
+        return Stream.concat(Stream.of(current, partner), known)
+                .filter(link -> link != null && (link.isFit() || link.equals(partner)) && canComplete(link, sync))
+                .min(preference(sync))
+                .or(() -> Optional.ofNullable(current).filter(link -> peers.canStandBy(link.node)))
+                .or(this::fallback)
+                .orElse(current);
+    }
+
+    private Optional<PeerLink> fallback() {
+        fallback = hasFallback ? fallback : links.best(PeerLink::answers);
+ hasFallback = true;
+        return fallback;
+    }
+
+    /** A disk first, then the node that needs the least, and among equals the first. */
+    private Comparator<PeerLink> preference(SegmentSync sync) {
+        return Comparator.<PeerLink, Boolean>comparing(link -> !isOnDisk(link, sync)).thenComparingInt(link -> lacking(link, sync));
+    }
+
+    private boolean isOnDisk(PeerLink link, SegmentSync sync) {
+        SegmentSync.Report report = sync.reports.get(link.node);
+        boolean hasRows = link.equals(sync.target) ? sync.isTargetOnDisk && peers.placement().hasDisk(link.node) : report != null && report.isOnDisk();
+        return link.hasDiskRoom() || (hasRows && lacking(link, sync) == 0);
+    }
+
+    private boolean canComplete(PeerLink link, SegmentSync sync) {
+        return lacking(link, sync) == 0 || repairs.takes(link, sync.segment);
+    }
+
+    static int lacking(PeerLink link, SegmentSync sync) {
+        if (link.equals(sync.target) && sync.isCompared) {
+            return sync.missing().cardinality();
+        }
+        SegmentSync.Report report = sync.reports.get(link.node);
+        return Math.min(sync.segment.jobs(), report == null ? Segment.JOBS : report.lacking());
+    }
+
+    /** Whether this node is to pass on all its segments. */
+    boolean mustLeave() {
+        return peers.isDraining(peers.self()) || peers.placement().isOutranked();
+    }
+
+    /** The node that is to own a segment of this node that {@link #mustLeave}; null if none can. */
+    PeerLink heirOf(SegmentSync sync) {
+        if (sync.isRepairing && sync.target != null && heirs().contains(sync.target)) {
+            return sync.target;
+        }
+        // The replica has the room for the jobs in any case.
+        boolean isReplicaFit = sync.target != null
+                && peers.canStandBy(sync.target.node)
+                && lacking(sync.target, sync) == 0
+                && (peers.isDraining(peers.self()) ? !peers.placement().isBelow(sync.target.node) : peers.placement().isAbove(sync.target.node));
+        return Stream.concat(Stream.ofNullable(sync.target).filter(link -> isReplicaFit || heirs().contains(link)), heirs().stream())
+                .filter(link -> canComplete(link, sync))
+                .min(preference(sync))
+                .orElse(null);
+    }
+
+    /** A lower rank keeps no second copy, so it gets jobs only when no equal node has room or may be about to return. */
+    private List<PeerLink> heirs() {
+        if (heirs == null) {
+            boolean staysUp = !repairs.hasOnlyCopies() || (phase.compareTo(DrainPhase.HANDOVER) < 0 && peers.placement().missesEqual());
+            Predicate<NodeId> suits = node -> links.keepsSegments(node) && (peers.isDraining(peers.self()) || peers.placement().isAbove(node));
+            List<NodeId> best = phase == DrainPhase.LAST_ATTEMPT && !disk.isOn()
+                    ? peers.placement().heirs(suits.and(node -> links.peek(node).hasRoom()), false)
+                    : List.of();
+            heirs = (best.isEmpty() ? peers.placement().heirs(suits, staysUp) : best).stream()
+                    .limit(MAX_HEIRS)
+                    .map(links::to)
+                    .toList();
+        }
+        return heirs;
+    }
+
+    /** The node that has the most of some segments, among those that meet a condition. */
+    Optional<NodeId> bestFor(List<SegmentSync> segments, List<NodeId> candidates) {
+        PeerLink partner = links.partner();
+        return candidates.stream()
+                .filter(links::keepsSegments)
+                .map(links::peek)
+                .min(Comparator.<PeerLink>comparingLong(link -> segments.stream().mapToLong(sync -> lacking(link, sync)).sum())
+                        .thenComparing(link -> !link.equals(partner)))
+                .map(link -> link.node);
+    }
+}

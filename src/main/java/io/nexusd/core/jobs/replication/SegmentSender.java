@@ -1,0 +1,222 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Parts;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.segment.Head;
+import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentCodec;
+import io.nexusd.core.jobs.segment.SegmentTable;
+import io.nexusd.proto.jobs.Compare;
+import io.nexusd.proto.jobs.FinishedSeries;
+import io.nexusd.proto.jobs.Predecessor;
+import io.nexusd.proto.jobs.SegmentDigest;
+import io.nexusd.proto.jobs.SegmentPart;
+import java.util.BitSet;
+import java.util.List;
+
+/** Sends each target the changes of its segments, and asks nodes for their digests. Does no I/O. Not thread-safe. */
+final class SegmentSender {
+    /** More than a submission, so that its jobs and its mark arrive together. */
+    private static final int MERGE_BYTES = 1024 * 1024;
+
+    private static final int COMPARE_BYTES = 256 * 1024;
+
+    /** Statuses and ends collect while this many requests are open. New jobs never wait, since the windows of their publishers bound them. */
+    private static final int WINDOW = 8;
+
+    private final NotePeers peers;
+    private final SegmentTable table;
+    private final JobDisk disk;
+    private final Syncs syncs;
+    private final Servers servers;
+    private final IdSender ids;
+    private final Durability durability;
+
+    SegmentSender(NotePeers peers, SegmentTable table, JobDisk disk, Syncs syncs, Servers servers, IdSender ids, Durability durability) {
+        this.peers = peers;
+        this.table = table;
+        this.disk = disk;
+        this.syncs = syncs;
+        this.servers = servers;
+        this.ids = ids;
+        this.durability = durability;
+    }
+
+    /** Sends what is due for a node in reach. */
+    void flush(PeerLink link) {
+        if (link.isGreetingDue || link.areEndsDue || !link.unasked.isEmpty()) {
+            compare(link);
+        }
+        boolean hasNewJobs = link.changed.stream().anyMatch(sync -> !sync.unsent.isEmpty());
+        if (hasNewJobs || ids.hasUnsent(link) || (!link.changed.isEmpty() && link.openRequests() < WINDOW)) {
+            merge(link);
+        }
+    }
+
+    private void compare(PeerLink link) {
+        if (link.areEndsDue) {
+            link.areEndsDue = false;
+            sendFinished(link, table.finished().changedWithin(Long.MAX_VALUE));
+            syncs.all().stream().filter(sync -> !sync.segment.hasOpenJobs()).forEach(link.unasked::add);
+        }
+        List<SegmentDigest> digests = link.unasked.stream()
+                .map(sync -> digestOf(sync.segment, disk).build())
+                .toList();
+        link.unasked.clear();
+        for (List<SegmentDigest> some : Parts.of(digests, SegmentDigest::getSerializedSize, COMPARE_BYTES)) {
+            send(link, Compare.newBuilder().addAllDigests(some));
+        }
+        // It comes last, because its receiver may stop waiting for this node.
+        if (link.isGreetingDue) {
+            link.isGreetingDue = false;
+            send(link, Compare.newBuilder().setGreeting(servers.greeting()));
+        }
+    }
+
+    static SegmentDigest.Builder digestOf(Segment segment, JobDisk disk) {
+        return SegmentCodec.encode(segment.digest()).setOnDisk(disk.isOn() && segment.isOnDisk());
+    }
+
+    void sendFinished(PeerLink link, List<FinishedSeries> finished) {
+        for (List<FinishedSeries> some : Parts.of(finished, FinishedSeries::getSerializedSize, COMPARE_BYTES)) {
+            send(link, Compare.newBuilder().addAllFinished(some));
+        }
+    }
+
+    /** Asks for nothing. The answer states the room of a node, and shows whether an earlier answer was lost. */
+    void probe(PeerLink link) {
+        send(link, Compare.newBuilder());
+    }
+
+    private void send(PeerLink link, Compare.Builder compare) {
+        link.send(compare, answer -> {
+            syncs.isReviewDue = true;
+            onAnswer(link, answer);
+        });
+    }
+
+    /** Takes the digests in any answer. */
+    void onAnswer(PeerLink link, Stored answer) {
+        if (answer != null) {
+            answer.getDigestsList().forEach(digest -> syncs.onDigest(link, digest, !answer.getFailed()));
+            syncs.isReviewDue |= !MergeDraft.isTaken(answer);
+        }
+    }
+
+    private void merge(PeerLink link) {
+        MergeDraft draft = new MergeDraft(link);
+        List<SegmentSync> changed = List.copyOf(link.changed);
+        link.changed.clear();
+        for (SegmentSync sync : changed) {
+            if (!sync.unsent.isEmpty() && (!link.hasRoom() || sync.isDeclined)) {
+                sync.unsent.clear();
+                sync.isDeclined = true;
+                syncs.isReviewDue = true;
+            }
+            do {
+                draft = draft.bytes() < MERGE_BYTES ? draft : next(link, draft);
+                addPart(draft, sync);
+            } while (!sync.unsent.isEmpty());
+        }
+        while (ids.hasUnsent(link)) {
+            draft = draft.merge.getIdsCount() == 0 ? draft : next(link, draft);
+            ids.addTo(draft, peers.clock().nowNs());
+        }
+        next(link, draft);
+    }
+
+    private MergeDraft next(PeerLink link, MergeDraft full) {
+        if (!full.isEmpty()) {
+            full.merge.setWantsReceipt(durability.wantsReceipt());
+            full.send(answer -> onAnswer(link, answer));
+        }
+        return new MergeDraft(link);
+    }
+
+    private void addPart(MergeDraft draft, SegmentSync sync) {
+        Segment segment = sync.segment;
+        SegmentPart.Builder part = draft.addPart(segment);
+        BitSet sent = new BitSet();
+        for (int slot = sync.unsent.nextSetBit(0); slot >= 0 && (sent.isEmpty() || draft.bytes() < MERGE_BYTES); slot = sync.unsent.nextSetBit(slot)) {
+            sync.unsent.clear(slot);
+            if (segment.inMemory(slot) != null) {
+                sent.set(slot);
+                draft.addJob(part, new Item(slot, segment.revision(slot), segment.inMemory(slot)));
+                addPredecessor(part, slot, sync.predecessors.get(slot));
+            } else {
+                sync.unconfirmed.clear(slot);
+                sync.missing().set(slot, segment.has(slot));
+                syncs.onMissing(sync);
+            }
+        }
+        sync.unsentStatuses.forEach((slot, status) -> {
+            if (segment.has(slot) && !sent.get(slot)) {
+                draft.addStatus(part, SegmentCodec.encode(segment.revision(slot), status, 0, peers.clock().nowNs()).setSlot(slot).build());
+            }
+        });
+        sync.unsentStatuses.clear();
+        sync.exposures += sent.isEmpty() ? 0 : 1;
+        long through = sync.unsent.isEmpty() ? sync.progress.changed : 0;
+        int generation = sync.generation;
+        draft.onReceived(() -> {
+            if (generation == sync.generation && !sync.isDeclined) {
+                sync.progress.received = Math.max(sync.progress.received, through);
+            }
+        });
+        draft.onAnswer(answer -> {
+            if (answer != null && generation == sync.generation) {
+                onAnswered(sync, sent, through, answer);
+            }
+        });
+    }
+
+    private static void addPredecessor(SegmentPart.Builder part, int slot, Place predecessor) {
+        if (predecessor != null) {
+            Predecessor.Builder stated = part.addPredecessorsBuilder().setSuccessor(slot).setSlot(predecessor.slot());
+            Segment segment = predecessor.segment();
+            stated.setHead(SegmentCodec.encode(new Head(segment.id, segment.assignment(), 0, new BitSet(), new BitSet())));
+        }
+    }
+
+    private void onAnswered(SegmentSync sync, BitSet sent, long through, Stored answer) {
+        if (!sent.isEmpty() && !MergeDraft.isTaken(answer)) {
+            sync.isDeclined |= sent.intersects(sync.unconfirmed);
+            sync.exposures -= answer.getFailed() || sync.exposures == 0 ? 0 : 1;
+            return;
+        }
+        if (!sent.isEmpty()) {
+            sync.unconfirmed.andNot(sent);
+            sync.missing().andNot(sent);
+            sync.isTargetOnDisk &= answer.getOnDisk();
+            sync.predecessors.keySet().removeIf(sent::get);
+            sync.exposures = sync.unconfirmed.isEmpty() ? 0 : sync.exposures;
+        }
+        if (!sync.isDeclined) {
+            sync.progress.onAnswered(through, MergeDraft.keptBy(answer));
+        }
+        if (!sync.progress.isOpen()) {
+            syncs.open.remove(sync);
+            syncs.isReviewDue |= sync.segment.isFinished();
+        }
+    }
+
+    /** Ends the wait for a target that is missing, silent or full. A repair brings the jobs later. */
+    void giveUp(SegmentSync sync) {
+        sync.progress.giveUp(sync.exposures > 0);
+        sync.missing().or(sync.unconfirmed);
+        sync.unconfirmed.clear();
+        sync.unsent.clear();
+        sync.predecessors.clear();
+        sync.exposures = 0;
+        sync.isDeclined = false;
+        if (sync.target == null) {
+            sync.unsentStatuses.clear();
+        }
+        syncs.open.remove(sync);
+        syncs.onMissing(sync);
+        syncs.isReviewDue |= sync.segment.isFinished();
+    }
+}

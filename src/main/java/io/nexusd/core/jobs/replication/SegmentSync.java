@@ -1,0 +1,128 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.core.jobs.segment.Assignment;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.model.JobStatus;
+import io.nexusd.model.NodeId;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * What this node has yet to send of one segment, and what other nodes have of it. An owner sends to its replica, and any other node to the
+ * owner. That node is the target. Not thread-safe.
+ */
+final class SegmentSync {
+    /**
+     * What a digest has said of the copy of another node.
+     *
+     * @param lacking the number of the jobs of this node that the other node lacks
+     * @param hasMore whether the other node has open jobs that this node lacks
+     * @param isAcknowledgement whether the digest has followed a commit, and has all of this node's copy
+     * @param lacksRoom whether the other node finds no room for a replica
+     */
+    record Report(
+            Assignment assignment, int lacking, boolean hasMore, boolean isOnDisk, boolean isAcknowledgement, boolean lacksRoom) {}
+
+    final Segment segment;
+    final Progress progress = new Progress();
+    final Map<NodeId, Report> reports = new HashMap<>(2);
+
+    /** The new jobs whose publishers wait for the target, and those of them that have yet to be sent. */
+    final BitSet unconfirmed = new BitSet(0);
+
+    final BitSet unsent = new BitSet(0);
+    final Map<Integer, JobStatus> unsentStatuses = new LinkedHashMap<>(0);
+
+    /** By the slots of unconfirmed jobs, the jobs that these replace. */
+    final Map<Integer, Place> predecessors = new HashMap<>(0);
+
+    /** The older jobs that the target lacks, or has with an earlier status. */
+    private final BitSet missing = new BitSet(0);
+
+    /** Null while there is no target. */
+    PeerLink target;
+
+    /** Changes with the target, so that earlier answers do not count. */
+    int generation;
+
+    /** Whether {@link #missing} follows from a digest of the target. Until then it has all jobs. */
+    boolean isCompared;
+
+    boolean isTargetOnDisk = true;
+
+    /** Whether the target has declined new jobs, so that its later answers confirm nothing. */
+    boolean isDeclined;
+
+    boolean isRepairing;
+
+    /** The number of merges with unconfirmed jobs that may have been taken. */
+    int exposures;
+
+    /** Whether this node is the owner, and has compared its copy with those of the servers in reach. */
+    boolean isCleared;
+
+    /** The node that is to own the segment once it has all jobs; null if this node stays the owner. */
+    NodeId heir;
+
+    /** Whether this node has stopped granting jobs, because the heir has them all. */
+    boolean isLeaving;
+
+    /** Whether it has handed the segment over, and the new owner has yet to answer. */
+    boolean isInTransit;
+
+    /** Whether the copy is from an earlier process, so that other servers may have gone on since. */
+    boolean isRestored;
+
+    /** An owner that this node has only heard of may be about to become a member until then. */
+    long ownerExpectedUntilNs;
+
+    /** When this node became the owner, or last found no job missing. */
+    long completeNs;
+
+    SegmentSync(Segment segment, long nowNs) {
+        this.segment = segment;
+        ownerExpectedUntilNs = nowNs;
+        completeNs = nowNs;
+    }
+
+    /** The jobs that the target lacks, as far as they have not ended. The caller may change the set. */
+    BitSet missing() {
+        if (!missing.isEmpty()) {
+            missing.and(segment.bodies());
+        }
+        return missing;
+    }
+
+    void setMissing(BitSet slots) {
+        missing.clear();
+        missing.or(slots);
+    }
+
+    /** Whether the target has acknowledged all that this node has. */
+    boolean isComplete() {
+        return target != null && isCompared && missing().isEmpty() && !progress.isOpen();
+    }
+
+    /** Whether a node has acknowledged the whole copy under the present assignment. Under an earlier one, it may have deleted jobs since. */
+    boolean isAcknowledgedBy(NodeId node) {
+        Report report = reports.get(node);
+        return report != null && report.isAcknowledgement() && report.assignment().equals(segment.assignment());
+    }
+
+    /** Whether a node that the assignment does not name may delete its jobs. One faulty disk must not lose them, so both other nodes count. */
+    boolean mayRelease(NodeId self) {
+        Assignment assignment = segment.assignment();
+        return !assignment.names(self)
+                && isAcknowledgedBy(assignment.owner())
+                && assignment.replica().filter(replica -> isAcknowledgedBy(replica) && isAsSafeAt(replica)).isPresent()
+                && isAsSafeAt(assignment.owner());
+    }
+
+    /** Jobs leave a disk only for other disks. */
+    boolean isAsSafeAt(NodeId node) {
+        return !segment.isOnDisk() || reports.get(node).isOnDisk();
+    }
+}

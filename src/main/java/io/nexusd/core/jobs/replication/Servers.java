@@ -1,0 +1,298 @@
+package io.nexusd.core.jobs.replication;
+
+import io.nexusd.bus.Storage.Row;
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobRules;
+import io.nexusd.core.jobs.context.RowStates;
+import io.nexusd.model.Bytes;
+import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.ServerGreeting;
+import io.nexusd.proto.jobs.StoredServer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The other servers with data directories, and whether each ran when this node last saw it. A server that was running when this node ended may
+ * have finished its jobs since, so the stored jobs wait for it. This decides only when jobs run, never whether they are kept. Does no I/O. Not
+ * thread-safe.
+ */
+public final class Servers {
+    /** A server that is away for longer than a restart takes counts as lost. */
+    private static final long RESTART_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Servers that start within this time do so together. */
+    private static final long TOGETHER_NS = 2_000_000_000L;
+
+    private static final long FORGOTTEN_NS = TimeUnit.DAYS.toNanos(30);
+    private static final int SERVER_BYTES = 400;
+
+    private static final class Server {
+        private final String directory;
+        private final StoredServer.Builder row;
+
+        /** Null while it is away. */
+        private NodeId node;
+
+        private long awaySinceNs;
+        private boolean wasMet;
+
+        Server(String directory, StoredServer.Builder row, long nowNs) {
+            this.directory = directory;
+            this.row = row;
+            awaySinceNs = nowNs;
+        }
+
+        /** Whether it ran at the end of the last process of this node, and nobody has seen it since. */
+        boolean isAwaited() {
+            return node == null && row.getPhase() != StoredServer.Phase.ENDED;
+        }
+    }
+
+    private final NotePeers peers;
+    private final JobDisk disk;
+    private final JobEffects effects;
+    private final Supplier<JobRules> rules;
+    private final Map<String, Server> byDirectory = new LinkedHashMap<>();
+    private final StoredServer.Builder own = StoredServer.newBuilder();
+    private boolean isRestart;
+    private boolean hasDrained;
+    private boolean isStarted;
+    private boolean isCurrent;
+    private boolean hasWarned;
+    private long startedNs;
+
+    Servers(NotePeers peers, JobDisk disk, JobEffects effects, Supplier<JobRules> rules) {
+        this.peers = peers;
+        this.disk = disk;
+        this.effects = effects;
+        this.rules = rules;
+    }
+
+    /** Takes a row of {@link Table#SERVERS}. */
+    public void restore(Row row) {
+        StoredServer stored = RowStates.parse(row, StoredServer.parser());
+        if (row.key().isEmpty()) {
+            own.mergeFrom(stored);
+        } else {
+            byDirectory.put(row.key(), new Server(row.key(), stored.toBuilder(), peers.clock().nowNs()));
+        }
+    }
+
+    /** To be called after the last row, with whether the directory has been used before. */
+    void onRestored(boolean wasUsed) {
+        isRestart = wasUsed || !own.getName().isEmpty();
+        hasDrained = own.getPhase() == StoredServer.Phase.DRAINING;
+        own.setName(own.getName().isEmpty() ? peers.self().value() : own.getName())
+                .setHasPeers(own.getHasPeers() || !byDirectory.isEmpty())
+                .setPhase(StoredServer.Phase.RUNNING);
+        storeOwn();
+    }
+
+    /** This node can be reached from now on. */
+    void onStarted() {
+        isStarted = true;
+        startedNs = peers.clock().nowNs();
+        byDirectory.values().forEach(server -> server.awaySinceNs = startedNs);
+    }
+
+    /** The id of the data directory of this node. */
+    public String directory() {
+        return own.getName();
+    }
+
+    /** Whether an earlier process has used the data directory. */
+    public boolean isRestart() {
+        return isRestart;
+    }
+
+    /** Another node is about to get copies, so the next process has to look for peers before it runs them. */
+    void onReplica() {
+        if (!own.getHasPeers()) {
+            own.setHasPeers(true);
+            storeOwn();
+        }
+    }
+
+    /** How many workers may have jobs whose leases are not recorded; at the start, from the last process. */
+    public int workers() {
+        return own.getWorkers();
+    }
+
+    public void setWorkers(int count) {
+        if (count != workers()) {
+            own.setWorkers(count);
+            storeOwn();
+        }
+    }
+
+    ServerGreeting greeting() {
+        ServerGreeting.Builder greeting = ServerGreeting.newBuilder().setDirectory(own.getName());
+        for (Server server : byDirectory.values()) {
+            if (server.row.getPhase() == StoredServer.Phase.ENDED) {
+                greeting.putEnded(server.directory, server.row.getChangedAt());
+            }
+        }
+        return greeting.build();
+    }
+
+    void onGreeting(NodeId from, ServerGreeting greeting) {
+        String directory = greeting.getDirectory();
+        if (!disk.isOn() || directory.isEmpty() || peers.placement().isSidecar(from)) {
+            return;
+        }
+        if (!byDirectory.containsKey(directory)) {
+            // A new directory under a known name replaces the former one.
+            byDirectory.values().stream()
+                    .filter(server -> server.row.getName().equals(peers.name(from)) && (server.node == null || !peers.isReachable(server.node)))
+                    .toList()
+                    .forEach(this::forget);
+        }
+        Server server = byDirectory.computeIfAbsent(directory, first -> new Server(directory, StoredServer.newBuilder(), 0));
+        if (!from.equals(server.node)) {
+            server.node = from;
+            server.wasMet = true;
+            server.row.setName(peers.name(from)).setStranded(false);
+            setPhase(server, StoredServer.Phase.RUNNING);
+        }
+        // The sender was with such a server at least as late as this node was, and has all ends that it passed on.
+        greeting.getEndedMap().forEach((id, endedAt) -> {
+            Server ended = byDirectory.get(id);
+            if (ended != null && ended.isAwaited() && endedAt > ended.row.getChangedAt()) {
+                setPhase(ended, StoredServer.Phase.ENDED);
+            }
+        });
+    }
+
+    /** A member was removed. Returns whether it was a server with a disk. */
+    boolean onDown(NodeId member, boolean isRetired) {
+        Optional<Server> found = byDirectory.values().stream().filter(server -> member.equals(server.node)).findAny();
+        found.ifPresent(server -> {
+            server.row.setStranded(!peers.isDraining(member) && away(other -> other.wasMet && isRestarting(other)).findAny().isPresent());
+            server.node = null;
+            server.awaySinceNs = peers.clock().nowNs();
+            setPhase(server, StoredServer.Phase.ENDED);
+            if (isRetired) {
+                forget(server);
+            }
+        });
+        return found.isPresent();
+    }
+
+    private Stream<Server> away(Predicate<Server> condition) {
+        return byDirectory.values().stream().filter(server -> server.node == null && condition.test(server));
+    }
+
+    private boolean isRestarting(Server server) {
+        return peers.clock().nowNs() - server.awaySinceNs < RESTART_NS;
+    }
+
+    private boolean isWithinHolderWait(Server server) {
+        return peers.clock().nowNs() - server.awaySinceNs < rules.get().keys().holderWaitNs();
+    }
+
+    /** Whether a disk with copies will probably return in a moment, so that copying a large backlog would be wasted. */
+    boolean expectsDisk(Predicate<NodeId> isRetiring) {
+        return byDirectory.values().stream()
+                .anyMatch(server -> server.node == null
+                        ? isRestarting(server)
+                        : peers.isDraining(server.node) && !isRetiring.test(server.node));
+    }
+
+    /** Whether this process has waited for the servers that may know more than its disk. */
+    public boolean isCurrent() {
+        // The mesh may also know of a pause.
+        isCurrent = isCurrent || (isStarted && peers.joining().isSettled(own.getHasPeers()) && awaited().isEmpty());
+        return isCurrent;
+    }
+
+    /** Whether this node has just started, and a server that it knows may be about to do so. */
+    public boolean mayBeStarting() {
+        return peers.clock().nowNs() - startedNs < TOGETHER_NS && away(server -> !server.wasMet).findAny().isPresent();
+    }
+
+    /** The names of the servers for which the stored jobs wait. */
+    public List<String> awaited() {
+        return names(away(Server::isAwaited));
+    }
+
+    /** The names of the absent servers that have ended at about the same time as another one, as long as the keys wait for them. */
+    public List<String> stranded() {
+        return names(away(server -> server.row.getStranded() && isWithinHolderWait(server)));
+    }
+
+    /** Whether a server that may have missing jobs can still be waited for. */
+    boolean mayReturn() {
+        return away(this::isWithinHolderWait).findAny().isPresent();
+    }
+
+    /** The names of the absent servers that may have jobs which no running node has. */
+    List<String> away(boolean areJobsMissing) {
+        return names(away(server -> areJobsMissing || server.isAwaited() || server.row.getStranded()));
+    }
+
+    private static List<String> names(Stream<Server> servers) {
+        return servers.map(server -> server.row.getName()).toList();
+    }
+
+    /** Notes the drains, and ends the wait for missing servers. */
+    void review() {
+        if (peers.isDraining(peers.self()) && own.getPhase() == StoredServer.Phase.RUNNING) {
+            own.setPhase(StoredServer.Phase.DRAINING);
+            storeOwn();
+        }
+        for (Server server : List.copyOf(byDirectory.values())) {
+            if (server.node != null && peers.isDraining(server.node) && server.row.getPhase() == StoredServer.Phase.RUNNING) {
+                server.row.setPhase(StoredServer.Phase.DRAINING);
+                store(server);
+            } else if (server.node == null && !server.isAwaited() && peers.clock().sinceNs(server.row.getChangedAt()) > FORGOTTEN_NS) {
+                forget(server);
+            }
+        }
+        List<Server> missing = away(Server::isAwaited).toList();
+        if (!isStarted || missing.isEmpty()) {
+            return;
+        }
+        // One server that was lost together with this one has probably not run since.
+        boolean hasRunLater = missing.size() > 1 || (hasDrained && missing.get(0).row.getPhase() == StoredServer.Phase.RUNNING);
+        long limitNs = Math.min(rules.get().keys().holderWaitNs(), hasRunLater ? Long.MAX_VALUE : RESTART_NS);
+        long waitedNs = peers.clock().nowNs() - startedNs;
+        if (waitedNs >= limitNs) {
+            missing.forEach(server -> setPhase(server, StoredServer.Phase.ENDED));
+        } else if (waitedNs >= NotePeers.PATIENCE_NS && !hasWarned) {
+            hasWarned = true;
+            effects.warn("stored jobs wait up to " + limitNs / 1_000_000_000 + " s for the data directory of " + String.join(" and ", awaited())
+                    + ", which may have finished them; start all nodes, or lower jobs.holder-wait-ms to go on without it");
+        }
+    }
+
+    private void setPhase(Server server, StoredServer.Phase phase) {
+        server.row.setPhase(phase).setChangedAt(peers.clock().next());
+        store(server);
+    }
+
+    private void store(Server server) {
+        disk.put(Table.SERVERS, server.directory, 0, Bytes.wrap(server.row.build().toByteArray()), null);
+    }
+
+    private void storeOwn() {
+        disk.put(Table.SERVERS, "", 0, Bytes.wrap(own.build().toByteArray()), null);
+    }
+
+    private void forget(Server server) {
+        byDirectory.remove(server.directory);
+        disk.delete(Table.SERVERS, server.directory, 0, 0);
+    }
+
+    long bytes() {
+        return (long) SERVER_BYTES * byDirectory.size();
+    }
+}

@@ -1,0 +1,206 @@
+package io.nexusd.core.jobs.store;
+
+import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentIndex;
+import io.nexusd.model.SharedFilter;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The jobs that this node owns and has only on its disk, by group. Does no I/O. Not thread-safe. */
+public final class DiskBacklog {
+    /** The counts of one group. */
+    public static final class OfGroup {
+        final String group;
+        final String name;
+
+        /** Those with jobs on the disk, the oldest first. */
+        final NavigableSet<OwnedSegment> segments = new TreeSet<>(
+                Comparator.<OwnedSegment>comparingLong(owned -> owned.position).thenComparingLong(owned -> owned.serial));
+
+        int firstDueSecond = Integer.MAX_VALUE;
+        private long plain;
+        private long ordered;
+        private long delayed;
+        private long failed;
+        private long doubtful;
+
+        private OfGroup(String group) {
+            this.group = group;
+            name = group.isEmpty() ? "" : SharedFilter.nameOf(group);
+        }
+
+        /** The waiting jobs without an order key. */
+        public long plain() {
+            return plain;
+        }
+
+        public long ordered() {
+            return ordered;
+        }
+
+        public long delayed() {
+            return delayed;
+        }
+
+        public long failed() {
+            return failed;
+        }
+
+        /** The jobs that an earlier owner may have granted. */
+        public long doubtful() {
+            return doubtful;
+        }
+
+        /** All but the failed ones. */
+        public long queued() {
+            return plain + ordered + delayed;
+        }
+    }
+
+    private static final OfGroup NONE = new OfGroup("");
+
+    private final MeshClock clock;
+    private final Map<String, OfGroup> byGroup = new LinkedHashMap<>();
+    private final PrincipalBytes byPrincipal = new PrincipalBytes();
+
+    /** The ordered jobs for which a later job of their key waits in memory. */
+    private final Set<Place> demanded = new LinkedHashSet<>();
+
+    private long jobs;
+    private long revision;
+
+    DiskBacklog(MeshClock clock) {
+        this.clock = clock;
+    }
+
+    public OfGroup of(String group) {
+        return byGroup.isEmpty() ? NONE : byGroup.getOrDefault(group, NONE);
+    }
+
+    Collection<OfGroup> groups() {
+        return byGroup.values();
+    }
+
+    /** Gives the other groups their turn first. */
+    void moveToEnd(OfGroup group) {
+        if (byGroup.remove(group.group, group)) {
+            byGroup.put(group.group, group);
+        }
+    }
+
+    public long jobs() {
+        return jobs;
+    }
+
+    /** Changes whenever an ordered job comes or goes. */
+    long revision() {
+        return revision;
+    }
+
+    long bytesOf(String principal) {
+        return byPrincipal.of(principal);
+    }
+
+    /** Charges a job to its publisher, or with a negative size takes that back. */
+    void charge(OwnedSegment owned, String principal, long bytes) {
+        long change = Math.max(bytes, -owned.byPrincipal.of(principal));
+        owned.byPrincipal.add(principal, change);
+        byPrincipal.add(principal, change);
+    }
+
+    void add(OwnedSegment owned, int slot) {
+        Segment segment = owned.segment;
+        OfGroup group = byGroup.computeIfAbsent(segment.group(), OfGroup::new);
+        if (!owned.hasUnloaded()) {
+            owned.position = segment.isOrdered() ? segment.index().firstOrder() : segment.index().firstNumber();
+            group.segments.add(owned);
+        }
+        int dueSecond = segment.index().dueSecond(slot);
+        if (segment.index().isFailed(slot)) {
+            owned.failed.set(slot);
+        } else if (!segment.isOrdered() && dueSecond >= SegmentIndex.second(clock.nowNs())) {
+            owned.delayed.set(slot);
+            owned.firstDueSecond = Math.min(owned.firstDueSecond, dueSecond);
+            group.firstDueSecond = Math.min(group.firstDueSecond, dueSecond);
+        } else {
+            owned.waiting.set(slot);
+        }
+        owned.doubtful.set(slot, segment.wasOffered(slot) && !owned.known.get(slot) && !owned.failed.get(slot));
+        count(group, owned, slot, 1);
+    }
+
+    private void count(OfGroup group, OwnedSegment owned, int slot, int sign) {
+        boolean isOrdered = owned.segment.isOrdered();
+        jobs += sign;
+        revision += isOrdered ? 1 : 0;
+        group.plain += owned.waiting.get(slot) && !isOrdered ? sign : 0;
+        group.ordered += owned.waiting.get(slot) && isOrdered ? sign : 0;
+        group.delayed += owned.delayed.get(slot) ? sign : 0;
+        group.failed += owned.failed.get(slot) ? sign : 0;
+        group.doubtful += owned.doubtful.get(slot) ? sign : 0;
+    }
+
+    void remove(OwnedSegment owned, int slot) {
+        OfGroup group = byGroup.get(owned.segment.group());
+        count(group, owned, slot, -1);
+        owned.waiting.clear(slot);
+        owned.delayed.clear(slot);
+        owned.failed.clear(slot);
+        owned.doubtful.clear(slot);
+        if (!owned.hasUnloaded()) {
+            group.segments.remove(owned);
+            owned.byPrincipal.moveOutOf(byPrincipal);
+            if (group.segments.isEmpty()) {
+                byGroup.remove(group.group);
+            }
+        }
+    }
+
+    /** Counts the delayed jobs whose time has passed as waiting, and finds the next due time of each segment. */
+    void wake(OfGroup group, int throughSecond) {
+        int nowSecond = SegmentIndex.second(clock.nowNs());
+        group.firstDueSecond = Integer.MAX_VALUE;
+        for (OwnedSegment owned : group.segments) {
+            if (owned.firstDueSecond <= throughSecond) {
+                owned.firstDueSecond = Integer.MAX_VALUE;
+                for (int slot = owned.delayed.nextSetBit(0); slot >= 0; slot = owned.delayed.nextSetBit(slot + 1)) {
+                    int dueSecond = owned.segment.index().dueSecond(slot);
+                    if (dueSecond < nowSecond) {
+                        owned.delayed.clear(slot);
+                        owned.waiting.set(slot);
+                        group.delayed--;
+                        group.plain++;
+                    } else {
+                        owned.firstDueSecond = Math.min(owned.firstDueSecond, dueSecond);
+                    }
+                }
+            }
+            group.firstDueSecond = Math.min(group.firstDueSecond, owned.firstDueSecond);
+        }
+    }
+
+    /** The groups under a name that have ordered jobs on the disk. */
+    List<OfGroup> withOrderedJobs(String name) {
+        return byGroup.isEmpty()
+                ? List.of()
+                : byGroup.values().stream().filter(group -> group.ordered > 0 && group.name.equals(name)).toList();
+    }
+
+    /** Has a job read before others. */
+    void demand(Place place) {
+        demanded.add(place);
+    }
+
+    Set<Place> demanded() {
+        return demanded;
+    }
+}

@@ -1,0 +1,78 @@
+package io.nexusd.core.jobs.store;
+
+import io.nexusd.core.cluster.MeshClock;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Chooses the ordered jobs to read from the disk. Each key gets only a part of the memory, so that a key far behind in the backlog starts as
+ * soon as a worker is free. Does no I/O. Not thread-safe.
+ */
+final class OrderedChoice {
+    /** The part of the limit that one key may take. */
+    private static final int KEY_DIVISOR = 256;
+
+    /** After a pass that has not filled its page, the pause for each job that it has looked at. It keeps passes to a twentieth of the time. */
+    private static final long PAUSE_NS_PER_JOB = 300;
+
+    /** The end of the pause of a group, and the state of the store in which its last pass has found nothing. */
+    private record Pause(long untilNs, long backlogRevision, long jobBytes) {}
+
+    private final MeshClock clock;
+    private final JobStore store;
+    private final Room room;
+    private final Map<String, Pause> pauses = new HashMap<>();
+    private boolean isWaiting;
+
+    OrderedChoice(MeshClock clock, JobStore store, Room room) {
+        this.clock = clock;
+        this.store = store;
+        this.room = room;
+    }
+
+    void choose(DiskBacklog.OfGroup group, Paging.Page page) {
+        KeyQueues keys = store.keyQueues();
+        Pause pause = pauses.get(group.group);
+        if (page.isFull() || (pause != null && pause.backlogRevision() == store.backlog().revision() && pause.jobBytes() == keys.jobBytes())) {
+            return;
+        }
+        if (pause != null && pause.untilNs() - clock.nowNs() > 0) {
+            isWaiting = true;
+            return;
+        }
+        // With a full memory, only the keys that have nothing to run get a job.
+        long quota = keys.jobBytes() > room.limit() + room.margin() / 2 ? 1 : Math.max(1, room.limit() / KEY_DIVISOR);
+        Map<Integer, Long> bytes = keys.bytesByKey(group.name, group.group);
+        // A key is refilled from half of its part on, so that a read brings several of its jobs.
+        bytes.replaceAll((key, size) -> size > quota / 2 ? quota : size);
+        long looked = bytes.size();
+        for (OwnedSegment owned : group.segments) {
+            BitSet slots = owned.segment.isOrdered() ? owned.waiting : new BitSet();
+            for (int slot = slots.nextSetBit(0); slot >= 0 && !page.isFull(); slot = slots.nextSetBit(slot + 1), looked++) {
+                int key = owned.segment.index().keyHash(slot);
+                if (bytes.getOrDefault(key, 0L) < quota) {
+                    bytes.merge(key, owned.segment.jobBytes(), Long::sum);
+                    page.add(owned, slot);
+                }
+            }
+            if (page.isFull()) {
+                pauses.remove(group.group);
+                return;
+            }
+        }
+        pauses.put(group.group, new Pause(clock.nowNs() + looked * PAUSE_NS_PER_JOB, store.backlog().revision(), keys.jobBytes()));
+    }
+
+    /** Whether a group has had to pause since the last call. */
+    boolean takeIsWaiting() {
+        boolean before = isWaiting;
+        isWaiting = false;
+        return before;
+    }
+
+    /** To be called about once a second, with whether a read has failed since the last call. */
+    void tick(boolean hasFailed) {
+        pauses.keySet().removeIf(group -> hasFailed || store.backlog().of(group).ordered() == 0);
+    }
+}

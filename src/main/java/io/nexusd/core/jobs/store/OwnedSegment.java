@@ -1,0 +1,86 @@
+package io.nexusd.core.jobs.store;
+
+import io.nexusd.core.jobs.segment.Segment;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+
+/** Which jobs of a segment its owner has in memory, and what the others wait for. Not thread-safe. */
+final class OwnedSegment {
+    final Segment segment;
+
+    /** Orders segments whose first messages have one number. */
+    final long serial;
+
+    /** The jobs that are only on the disk, by their state. An ordered job counts as waiting until it has failed. */
+    final BitSet waiting = new BitSet(0);
+
+    final BitSet delayed = new BitSet(0);
+    final BitSet failed = new BitSet(0);
+
+    /** Those of them that an earlier owner may have granted. */
+    final BitSet doubtful = new BitSet(0);
+
+    /** The jobs that this node has had in memory, so that it knows their leases. */
+    final BitSet known = new BitSet(0);
+
+    /** The jobs that are neither in memory nor to be read: they are being replaced, or repeat a job that is in memory. */
+    final BitSet reserved = new BitSet(0);
+
+    /** The size of the jobs on disk by publisher, as far as this process has put them there. */
+    final PrincipalBytes byPrincipal = new PrincipalBytes();
+
+    /** False once no further job may be granted. */
+    boolean isOwned;
+
+    /** No delayed job on the disk is due before this second. */
+    int firstDueSecond = Integer.MAX_VALUE;
+
+    /** Its place among the segments of its group, which is fixed while it has jobs on disk. */
+    long position;
+
+    private Job[] jobs = {};
+    private int loaded;
+
+    OwnedSegment(Segment segment, long serial) {
+        this.segment = segment;
+        this.serial = serial;
+    }
+
+    /** Null for a job that is not in memory. */
+    Job job(int slot) {
+        return slot < jobs.length ? jobs[slot] : null;
+    }
+
+    /** Sets a job, or with null removes it. */
+    void put(int slot, Job job) {
+        jobs = slot < jobs.length ? jobs : Arrays.copyOf(jobs, Math.max(4, 2 * Integer.highestOneBit(slot)));
+        loaded += (job == null ? 0 : 1) - (jobs[slot] == null ? 0 : 1);
+        jobs[slot] = job;
+        jobs = loaded == 0 && segment.size() == Segment.JOBS ? new Job[0] : jobs;
+    }
+
+    List<Job> loaded() {
+        return Arrays.stream(jobs).filter(Objects::nonNull).toList();
+    }
+
+    boolean isInUse() {
+        return loaded > 0 || !reserved.isEmpty();
+    }
+
+    boolean isUnloaded(int slot) {
+        return waiting.get(slot) || delayed.get(slot) || failed.get(slot);
+    }
+
+    boolean hasUnloaded() {
+        return !(waiting.isEmpty() && delayed.isEmpty() && failed.isEmpty());
+    }
+
+    BitSet unloaded() {
+        BitSet all = (BitSet) waiting.clone();
+        all.or(delayed);
+        all.or(failed);
+        return all;
+    }
+}

@@ -1,0 +1,236 @@
+package io.nexusd.core.jobs.store;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.groups.GroupTable;
+import io.nexusd.core.jobs.replication.Ownership;
+import io.nexusd.core.jobs.segment.Assignment;
+import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.model.JobCopy;
+import io.nexusd.model.NodeId;
+import io.nexusd.model.SharedFilter;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Turns the segments that this node owns into jobs of the store, and takes those away when another node owns them. Does no I/O. Not thread-safe. */
+public final class OwnedSegments implements Ownership {
+    private final NotePeers peers;
+    private final GroupTable groups;
+    private final JobEffects effects;
+    private final JobStore store;
+    private final Map<Segment, OwnedSegment> bySegment = new LinkedHashMap<>();
+    private BooleanSupplier awaitsAnswers = () -> false;
+    private Consumer<String> onOrderedJobs = name -> {};
+    private boolean needsInquiry;
+    private long serial;
+
+    OwnedSegments(NotePeers peers, GroupTable groups, JobEffects effects, JobStore store) {
+        this.peers = peers;
+        this.groups = groups;
+        this.effects = effects;
+        this.store = store;
+    }
+
+    /** Sets the test for whether nodes with workers have yet to answer an inquiry. */
+    public void setAwaitsAnswers(BooleanSupplier test) {
+        awaitsAnswers = test;
+    }
+
+    /** Sets what gets the name of the group of each ordered segment that this node begins to own. */
+    public void onOrderedJobs(Consumer<String> action) {
+        onOrderedJobs = action;
+    }
+
+    /** Has the nodes with workers asked which jobs they have. */
+    public void inquire() {
+        needsInquiry = true;
+    }
+
+    public boolean needsInquiry() {
+        return needsInquiry;
+    }
+
+    /** Whether an inquiry has become due since the last call. */
+    public boolean takeNeedForInquiry() {
+        boolean before = needsInquiry;
+        needsInquiry = false;
+        return before;
+    }
+
+    /** Null for a segment that this node neither owns nor has a job of in memory. */
+    OwnedSegment of(Segment segment) {
+        return bySegment.get(segment);
+    }
+
+    Collection<OwnedSegment> all() {
+        return bySegment.values();
+    }
+
+    /** The owned segments of a group. */
+    public List<Segment> ofGroup(String group) {
+        return bySegment.values().stream()
+                .filter(owned -> owned.isOwned && owned.segment.group().equals(group))
+                .map(owned -> owned.segment)
+                .toList();
+    }
+
+    public boolean owns(Segment segment) {
+        return of(segment) != null && of(segment).isOwned;
+    }
+
+    /** Null unless the job in a slot of an owned segment is in memory. */
+    public Job jobAt(Segment segment, int slot) {
+        return of(segment).job(slot);
+    }
+
+    /** Whether the job in a slot of an owned segment is in memory or counts as being on the disk. */
+    public boolean isOpen(Segment segment, int slot) {
+        return of(segment).job(slot) != null || of(segment).isUnloaded(slot);
+    }
+
+    @Override
+    public void onOwned(Segment segment) {
+        OwnedSegment owned = bySegment.computeIfAbsent(segment, first -> new OwnedSegment(segment, ++serial));
+        owned.isOwned = true;
+        if (segment.hasJobs()) {
+            groups.obtain(segment.group(), peers.clock().next(), 0);
+            update(owned);
+        }
+        if (segment.isOrdered()) {
+            onOrderedJobs.accept(SharedFilter.nameOf(segment.group()));
+        }
+    }
+
+    @Override
+    public void onMerged(Segment segment) {
+        groups.obtain(segment.group(), peers.clock().next(), 0);
+        update(of(segment));
+        inquire();
+    }
+
+    /** Makes the store agree with a segment. */
+    private void update(OwnedSegment owned) {
+        Segment segment = owned.segment;
+        DiskBacklog backlog = store.backlog();
+        for (Job job : owned.loaded()) {
+            if (segment.hasEnded(job.slot)) {
+                store.onEnded(job);
+            } else if (job.revision != segment.revision(job.slot) && job.state != Job.State.LEASED && job.state != Job.State.UNCONFIRMED) {
+                // It returns with the status of the other node.
+                owned.known.clear(job.slot);
+                store.unload(job);
+            }
+        }
+        BitSet before = owned.unloaded();
+        before.stream().forEach(slot -> backlog.remove(owned, slot));
+        BitSet present = segment.bodies();
+        present.andNot(owned.reserved);
+        owned.loaded().forEach(job -> present.clear(job.slot));
+        present.stream().forEach(slot -> backlog.add(owned, slot));
+        long change = (long) present.cardinality() - before.cardinality();
+        if (change > 0) {
+            effects.entered(change);
+        } else {
+            effects.dropped(Removal.MOVED, segment.group(), -change);
+        }
+        present.stream().forEach(slot -> loadFromMemory(owned, slot));
+        if (segment.isOrdered()) {
+            store.keyQueues().onNumber(segment.index().lastOrder());
+            if (owned.hasUnloaded()) {
+                store.keyQueues().onJobsFound(SharedFilter.nameOf(segment.group()));
+            }
+        }
+    }
+
+    /** A job without a row takes its memory in any case. */
+    private void loadFromMemory(OwnedSegment owned, int slot) {
+        JobCopy job = owned.segment.inMemory(slot);
+        if (job != null) {
+            store.load(owned, new Item(slot, owned.segment.revision(slot), job));
+        }
+    }
+
+    @Override
+    public void onDisowned(Segment segment) {
+        OwnedSegment owned = of(segment);
+        BitSet unloaded = owned.unloaded();
+        owned.isOwned = false;
+        owned.known.clear();
+        unloaded.stream().forEach(slot -> store.backlog().remove(owned, slot));
+        countLeaving(segment, unloaded.cardinality());
+        for (Job job : owned.loaded()) {
+            if (job.state == Job.State.LEASED) {
+                // The answers prove that every grant has arrived, so the next owner will learn of all leases.
+                needsInquiry |= !job.isInSession;
+                if (segment.assignment().owner().equals(peers.self())) {
+                    store.recordLease(job);
+                }
+            } else if (job.state != Job.State.UNCONFIRMED) {
+                store.unload(job);
+            }
+        }
+        forgetIfUnused(owned);
+    }
+
+    private void countLeaving(Segment segment, int jobs) {
+        Assignment assignment = segment.assignment();
+        NodeId next = assignment.owner().equals(peers.self()) ? assignment.replica().orElse(null) : assignment.owner();
+        if (next == null || !peers.isMember(next)) {
+            effects.dropped(Removal.MOVED, segment.group(), jobs);
+        } else if (jobs > 0) {
+            effects.forwarded(next, jobs);
+        }
+    }
+
+    /** A job has left the memory. */
+    void onUnloaded(OwnedSegment owned, int slot, JobCopy job) {
+        if (owned.isOwned && owned.segment.has(slot)) {
+            store.backlog().add(owned, slot);
+            store.backlog().charge(owned, job.principal(), Job.bytes(job.message()));
+        } else {
+            countLeaving(owned.segment, 1);
+            forgetIfUnused(owned);
+        }
+    }
+
+    /** A reserved job has ended, or the job that it repeats has left the memory. */
+    void onUnreserved(Place place) {
+        OwnedSegment owned = of(place.segment());
+        owned.reserved.clear(place.slot());
+        if (owned.isOwned && place.segment().has(place.slot())) {
+            effects.entered(1);
+            store.backlog().add(owned, place.slot());
+        }
+        forgetIfUnused(owned);
+    }
+
+    void forgetIfUnused(OwnedSegment owned) {
+        if (!owned.isOwned && !owned.isInUse()) {
+            bySegment.remove(owned.segment);
+        }
+    }
+
+    @Override
+    public boolean mayHandOver(Segment segment) {
+        OwnedSegment owned = of(segment);
+        return owned == null || (!needsInquiry && !awaitsAnswers.getAsBoolean());
+    }
+
+    @Override
+    public boolean isInUse(Segment segment) {
+        return of(segment) != null;
+    }
+
+    @Override
+    public boolean isPinned(String name) {
+        return store.keyQueues().isInMove(name);
+    }
+}
