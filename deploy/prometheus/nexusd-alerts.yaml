@@ -169,6 +169,13 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} does not answer"
           description: "Publishes that need it are refused, and other messages flow. Check the volume; the node recovers without a restart."
+      - alert: NexusdDiskSlow
+        expr: nexusd_data_slow == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is slow"
+          description: "A sync takes half a second or more, and delays the publishes that need this disk. Check the volume and its limits."
       - alert: NexusdDurableBehind
         expr: nexusd_durable_oldest_age_seconds > 300
         for: 1m

@@ -15,6 +15,7 @@ tests:
       - {series: 'nexusd_jobs_copies', values: 2x8}
       - {series: 'nexusd_data_bytes', values: 60x8}
       - {series: 'nexusd_data_stalled', values: 0x8}
+      - {series: 'nexusd_data_slow', values: 1x3 0x4}
       - {series: 'nexusd_durable_oldest_age_seconds', values: 300x8}
       - {series: 'nexusd_data_max_bytes', values: 100x8}
       - {series: 'nexusd_data_refusing', values: 1x3 0x4}
@@ -56,6 +57,7 @@ tests:
       - {series: 'nexusd_jobs_bytes', values: 51x8}
       - {series: 'nexusd_data_bytes', values: 61x8}
       - {series: 'nexusd_data_stalled', values: 0x7 1}
+      - {series: 'nexusd_data_slow', values: 0x7 1}
       - {series: 'nexusd_durable_oldest_age_seconds', values: 301x8}
       - {series: 'nexusd_data_max_bytes', values: 100x8}
       - {series: 'nexusd_data_refusing', values: 0x6 1 0}
@@ -73,6 +75,7 @@ tests:
           - {labels: '{alertname="NexusdDataRefusing"}', value: 1}
           - {labels: '{alertname="NexusdDataNearLimit"}', value: 1}
           - {labels: '{alertname="NexusdDiskStalled"}', value: 1}
+          - {labels: '{alertname="NexusdDiskSlow"}', value: 1}
           - {labels: '{alertname="NexusdDurableBehind"}', value: 1}
           - {labels: '{alertname="NexusdJobsWithoutCopy"}', value: 1}
           - {labels: '{alertname="NexusdDeadLettersLost"}', value: 1}

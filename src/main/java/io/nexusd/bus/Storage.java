@@ -37,7 +37,7 @@ public final class Storage {
     @Flow(from = CORE_ROUTING, to = STORAGE)
     public static final Query<Select, Page> SELECT = Query.patient("storage.select");
 
-    /** The directory or a share of it has become full, its disk hangs, or that is over. */
+    /** The directory or a share of it has become full, its disk hangs or is slow, or that is over. */
     @Flow(
             from = STORAGE,
             to = {CORE_ROUTING, FRONTEND_GRPC})
@@ -207,7 +207,7 @@ public final class Storage {
      *
      * @param jobs the rows of all tables of jobs
      * @param awayMs the time since the last process was known to run; too long by up to a minute after a kill
-     * @param jobBytes the size of those rows
+     * @param jobBytes the size of those rows, and of the replicas of format 1
      */
     public record Found(long awayMs, List<Extent> jobs, long jobBytes, Room room) {
         public Found {
@@ -235,12 +235,18 @@ public final class Storage {
      * @param refusal why nothing new is to be stored; empty while there is room
      * @param isStalled whether that is because the disk does not answer, so that nobody is to wait for it
      * @param full the shares that are used up
+     * @param isSlow whether the disk takes so long to sync that another disk should get new work. It refuses nothing
      */
-    public record Room(Optional<String> refusal, boolean isStalled, Map<Share, String> full) {
+    public record Room(Optional<String> refusal, boolean isStalled, Map<Share, String> full, boolean isSlow) {
         public static final Room ENOUGH = new Room(Optional.empty(), false, Map.of());
 
         public Room {
             full = Map.copyOf(full);
+        }
+
+        /** The room on a disk that is not slow. */
+        public Room(Optional<String> refusal, boolean isStalled, Map<Share, String> full) {
+            this(refusal, isStalled, full, false);
         }
     }
 }

@@ -21,10 +21,14 @@ public final class BackupCommand {
                 .run(
                         args,
                         args.length == 2,
-                        () -> "copied " + copy(Path.of(args[0]), Path.of(args[1])) + " rows to " + args[1]);
+                        () -> report(copy(Path.of(args[0]), Path.of(args[1])), args[1]));
     }
 
-    private static long copy(Path from, Path to) throws StorageException {
+    private static String report(Snapshot.Copy copy, String directory) {
+        return "copied " + copy.rows() + " rows to " + directory + "\nformat: " + copy.format();
+    }
+
+    private static Snapshot.Copy copy(Path from, Path to) throws StorageException {
         Snapshot.require(from);
         Path target = to.resolve(DataDirectory.DATABASE);
         try {
@@ -34,10 +38,10 @@ public final class BackupCommand {
             OwnerOnly.createDirectories(to);
             Path draft = OwnerOnly.createFile(to.resolve(DataDirectory.DATABASE + ".part"));
             try {
-                long rows = Snapshot.copy(from, draft);
+                Snapshot.Copy copy = Snapshot.copy(from, draft);
                 Files.move(draft, target);
                 OwnerOnly.sync(to);
-                return rows;
+                return copy;
             } finally {
                 Files.deleteIfExists(draft);
             }

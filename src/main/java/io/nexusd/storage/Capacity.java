@@ -36,7 +36,7 @@ final class Capacity {
                 roomForOwn(new Database.Usage(ownBytes, usage.freeBytes(), usage.totalBytes(), own), maxBytes);
         // Replicas have the limit once more. On a smaller volume, they leave a quarter of it for what the node may
         // still store itself.
-        long free = usage.freeBytes() - Math.min(RESERVE_BYTES, usage.totalBytes() / RESERVE_DIVISOR);
+        long free = usage.freeBytes() - reserveBytes(usage.totalBytes());
         if (replicaBytes < maxBytes && free > Math.min((usage.bytes() + free) / 4, maxBytes - ownBytes)) {
             return room;
         }
@@ -49,6 +49,11 @@ final class Capacity {
         return new Storage.Room(room.refusal(), false, full);
     }
 
+    /** The free room of a volume below which nothing new is stored. */
+    static long reserveBytes(long totalBytes) {
+        return Math.min(RESERVE_BYTES, totalBytes / RESERVE_DIVISOR);
+    }
+
     /** Pages are between half full and full. */
     private static double scale(Database.Usage usage) {
         long rowBytes =
@@ -57,7 +62,7 @@ final class Capacity {
     }
 
     private static Storage.Room roomForOwn(Database.Usage usage, long maxBytes) {
-        long reserve = Math.min(RESERVE_BYTES, usage.totalBytes() / RESERVE_DIVISOR);
+        long reserve = reserveBytes(usage.totalBytes());
         if (usage.freeBytes() < reserve) {
             return refusing("the disk of this node is full: less than " + reserve
                     + " bytes are free for data.dir; try again later, start more workers, or make room on it");

@@ -3,6 +3,7 @@ package io.nexusd.storage;
 import io.nexusd.telemetry.SafeText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,8 +11,10 @@ import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.sqlite.SQLiteErrorCode;
@@ -106,8 +109,18 @@ final class DataDirectory {
                         + SafeText.excerpt(content.cluster()) + "', and cluster.id is '" + cluster
                         + "'; correct cluster.id, or name another directory");
             }
+            if (content.version() < Format.VERSION) {
+                requireRoomForUpgrade();
+            }
             List.of(LOCK, DATABASE, LOG_FILE, LOG_INDEX).forEach(name -> OwnerOnly.restrict(path.resolve(name)));
             SqliteDatabase database = new SqliteDatabase(this, content);
+            if (content.version() < Format.VERSION) {
+                LOG.info(
+                        "data directory upgraded, and earlier releases now refuse it path={} from={} format={}",
+                        path,
+                        content.version(),
+                        Format.VERSION);
+            }
             LOG.info("data directory opened path={} format={} rows={}", path, Format.VERSION, database.rows());
             return database;
         } catch (Format.NewerException e) {
@@ -117,6 +130,24 @@ final class DataDirectory {
             throw failure(e);
         } catch (IOException e) {
             throw unusable(path, e);
+        }
+    }
+
+    private void requireRoomForUpgrade() throws SQLException, IOException, StorageException {
+        String tables =
+                UpgradeRoom.TABLES.stream().map(table -> String.valueOf(table.id())).collect(Collectors.joining(", "));
+        FileStore volume = Files.getFileStore(path);
+        try (Connection reader = Format.connect(file(), true)) {
+            long unusedBytes =
+                    Format.number(reader, "PRAGMA freelist_count") * Format.number(reader, "PRAGMA page_size");
+            Optional<String> refusal = UpgradeRoom.refusal(
+                    Format.number(reader, "SELECT count(*) FROM entries WHERE tbl IN (" + tables + ")"),
+                    volume.getUsableSpace() + unusedBytes,
+                    volume.getTotalSpace());
+            if (refusal.isPresent()) {
+                throw new StorageException(
+                        "the data directory " + path + " (data.dir) keeps format 1, and its data is unchanged: " + refusal.get());
+            }
         }
     }
 

@@ -46,6 +46,9 @@ public interface Database {
     /** The rows of jobs at the time of opening. */
     List<Storage.Extent> jobs();
 
+    /** The size of those rows, and of the replicas of format 1. */
+    long jobBytes();
+
     /** A number that changes while a long operation makes progress. May be called on any thread. */
     default long steps() {
         return 0;
@@ -71,6 +74,9 @@ public interface Database {
     default boolean isDeleting() {
         return false;
     }
+
+    /** Commits one page, and returns the milliseconds for which that has waited for the disk. */
+    long probe() throws StorageException;
 
     Usage usage() throws StorageException;
 

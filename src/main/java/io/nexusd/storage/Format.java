@@ -13,9 +13,12 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteOpenMode;
 import org.sqlite.jdbc4.JDBC4Connection;
 
-/** Format 1 of the database: its schema, and the check of a file. Every later release must open it. */
+/**
+ * The schema of the database, and the check of a file. Formats 1 and 2 have the same schema, and keep jobs in different tables. Every later
+ * release must open both.
+ */
 final class Format {
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     /** The columns from which {@link #entry} reads a row. */
     static final String COLUMNS = "tbl, key, number, state, message, checksum";
@@ -29,14 +32,14 @@ final class Format {
     private static final int THOROUGH_PAGES = 16_384;
 
     /** What a sound file holds. */
-    record Content(String cluster, long aliveAtMs) {}
+    record Content(long version, String cluster, long aliveAtMs) {}
 
     /** A file that a later release has written. */
     static final class NewerException extends SQLException {
         private static final long serialVersionUID = 1;
 
         NewerException(long version) {
-            super("has format " + version + ", and this release reads format " + VERSION);
+            super("has format " + version + ", and this release reads formats 1 to " + VERSION);
         }
     }
 
@@ -97,11 +100,16 @@ final class Format {
         return number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = 'tallies'") > 0;
     }
 
-    /** Adds what release 0.3 lacks and does not mind, within a transaction. */
+    /** Completes a new file, or gives a file of format 1 the present format, within a transaction. */
     static void extend(Connection connection) throws SQLException {
         try (Statement sql = connection.createStatement()) {
-            Tallies.create(sql);
-            sql.executeUpdate(Deletions.SCHEMA);
+            if (isExtended(connection)) {
+                Tallies.upgrade(sql);
+            } else {
+                Tallies.create(sql);
+                sql.executeUpdate(Deletions.SCHEMA);
+            }
+            sql.executeUpdate("PRAGMA user_version = " + VERSION);
         }
     }
 
@@ -127,7 +135,7 @@ final class Format {
                 if (!node.next()) {
                     throw new SQLException("it names no cluster");
                 }
-                return new Content(node.getString(1), node.getLong(2));
+                return new Content(version, node.getString(1), node.getLong(2));
             }
         }
     }

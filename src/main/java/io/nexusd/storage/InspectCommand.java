@@ -65,7 +65,7 @@ public final class InspectCommand {
                 database: %s bytes
                 write-ahead log: %s bytes
                 %s""".formatted(
-                        Format.VERSION,
+                        content.version(),
                         SafeText.escaped(content.cluster()),
                         Instant.ofEpochMilli(content.aliveAtMs()),
                         directory.resolve(DataDirectory.DATABASE).toFile().length(),

@@ -35,6 +35,7 @@ final class Inventory {
     }
 
     private final Map<String, Line> groups = new TreeMap<>();
+    private final Map<String, Line> replicasByGroup = new TreeMap<>();
     private final List<Line> names = new ArrayList<>();
     private final List<Line> clients = new ArrayList<>();
     private final Map<String, Line> sessions = new HashMap<>();
@@ -56,6 +57,13 @@ final class Inventory {
             retained.add(row.message().length);
         } else if (row.table() == Table.JOB_REPLICAS.id() && row.message().length > 0) {
             replicas.add(row.message().length);
+        } else if (row.table() == Table.SEGMENT_JOBS.id()) {
+            addOfSegment(row, groups);
+        } else if (row.table() == Table.SEGMENT_REPLICAS.id()) {
+            addOfSegment(row, replicasByGroup);
+            if (row.message().length > 0) {
+                replicas.add(row.message().length);
+            }
         } else if (row.table() == Table.SESSIONS.id()) {
             addOfSession(row, "");
         } else if (row.table() == Table.SESSION_REPLICAS.id()) {
@@ -66,6 +74,14 @@ final class Inventory {
                 .filter(Database.JOB_TABLES::contains)
                 .isPresent()) {
             groups.computeIfAbsent(row.key(), key -> new Line(groupName(key))).add(row.message().length);
+        }
+    }
+
+    /** A row without a message is the status of a job. */
+    private static void addOfSegment(Database.Entry row, Map<String, Line> byGroup) {
+        if (row.message().length > 0) {
+            String group = row.key().substring(row.key().indexOf(' ') + 1);
+            byGroup.computeIfAbsent(group, key -> new Line(groupName(key))).add(row.message().length);
         }
     }
 
@@ -98,15 +114,19 @@ final class Inventory {
                 "\n",
                 "retained messages: " + retained.messages + " (" + retained.bytes + " bytes)",
                 section("groups", groups.values(), "jobs"),
-                "replicas of jobs: " + replicas.messages + " (" + replicas.bytes + " bytes)",
+                "replicas of jobs: " + replicas.messages + " (" + replicas.bytes + " bytes)" + list(replicasByGroup.values(), "jobs"),
                 section("durable subscriptions", names, "messages"),
                 section("MQTT sessions", clients, "messages"));
     }
 
     private static String section(String epoch, Collection<Line> lines, String unit) {
+        return epoch + ": " + lines.size() + list(lines, unit);
+    }
+
+    private static String list(Collection<Line> lines, String unit) {
         return lines.stream()
                 .sorted(Comparator.comparing(line -> line.name))
                 .map(line -> "\n  " + line.name + ": " + line.messages + " " + unit + " (" + line.bytes + " bytes)")
-                .collect(Collectors.joining("", epoch + ": " + lines.size(), ""));
+                .collect(Collectors.joining());
     }
 }

@@ -37,11 +37,12 @@ public final class RestoreCommand {
             Files.deleteIfExists(draft);
             Files.deleteIfExists(to.resolve(draft.getFileName() + "-journal"));
             try {
-                long rows = Snapshot.copy(from, OwnerOnly.createFile(draft));
-                return "restored " + rows + " rows to " + to
+                Snapshot.Copy copy = Snapshot.copy(from, OwnerOnly.createFile(draft));
+                return "restored " + copy.rows() + " rows to " + to
                         + install(draft, to)
                                 .map(aside -> "; its former content is in " + aside + ", which you can delete")
-                                .orElse("");
+                                .orElse("")
+ + "\nformat: " + copy.format();
             } finally {
                 Files.deleteIfExists(draft);
             }

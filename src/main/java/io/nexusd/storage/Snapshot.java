@@ -19,6 +19,9 @@ final class Snapshot {
         T from(Connection connection) throws SQLException;
     }
 
+    /** What a copy holds. */
+    record Copy(long format, long rows) {}
+
     private Snapshot() {}
 
     /** Fails unless a directory has a database. */
@@ -52,8 +55,8 @@ final class Snapshot {
         }
     }
 
-    /** Copies the database of a directory into an empty file, checks the copy, and returns the number of its rows. */
-    static long copy(Path directory, Path draft) throws IOException, SQLException, StorageException {
+    /** Copies the database of a directory into an empty file, and checks the copy, which has the same format. */
+    static Copy copy(Path directory, Path draft) throws IOException, SQLException, StorageException {
         NativeLibrary.load(List.of(draft.toAbsolutePath().getParent(), NativeLibrary.temporary(), directory));
         read(directory, connection -> {
             try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
@@ -64,12 +67,11 @@ final class Snapshot {
         // The other nodes go on from the original, so the copy must not pass for it.
         try (Connection copy = Format.connect(draft, false);
                 Statement sql = copy.createStatement()) {
-            sql.executeUpdate("DELETE FROM entries WHERE tbl = " + Storage.Table.VOLUMES.id() + " AND key = ''");
+            sql.executeUpdate("DELETE FROM entries WHERE tbl IN (" + Storage.Table.VOLUMES.id() + ", " + Storage.Table.SERVERS.id() + ") AND key = ''");
         }
         OwnerOnly.sync(draft);
         try (Connection copy = Format.connect(draft, true)) {
-            Format.check(copy, true);
-            return Format.number(copy, "SELECT count(*) FROM entries");
+            return new Copy(Format.check(copy, true).version(), Format.number(copy, "SELECT count(*) FROM entries"));
         }
     }
 }

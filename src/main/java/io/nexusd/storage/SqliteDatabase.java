@@ -55,6 +55,7 @@ final class SqliteDatabase implements Database {
     private final Statements statements;
     private final Deletions deletions;
     private final List<Storage.Extent> jobs;
+    private final long jobBytes;
     private final AtomicLong steps = new AtomicLong();
 
     private String cluster;
@@ -70,17 +71,17 @@ final class SqliteDatabase implements Database {
         try {
             execute("PRAGMA journal_mode = WAL; PRAGMA journal_size_limit = 8388608; PRAGMA fullfsync = ON");
             pageBytes = Format.number(connection, "PRAGMA page_size");
-            if (!Format.isExtended(connection)) {
+            if (content.version() < Format.VERSION || !Format.isExtended(connection)) {
                 execute("BEGIN IMMEDIATE");
                 Format.extend(connection);
                 execute("COMMIT");
             }
-            Tallies.upgrade(connection);
             statements = new Statements(connection);
             deletions = new Deletions(connection, statements);
             delete(Long.MAX_VALUE);
             LogPairing.begin(directory.file().getParent(), connection);
             jobs = Tallies.jobs(connection);
+            jobBytes = Tallies.jobBytes(connection);
         } catch (SQLException | IOException | StorageException e) {
             connection.close();
             throw e;
@@ -95,6 +96,11 @@ final class SqliteDatabase implements Database {
     @Override
     public List<Storage.Extent> jobs() {
         return jobs;
+    }
+
+    @Override
+    public long jobBytes() {
+        return jobBytes;
     }
 
     long rows() throws SQLException {
@@ -302,6 +308,13 @@ final class SqliteDatabase implements Database {
     @Override
     public boolean isDeleting() {
         return deletions.arePending();
+    }
+
+    @Override
+    public long probe() throws StorageException {
+        long beganMs = DiskWait.clockMs();
+        transact(this::noteAlive);
+        return Math.max(0, DiskWait.clockMs() - beganMs);
     }
 
     @Override

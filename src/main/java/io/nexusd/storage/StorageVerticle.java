@@ -3,6 +3,7 @@ package io.nexusd.storage;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Storage;
+import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -47,6 +48,8 @@ public final class StorageVerticle extends VerticleBase {
     private final AtomicLong maxBytes = new AtomicLong();
     private final AtomicLong refusing = new AtomicLong();
     private final AtomicLong stalled = new AtomicLong();
+    private final AtomicLong slow = new AtomicLong();
+    private final SlowDisk slowDisk = new SlowDisk();
 
     private Settings settings;
     private WorkerExecutor thread;
@@ -61,6 +64,7 @@ public final class StorageVerticle extends VerticleBase {
     private long quietUntilNs = System.nanoTime();
     private long timer;
     private boolean isMaintaining;
+    private boolean isProbing;
     private boolean isStopped;
     private int operations;
     private int silentTicks;
@@ -85,7 +89,7 @@ public final class StorageVerticle extends VerticleBase {
                     return offLoop(thread, opened::usage);
                 })
                 .onSuccess(usage -> {
-                    usage.shares().forEach((share, size) -> jobBytes += share.table() == Storage.Table.JOBS ? size : 0);
+                    jobBytes = database.jobBytes();
                     onUsage(usage);
                     report();
                     listen();
@@ -97,6 +101,7 @@ public final class StorageVerticle extends VerticleBase {
         meters.gauge(MeterId.DATA_MAX_BYTES, maxBytes);
         meters.gauge(MeterId.DATA_REFUSING, refusing);
         meters.gauge(MeterId.DATA_STALLED, stalled);
+        meters.gauge(MeterId.DATA_SLOW, slow);
         bus.answer(
                 Storage.FOUND,
                 () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), jobBytes, announced)));
@@ -121,6 +126,7 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private Future<Optional<String>> commit(Storage.Changes changes) {
+        long beganMs = MonotonicClock.nowMs();
         return watched(() -> {
                     database.commit(changes.deletes(), RowCodec.encode(changes.puts()));
                     return database.usage();
@@ -129,6 +135,8 @@ public final class StorageVerticle extends VerticleBase {
                     writeFailure = Optional.ofNullable(result.cause()).map(e -> failure("written", e));
                     if (result.succeeded()) {
                         onUsage(result.result());
+                        slowDisk.onCommit(MonotonicClock.nowMs() - beganMs);
+                        probeIfDue();
                     }
                     report();
                     return Future.succeededFuture(writeFailure);
@@ -163,9 +171,47 @@ public final class StorageVerticle extends VerticleBase {
         steps = database.steps();
         silentTicks = operations > 0 && steps == before ? silentTicks + 1 : 0;
         report();
+        probeIfDue();
         if (!isMaintaining) {
             maintain();
         }
+    }
+
+    private void probeIfDue() {
+        if (isProbing || isStopped || !slowDisk.wantsProbe(MonotonicClock.nowMs())) {
+            return;
+        }
+        isProbing = true;
+        int syncs = slowDisk.syncsToProbe();
+        watched(() -> {
+                    long shortestMs = Long.MAX_VALUE;
+                    for (int i = 0; i < syncs && shortestMs >= SlowDisk.SLOW_MS; i++) {
+                        shortestMs = Math.min(shortestMs, database.probe());
+                    }
+                    return shortestMs;
+                })
+                .onComplete(result -> isProbing = false)
+                .onSuccess(this::onProbe)
+                .onFailure(e -> {
+                    // The next commit reports a disk that fails.
+                    LOG.debug("the probe of the data directory failed error={}", e.getMessage());
+                    slowDisk.onFailedProbe(MonotonicClock.nowMs());
+                });
+    }
+
+    private void onProbe(long syncMs) {
+        boolean wasSlow = slowDisk.isSlow();
+        slowDisk.onProbe(syncMs, MonotonicClock.nowMs());
+        if (slowDisk.isSlow() && !wasSlow) {
+            LOG.warn(
+                    "the disk of this node is slow: a sync takes {} ms, and {} ms or more count as slow; check the disk of data.dir and its limits",
+                    syncMs,
+                    SlowDisk.SLOW_MS);
+        } else if (wasSlow && !slowDisk.isSlow()) {
+            LOG.info("the disk of this node is no longer slow");
+        }
+        slow.set(slowDisk.isSlow() ? 1 : 0);
+        report();
     }
 
     private void maintain() {
@@ -199,7 +245,8 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private void report() {
-        Storage.Room present = silentTicks >= STALLED_TICKS ? STALLED : room;
+        Storage.Room space = silentTicks >= STALLED_TICKS ? STALLED : room;
+        Storage.Room present = new Storage.Room(space.refusal(), space.isStalled(), space.full(), slowDisk.isSlow());
         if (!present.equals(announced)) {
             announced = present;
             bus.publish(Storage.ROOM, present);

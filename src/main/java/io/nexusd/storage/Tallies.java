@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The number and size of the rows of each group and of each other table, so that neither a start nor a commit has to count them. Triggers
- * keep them, also while release 0.3 uses the file.
+ * The number and size of the rows of each key of a table of jobs, and of each other table, so that neither a start nor a commit has to count
+ * them. Triggers keep them.
  */
 final class Tallies {
     /** A bit for each table of jobs. For a list after IN, SQLite would build a temporary table each time that a trigger runs. */
@@ -24,6 +24,12 @@ final class Tallies {
     private static final String IS_JOB = isJob("tbl");
     /** Smaller holders than so many others are within their shares for as long as there is room. */
     private static final int LARGEST = 256;
+
+    /** A group has a tally for each of its series, and these are added up before the largest holders are chosen. */
+    private static final String SELECT_LARGEST = """
+            SELECT tbl, CASE tbl WHEN %s THEN substr(key, instr(key, ' ')) WHEN %s THEN '' ELSE key END, sum(bytes)
+            FROM tallies WHERE bytes > 0 GROUP BY 1, 2 ORDER BY 3 DESC LIMIT %s
+            """.formatted(Table.SEGMENT_JOBS.id(), Table.SEGMENT_REPLICAS.id(), LARGEST);
 
     private Tallies() {}
 
@@ -54,18 +60,10 @@ final class Tallies {
         createTriggers(sql);
     }
 
-    /** Replaces the triggers of a release that knew fewer tables of jobs, in one transaction. That release works with the new ones. */
-    static void upgrade(Connection connection) throws SQLException {
-        if (Format.number(
-                        connection,
-                        "SELECT instr(sql, '" + isJob("new.tbl") + "') FROM sqlite_schema WHERE name = 'inserted'")
-                == 0) {
-            try (Statement sql = connection.createStatement()) {
-                sql.executeUpdate("BEGIN IMMEDIATE; DROP TRIGGER inserted; DROP TRIGGER updated; DROP TRIGGER deleted");
-                createTriggers(sql);
-                sql.executeUpdate("COMMIT");
-            }
-        }
+    /** Replaces the triggers of a release that knew fewer tables of jobs, within a transaction. */
+    static void upgrade(Statement sql) throws SQLException {
+        sql.executeUpdate("DROP TRIGGER inserted; DROP TRIGGER updated; DROP TRIGGER deleted");
+        createTriggers(sql);
     }
 
     private static void createTriggers(Statement sql) throws SQLException {
@@ -95,6 +93,11 @@ final class Tallies {
         return Format.number(connection, "SELECT total(entries) FROM tallies");
     }
 
+    static long jobBytes(Connection connection) throws SQLException {
+        return Format.number(
+                connection, "SELECT total(bytes) FROM tallies WHERE " + IS_JOB + " OR tbl = " + Table.JOB_REPLICAS.id());
+    }
+
     static List<Storage.Extent> jobs(Connection connection) throws SQLException {
         List<Storage.Extent> jobs = new ArrayList<>();
         try (Statement sql = connection.createStatement();
@@ -110,9 +113,7 @@ final class Tallies {
 
     static Map<Storage.Share, Long> largest(Statements statements) throws SQLException {
         Map<Storage.Share, Long> shares = new HashMap<>();
-        try (ResultSet rows = statements
-                .get("SELECT tbl, key, bytes FROM tallies WHERE bytes > 0 ORDER BY bytes DESC LIMIT " + LARGEST)
-                .executeQuery()) {
+        try (ResultSet rows = statements.get(SELECT_LARGEST).executeQuery()) {
             while (rows.next()) {
                 Optional<Table> table = Table.withId(rows.getInt(1));
                 if (table.isPresent()) {

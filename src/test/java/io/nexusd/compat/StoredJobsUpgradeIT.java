@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,16 +61,22 @@ class StoredJobsUpgradeIT {
         }
     }
 
-    @Test
-    void shouldKeepEveryJobThroughAnUpgradeADowngradeAndAnotherUpgrade() {
-        List<Path> jars = List.of(Release.V0_4.jar(), TestDaemon.jar(), Release.V0_4.jar());
+    @ParameterizedTest
+    @EnumSource(names = {"V0_3", "V0_4", "V0_5"})
+    void shouldKeepEveryJobThroughAnUpgradeAndARefusedDowngrade(Release release) {
+        List<Path> jars = List.of(release.jar(), TestDaemon.jar());
         for (int i = 0; i < jars.size(); i++) {
             try (TestDaemon node = server("a", jars.get(i))
                     .environment("NEXUSD_MESH_PORT", seed)
                     .start()) {
                 put(node, i * JOBS, i == 1);
+                assertThat(node.logLines().stream().filter(line -> line.contains("data directory upgraded"))).hasSize(i);
                 node.kill();
             }
+        }
+        try (TestDaemon old = server("a", release.jar()).start()) {
+            assertThat(old.exitCode(MixedMesh.LIMIT)).isOne();
+            assertThat(old.logLines()).anyMatch(line -> line.contains("has format 2"));
         }
 
         try (TestDaemon node = server("a", TestDaemon.jar())
@@ -81,7 +86,7 @@ class StoredJobsUpgradeIT {
                         NexusdClient.connect("127.0.0.1:" + node.awaitReady().appPort())) {
             List<Integer> done = new CopyOnWriteArrayList<>();
             worker.subscribe(Subscribe.to("j").group("w").acknowledged(), job -> done.add(Integer.valueOf(job.text())));
-            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).hasSize(3 * JOBS));
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).hasSize(2 * JOBS));
             assertThat(done)
                     .doesNotHaveDuplicates()
                     .filteredOn(job -> job / JOBS == 1)

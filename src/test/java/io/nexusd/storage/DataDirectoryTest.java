@@ -139,10 +139,10 @@ class DataDirectoryTest {
     void shouldRefuseANewerFormat() throws Exception {
         try (Connection connection = Format.connect(file, false);
                 Statement sql = connection.createStatement()) {
-            sql.executeUpdate("PRAGMA user_version = 2");
+            sql.executeUpdate("PRAGMA user_version = 3");
         }
 
-        assertRefusedUnchanged("shop", "has format 2", "later release");
+        assertRefusedUnchanged("shop", "has format 3", "later release");
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -153,6 +154,69 @@ class StorageCommandsTest {
         assertThat(text.toString(UTF_8)).contains("another daemon", "both the backup", "wrong checksum");
         assertThat(inspect(old, 1)).contains("is damaged");
         assertThat(jobs(killed)).isEqualTo(11);
+    }
+
+    @Test
+    void shouldKeepAndReportTheFormatUntilANodeOpensTheDirectory() throws Exception {
+        Path backup = parent.resolve("backup");
+        Path data = parent.resolve("data");
+        assertThat(BackupCommand.run(new String[] {old.toString(), backup.toString()}, out, out)).isZero();
+        assertThat(restore(backup, data)).isZero();
+        assertThat(text.toString(UTF_8).lines()).filteredOn("format: 1"::equals).hasSize(2);
+        assertThat(inspect(data, 0)).contains("format: 1");
+
+        assertThat(jobs(data)).isEqualTo(10);
+        assertThat(jobs(parent.resolve("new"))).isZero();
+
+        assertThat(inspect(data, 0)).contains("format: 2");
+        assertThat(inspect(parent.resolve("new"), 0)).contains("format: 2");
+        text.reset();
+        assertThat(restore(data, backup)).isZero();
+        assertThat(text.toString(UTF_8)).contains("format: 2");
+    }
+
+    @Test
+    void shouldCountTheBodiesOfAllSeriesByGroup() throws Exception {
+        Database database = Database.open(old, "default");
+        byte[] message = database.read(new Storage.Read(Table.JOBS, "", 0, false, 1)).get(0).message();
+        long formerBytes = database.jobBytes();
+        List<Database.Entry> rows = new ArrayList<>();
+        for (int series = 0; series < 300; series++) {
+            for (Table table : List.of(Table.SEGMENT_JOBS, Table.SEGMENT_REPLICAS)) {
+                String key = (1000 + series) + " $share/g/a b";
+                rows.add(new Database.Entry(table.id(), key, 0, new byte[0], message));
+                rows.add(new Database.Entry(table.id(), key, 1, new byte[0], new byte[0]));
+            }
+        }
+        database.commit(List.of(), rows);
+        database.close();
+
+        database = Database.open(old, "default");
+        long tableBytes = 300L * (2 * (48 + 2 * 17) + message.length);
+        assertThat(database.usage().shares())
+                .containsEntry(new Storage.Share(Table.JOBS, "$share/g/a b"), tableBytes)
+                .containsEntry(new Storage.Share(Table.JOB_REPLICAS, ""), tableBytes);
+        assertThat(database.jobBytes()).isEqualTo(formerBytes + 2 * tableBytes);
+        database.close();
+        String line = "\n  'g' on 'a b': 300 jobs (" + 300 * message.length + " bytes)\n";
+        assertThat(inspect(old, 0))
+                .contains("groups: 2" + line, "replicas of jobs: 300 (" + 300 * message.length + " bytes)" + line);
+    }
+
+    @Test
+    void shouldLeaveTheIdentityOfTheDirectoryOutOfABackup() throws Exception {
+        Database database = Database.open(old, "default");
+        for (String key : List.of("", "other")) {
+            database.commit(List.of(), List.of(new Database.Entry(Table.SERVERS.id(), key, 0, new byte[1], new byte[0])));
+        }
+        database.close();
+
+        assertThat(BackupCommand.run(new String[] {old.toString(), parent + "/copy"}, out, out)).isZero();
+
+        database = Database.open(parent.resolve("copy"), "default");
+        assertThat(database.count(new Storage.Keys(Table.SERVERS, "")))
+                .containsExactly(new Storage.Extent(Table.SERVERS, "other", 1));
+        database.close();
     }
 
     @Test

@@ -138,6 +138,11 @@ public final class Disk {
         return failure.isPresent() || room.isStalled();
     }
 
+    /** Whether the disk takes so long to sync that another disk should get new work. */
+    public boolean isSlow() {
+        return room.isSlow();
+    }
+
     /** Passes all committed rows of a table to a consumer, in the order of key and number. */
     public Future<Void> load(Table table, Consumer<Row> consumer) {
         if (!isOn) {

@@ -235,6 +235,23 @@ public final class SimDisk implements Database {
     }
 
     @Override
+    public long probe() throws StorageException {
+        if (isFailing) {
+            throw new StorageException("disk I/O error");
+        }
+        return latency.plus(delay).toMillis();
+    }
+
+    @Override
+    public long jobBytes() {
+        return shares.entrySet().stream()
+                .filter(share -> share.getKey().table() == Storage.Table.JOBS
+                        || share.getKey().table() == Storage.Table.JOB_REPLICAS)
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
+    @Override
     public Usage usage() {
         return new Usage(bytes, isFull ? 0 : TOTAL_BYTES - bytes, TOTAL_BYTES, new HashMap<>(shares));
     }

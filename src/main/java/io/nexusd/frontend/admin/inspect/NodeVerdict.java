@@ -104,6 +104,9 @@ final class NodeVerdict {
         if (!summary.getRefusedNode().isEmpty()) {
             add(Level.WATCH, "refuses a node at " + summary.getRefusedNode());
         }
+        if (summary.getSlowDisk()) {
+            add(Level.WATCH, "its disk is slow to sync; check the disk of data.dir and its limits");
+        }
         if (!summary.getReady()) {
             add(Level.WATCH, "not ready");
         }

@@ -103,6 +103,7 @@ public final class OwnSummary {
                         .addAllWithoutRules(withoutRules)
                         .setIsolation(isolation)
                         .setRefusedNode(meters.security().recentlyRefusedNode().orElse(""))
+                        .setSlowDisk(MeterSums.of(meters.registry(), MeterId.DATA_SLOW) > 0)
                         .addAllUnreachable(unreachable())
                         .setBacklog(backlog())
                         .setSubscribers(subscribers(clients.result().getClientsList(), self.clusterId()))

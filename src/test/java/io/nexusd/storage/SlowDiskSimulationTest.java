@@ -1,0 +1,55 @@
+package io.nexusd.storage;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.proto.admin.GetMeshHealthRequest;
+import io.nexusd.proto.admin.GetMeshHealthResponse;
+import io.nexusd.proto.admin.NodeHealth;
+import io.nexusd.sim.GrpcClient;
+import io.nexusd.sim.SimNode;
+import io.nexusd.sim.Simulation;
+import io.nexusd.sim.load.Simulated;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+@Simulated
+class SlowDiskSimulationTest {
+    private static List<String> namedAsSlow(Simulation sim) {
+        return sim.node(1)
+                .client()
+                .admin("GetMeshHealth", GetMeshHealthRequest.getDefaultInstance(), GetMeshHealthResponse.parser())
+                .getNodesList()
+                .stream()
+                .filter(node -> node.getFindingsList().stream().anyMatch(text -> text.contains("disk is slow")))
+                .map(NodeHealth::getInstanceUuid)
+                .toList();
+    }
+
+    @Test
+    void shouldNameASlowDiskAndNoticeItsRecoveryWithoutAWrite() {
+        Simulation sim = new Simulation(1, 2).set("data.dir", "data").up();
+        SimNode node = sim.node(0);
+        node.disk().setDelay(ofMillis(1000));
+
+        node.client().publish(GrpcClient.message("state", "m").setRetain(true));
+        sim.run(ofSeconds(3));
+
+        assertThat(node.metric("nexusd_data_slow")).isOne();
+        assertThat(node.metric("nexusd_data_refusing")).isZero();
+        assertThat(namedAsSlow(sim)).containsExactly(node.id());
+
+        sim.run(ofSeconds(60));
+        node.disk().setDelay(ofMillis(0));
+        sim.run(ofSeconds(30));
+
+        assertThat(node.metric("nexusd_data_slow")).isZero();
+        assertThat(namedAsSlow(sim)).isEmpty();
+        assertThat(node.log())
+                .filteredOn(line -> line.contains("the disk of this node"))
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("WARN").contains("is slow", "1003 ms"),
+                        line -> assertThat(line).contains("no longer slow"));
+    }
+}
