@@ -27,7 +27,7 @@ public final class Storage {
             to = STORAGE)
     public static final Query<Changes, Optional<String>> COMMIT = Query.patient("storage.commit");
 
-    /** Reads committed rows. An empty page is the last. */
+    /** Reads committed rows, and leaves out damaged rows of jobs. An empty page is the last. */
     @Flow(
             from = {CORE_ROUTING, FRONTEND_GRPC},
             to = STORAGE)
@@ -43,11 +43,18 @@ public final class Storage {
             to = {CORE_ROUTING, FRONTEND_GRPC})
     public static final Address<Room> ROOM = new Address<>("storage.room");
 
+    /** The damaged database of this running node was rebuilt, and may have lost rows of jobs. Precedes the reply to the repeated operation. */
+    @Flow(from = STORAGE, to = CORE_ROUTING)
+    public static final Address<Repaired> REPAIRED = new Address<>("storage.repaired");
+
     /** Counts the committed rows of each key that begins with a prefix. It reads their index. */
     @Flow(from = CORE_ROUTING, to = STORAGE)
     public static final Query<Keys, Extents> COUNT = Query.patient("storage.count");
 
     private Storage() {}
+
+    /** How often this process has rebuilt its database. */
+    public record Repaired(int times) {}
 
     /** The keys of a table that begin with a prefix. */
     public record Keys(Table table, String prefix) {}

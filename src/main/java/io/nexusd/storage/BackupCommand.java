@@ -25,7 +25,8 @@ public final class BackupCommand {
     }
 
     private static String report(Snapshot.Copy copy, String directory) {
-        return "copied " + copy.rows() + " rows to " + directory + "\nformat: " + copy.format();
+        return "copied " + copy.rows() + " rows to " + directory + "\nformat: " + copy.format()
+ + (copy.damagedRows() == 0 ? "" : "\nwarning: left out " + copy.damagedRows() + " damaged rows of jobs; check the disk of the node");
     }
 
     private static Snapshot.Copy copy(Path from, Path to) throws StorageException {
@@ -38,7 +39,7 @@ public final class BackupCommand {
             OwnerOnly.createDirectories(to);
             Path draft = OwnerOnly.createFile(to.resolve(DataDirectory.DATABASE + ".part"));
             try {
-                Snapshot.Copy copy = Snapshot.copy(from, draft);
+                Snapshot.Copy copy = Snapshot.copy(from, draft, true);
                 Files.move(draft, target);
                 OwnerOnly.sync(to);
                 return copy;

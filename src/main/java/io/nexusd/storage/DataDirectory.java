@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,10 +37,13 @@ final class DataDirectory {
 
     private final Path path;
     private final FileChannel lock;
+    private final DamageLog damageLog;
+    private final AtomicInteger repairs = new AtomicInteger();
 
     private DataDirectory(Path path, FileChannel lock) {
         this.path = path;
         this.lock = lock;
+        damageLog = new DamageLog(path.resolve(DATABASE));
     }
 
     /** Creates a directory if it is missing, and keeps other processes out until {@link #release}. */
@@ -55,7 +59,7 @@ final class DataDirectory {
     static Database open(Path path, String cluster) throws StorageException {
         DataDirectory directory = hold(path);
         try {
-            return directory.openDatabase(cluster);
+            return new RepairingDatabase(directory, directory.openDatabase(cluster));
         } catch (StorageException e) {
             directory.release();
             throw e;
@@ -88,7 +92,8 @@ final class DataDirectory {
                 + " (data.dir); stop it, or give each node a directory of its own");
     }
 
-    private Database openDatabase(String cluster) throws StorageException {
+    /** Opens the database, after a rebuild if a page of it is damaged. */
+    SqliteDatabase openDatabase(String cluster) throws StorageException {
         Ballast.releaseIfNeeded(path);
         NativeLibrary.load(path);
         try {
@@ -96,33 +101,24 @@ final class DataDirectory {
                 throw new StorageException(
                         "a restore into " + path + " (data.dir) was interrupted; run 'nexusd restore' again");
             }
+            Rebuild.install(path);
             if (!Files.exists(file())) {
                 create(cluster);
             }
             LogPairing.check(path);
-            Format.Content content;
-            try (Connection reader = Format.connect(file(), true)) {
-                content = Format.check(reader, false);
+            try {
+                return checkAndOpen(cluster);
+            } catch (SQLException | StorageException e) {
+                Throwable cause = e instanceof StorageException ? e.getCause() : e;
+                if (!Format.isCorruption(cause)) {
+                    throw e;
+                }
+                try (Connection reader = Format.connect(file(), true)) {
+                    rebuild(reader, Format.content(reader), cause.getMessage());
+                }
+                Rebuild.install(path);
+                return checkAndOpen(cluster);
             }
-            if (!content.cluster().equals(cluster)) {
-                throw new StorageException("the data directory " + path + " (data.dir) belongs to the cluster '"
-                        + SafeText.excerpt(content.cluster()) + "', and cluster.id is '" + cluster
-                        + "'; correct cluster.id, or name another directory");
-            }
-            if (content.version() < Format.VERSION) {
-                requireRoomForUpgrade();
-            }
-            List.of(LOCK, DATABASE, LOG_FILE, LOG_INDEX).forEach(name -> OwnerOnly.restrict(path.resolve(name)));
-            SqliteDatabase database = new SqliteDatabase(this, content);
-            if (content.version() < Format.VERSION) {
-                LOG.info(
-                        "data directory upgraded, and earlier releases now refuse it path={} from={} format={}",
-                        path,
-                        content.version(),
-                        Format.VERSION);
-            }
-            LOG.info("data directory opened path={} format={} rows={}", path, Format.VERSION, database.rows());
-            return database;
         } catch (Format.NewerException e) {
             throw new StorageException(
                     file() + " " + e.getMessage() + "; run the later release that wrote it, or restore a backup", e);
@@ -131,6 +127,51 @@ final class DataDirectory {
         } catch (IOException e) {
             throw unusable(path, e);
         }
+    }
+
+    private SqliteDatabase checkAndOpen(String cluster) throws SQLException, IOException, StorageException {
+        Format.Content content;
+        try (Connection reader = Format.connect(file(), true)) {
+            content = Format.content(reader);
+            if (!content.cluster().equals(cluster)) {
+                throw new StorageException("the data directory " + path + " (data.dir) belongs to the cluster '"
+                        + SafeText.excerpt(content.cluster()) + "', and cluster.id is '" + cluster
+                        + "'; correct cluster.id, or name another directory");
+            }
+            Format.check(reader, false, damageLog::leaveOut);
+        }
+        if (content.version() < Format.VERSION) {
+            requireRoomForUpgrade();
+        }
+        List.of(LOCK, DATABASE, LOG_FILE, LOG_INDEX).forEach(name -> OwnerOnly.restrict(path.resolve(name)));
+        SqliteDatabase database = new SqliteDatabase(this, content);
+        if (content.version() < Format.VERSION) {
+            LOG.info(
+                    "data directory upgraded, and earlier releases now refuse it path={} from={} format={}",
+                    path,
+                    content.version(),
+                    Format.VERSION);
+        }
+        LOG.info("data directory opened path={} format={} rows={}", path, Format.VERSION, database.rows());
+        return database;
+    }
+
+    /** Writes the file that replaces a damaged database when that is opened next. */
+    void rebuild(Connection damaged, Format.Content content, String damage) throws StorageException {
+        try {
+            Rebuild.write(path, damaged, content, damage);
+            repairs.incrementAndGet();
+        } catch (SQLException | IOException | StorageException e) {
+            throw damaged(damage + "; it is not rebuilt: " + e.getMessage(), e);
+        }
+    }
+
+    int repairs() {
+        return repairs.get();
+    }
+
+    DamageLog damageLog() {
+        return damageLog;
     }
 
     private void requireRoomForUpgrade() throws SQLException, IOException, StorageException {
@@ -154,7 +195,7 @@ final class DataDirectory {
     /** The file gets its name when it is complete, so an empty one is damage and not an interrupted start. */
     private void create(String cluster) throws IOException, SQLException, StorageException {
         if (Files.exists(path.resolve(LOG_FILE))) {
-            throw damaged("it is missing, although its log " + LOG_FILE + " exists");
+            throw damaged("it is missing, although its log " + LOG_FILE + " exists", null);
         }
         Path draft = path.resolve(DATABASE + ".new");
         Files.deleteIfExists(draft);
@@ -168,7 +209,7 @@ final class DataDirectory {
 
     /** The cause and the remedy for a database that cannot be read. */
     StorageException failure(SQLException cause) {
-        return isDamage(cause) ? damaged(cause.getMessage()) : unusable(path, cause);
+        return isDamage(cause) ? damaged(cause.getMessage(), cause) : unusable(path, cause);
     }
 
     static boolean isDamage(SQLException failure) {
@@ -179,9 +220,9 @@ final class DataDirectory {
                 || code == SQLiteErrorCode.SQLITE_NOTADB.code;
     }
 
-    private StorageException damaged(String detail) {
+    private StorageException damaged(String detail, Exception cause) {
         return new StorageException(file() + " is damaged (" + detail + "); restore a backup,"
-                + " or move the files of " + path + " away to start without their data");
+                + " or move the files of " + path + " away to start without their data", cause);
     }
 
     private static StorageException unusable(Path path, Exception cause) {

@@ -54,12 +54,18 @@ public interface Database {
         return 0;
     }
 
+    /** How often this process has rebuilt a damaged file, which may have lost rows of jobs. May be called on any thread. */
+    default int repairs() {
+        return 0;
+    }
+
     /**
      * Deletes and then writes rows, and returns when that would survive a power loss. After a failure or a kill, all or none of it is done,
      * except that a commit of several megabytes may have written rows with messages only. These are unreferenced or duplicates then.
      */
     void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException;
 
+    /** Reads a page. A damaged row of jobs is left out. */
     List<Entry> read(Storage.Read wanted) throws StorageException;
 
     /** Reads rows of jobs. A damaged row is left out, because another node can supply it. */

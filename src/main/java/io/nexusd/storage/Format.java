@@ -10,6 +10,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.zip.CRC32C;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteOpenMode;
 import org.sqlite.jdbc4.JDBC4Connection;
 
@@ -47,9 +49,34 @@ final class Format {
     static final class ChecksumException extends SQLException {
         private static final long serialVersionUID = 1;
 
-        ChecksumException(int table, long number) {
+        private final int table;
+        private final String key;
+        private final long number;
+
+        ChecksumException(int table, String key, long number) {
             super("row " + number + " of table " + table + " has a wrong checksum");
+            this.table = table;
+            this.key = key;
+            this.number = number;
         }
+
+        int table() {
+            return table;
+        }
+
+        String key() {
+            return key;
+        }
+
+        long number() {
+            return number;
+        }
+    }
+
+    /** Takes each row with a wrong checksum, and throws it to end the check. */
+    @FunctionalInterface
+    interface DamagedRows {
+        void accept(ChecksumException row) throws ChecksumException;
     }
 
     private Format() {}
@@ -119,6 +146,31 @@ final class Format {
      * @param isThorough whether a large file is read whole too; otherwise each row is checked when it is used
      */
     static Content check(Connection connection, boolean isThorough) throws SQLException {
+        return check(connection, isThorough, row -> {
+            throw row;
+        });
+    }
+
+    static Content check(Connection connection, boolean isThorough, DamagedRows damaged) throws SQLException {
+        Content content = content(connection);
+        if (isThorough || number(connection, "PRAGMA page_count") <= THOROUGH_PAGES) {
+            try (Statement sql = connection.createStatement()) {
+                checkPages(sql);
+                checkRows(sql, damaged);
+            }
+        }
+        return content;
+    }
+
+    /** Whether a failure is that of a damaged page. The cause may be null. */
+    static boolean isCorruption(Throwable cause) {
+        // The low byte is the primary code.
+        return cause instanceof SQLiteException own
+                && (own.getResultCode().code & 0xff) == SQLiteErrorCode.SQLITE_CORRUPT.code;
+    }
+
+    /** Reads whose file it is, without a check of its rows. */
+    static Content content(Connection connection) throws SQLException {
         if (number(connection, "PRAGMA application_id") != APPLICATION_ID) {
             throw new SQLException("it is empty, or the database of another program");
         }
@@ -126,33 +178,32 @@ final class Format {
         if (version > VERSION) {
             throw new NewerException(version);
         }
-        try (Statement sql = connection.createStatement()) {
-            if (isThorough || number(connection, "PRAGMA page_count") <= THOROUGH_PAGES) {
-                checkPages(sql);
-                checkRows(sql);
+        try (Statement sql = connection.createStatement();
+                ResultSet node = sql.executeQuery("SELECT cluster, alive_at_ms FROM node")) {
+            if (!node.next()) {
+                throw new SQLException("it names no cluster");
             }
-            try (ResultSet node = sql.executeQuery("SELECT cluster, alive_at_ms FROM node")) {
-                if (!node.next()) {
-                    throw new SQLException("it names no cluster");
-                }
-                return new Content(version, node.getString(1), node.getLong(2));
-            }
+            return new Content(version, node.getString(1), node.getLong(2));
         }
     }
 
     private static void checkPages(Statement sql) throws SQLException {
         try (ResultSet verdict = sql.executeQuery("PRAGMA quick_check(1)")) {
             if (verdict.next() && !verdict.getString(1).equals("ok")) {
-                throw new SQLException(verdict.getString(1).replace('\n', ' '));
+                throw new SQLiteException(verdict.getString(1).replace('\n', ' '), SQLiteErrorCode.SQLITE_CORRUPT);
             }
         }
     }
 
     /** Goes by the index, so that a damaged key there shows in a checksum too. */
-    private static void checkRows(Statement sql) throws SQLException {
+    private static void checkRows(Statement sql, DamagedRows damaged) throws SQLException {
         try (ResultSet rows = sql.executeQuery("SELECT " + COLUMNS + " FROM entries ORDER BY tbl, key, number")) {
             while (rows.next()) {
-                entry(rows);
+                try {
+                    entry(rows);
+                } catch (ChecksumException e) {
+                    damaged.accept(e);
+                }
             }
         }
     }
@@ -162,7 +213,7 @@ final class Format {
         Database.Entry entry = new Database.Entry(
                 row.getInt(1), new String(key, StandardCharsets.UTF_8), row.getLong(3), bytes(row, 4), bytes(row, 5));
         if (row.getInt(6) != checksum(entry, key)) {
-            throw new ChecksumException(entry.table(), entry.number());
+            throw new ChecksumException(entry.table(), entry.key(), entry.number());
         }
         return entry;
     }

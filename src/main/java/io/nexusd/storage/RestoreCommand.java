@@ -37,7 +37,7 @@ public final class RestoreCommand {
             Files.deleteIfExists(draft);
             Files.deleteIfExists(to.resolve(draft.getFileName() + "-journal"));
             try {
-                Snapshot.Copy copy = Snapshot.copy(from, OwnerOnly.createFile(draft));
+                Snapshot.Copy copy = Snapshot.copy(from, OwnerOnly.createFile(draft), false);
                 return "restored " + copy.rows() + " rows to " + to
                         + install(draft, to)
                                 .map(aside -> "; its former content is in " + aside + ", which you can delete")
@@ -66,7 +66,7 @@ public final class RestoreCommand {
         Path restored = Files.move(draft, directory.resolve(DataDirectory.RESTORED), StandardCopyOption.ATOMIC_MOVE);
         OwnerOnly.sync(directory);
         List<Path> former = Stream.of(
-                        DataDirectory.DATABASE, DataDirectory.LOG_FILE, DataDirectory.LOG_INDEX, LogPairing.MARK)
+                        DataDirectory.DATABASE, DataDirectory.LOG_FILE, DataDirectory.LOG_INDEX, LogPairing.MARK, Rebuild.REBUILT)
                 .map(directory::resolve)
                 .filter(Files::exists)
                 .toList();

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Reads a data directory at one instant and changes none of its data, whether its node runs, was killed or was stopped. */
@@ -20,7 +21,7 @@ final class Snapshot {
     }
 
     /** What a copy holds. */
-    record Copy(long format, long rows) {}
+    record Copy(long format, long rows, int damagedRows) {}
 
     private Snapshot() {}
 
@@ -55,8 +56,12 @@ final class Snapshot {
         }
     }
 
-    /** Copies the database of a directory into an empty file, and checks the copy, which has the same format. */
-    static Copy copy(Path directory, Path draft) throws IOException, SQLException, StorageException {
+    /**
+     * Copies the database of a directory into an empty file, and checks the copy, which has the same format.
+     *
+     * @param leavesOutDamage whether the copy goes without the damaged rows that a node leaves out too
+     */
+    static Copy copy(Path directory, Path draft, boolean leavesOutDamage) throws IOException, SQLException, StorageException {
         NativeLibrary.load(List.of(draft.toAbsolutePath().getParent(), NativeLibrary.temporary(), directory));
         read(directory, connection -> {
             try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
@@ -69,9 +74,35 @@ final class Snapshot {
                 Statement sql = copy.createStatement()) {
             sql.executeUpdate("DELETE FROM entries WHERE tbl IN (" + Storage.Table.VOLUMES.id() + ", " + Storage.Table.SERVERS.id() + ") AND key = ''");
         }
-        OwnerOnly.sync(draft);
-        try (Connection copy = Format.connect(draft, true)) {
-            return new Copy(Format.check(copy, true).version(), Format.number(copy, "SELECT count(*) FROM entries"));
+        try (Connection copy = Format.connect(draft, false)) {
+            List<Format.ChecksumException> damaged = new ArrayList<>();
+            Format.Content content = Format.check(copy, true, row -> {
+                if (!leavesOutDamage || !Damage.isLeftOut(row.table())) {
+                    throw row;
+                }
+                damaged.add(row);
+            });
+            if (!damaged.isEmpty()) {
+                delete(copy, damaged);
+                Format.check(copy, true);
+            }
+            return new Copy(content.version(), Format.number(copy, "SELECT count(*) FROM entries"), damaged.size());
+        } finally {
+            OwnerOnly.sync(draft);
         }
+    }
+
+    private static void delete(Connection copy, List<Format.ChecksumException> rows) throws SQLException {
+        copy.setAutoCommit(false);
+        try (PreparedStatement delete =
+                copy.prepareStatement("DELETE FROM entries WHERE tbl = ? AND key = ? AND number = ?")) {
+            for (Format.ChecksumException row : rows) {
+                delete.setInt(1, row.table());
+                delete.setString(2, row.key());
+                delete.setLong(3, row.number());
+                delete.executeUpdate();
+            }
+        }
+        copy.setAutoCommit(true);
     }
 }

@@ -202,9 +202,13 @@ final class SqliteDatabase implements Database {
             List<Entry> page = new ArrayList<>();
             try (ResultSet rows = select.executeQuery()) {
                 for (long bytes = 0; bytes < wanted.maxBytes() && rows.next(); ) {
-                    Entry entry = entry(wanted, rows);
-                    page.add(entry);
-                    bytes += ROW_BYTES + entry.state().length + entry.message().length;
+                    try {
+                        Entry entry = Format.entry(rows);
+                        page.add(entry);
+                        bytes += ROW_BYTES + entry.state().length + entry.message().length;
+                    } catch (Format.ChecksumException e) {
+                        directory.damageLog().leaveOut(e);
+                    }
                 }
             }
             return page;
@@ -236,7 +240,7 @@ final class SqliteDatabase implements Database {
                             bytes += ROW_BYTES + entry.state().length + entry.message().length;
                             page.add(wanted.hasMessages() ? entry : entry.withoutMessage());
                         } catch (Format.ChecksumException e) {
-                            LOG.error("{} is damaged ({}); check its disk", directory.file(), e.getMessage());
+                            directory.damageLog().leaveOut(e);
                         }
                     }
                 }
@@ -268,21 +272,9 @@ final class SqliteDatabase implements Database {
         }
     }
 
-    /** Jobs are read after the start. A damaged one comes without its message, so that it does not hold up the others. */
-    private Entry entry(Storage.Read wanted, ResultSet row) throws SQLException {
-        try {
-            return Format.entry(row);
-        } catch (Format.ChecksumException e) {
-            if (!JOB_TABLES.contains(wanted.table()) && wanted.table() != Storage.Table.JOB_REPLICAS) {
-                throw e;
-            }
-            LOG.error("a job is lost, because {} is damaged ({}); check its disk", directory.file(), e.getMessage());
-            return new Entry(wanted.table().id(), wanted.key(), row.getLong("number"), new byte[0], new byte[0]);
-        }
-    }
-
     @Override
     public void maintain(String presentCluster) throws StorageException {
+        directory.damageLog().logIfDue();
         Ballast.releaseIfNeeded(directory.file().getParent());
         if (deletions.arePending()) {
             delete(DELETION_NS);
@@ -341,8 +333,24 @@ final class SqliteDatabase implements Database {
             LogPairing.end(directory.file().getParent());
         } catch (SQLException | IOException e) {
             throw new StorageException(e.getMessage(), e);
-        } finally {
-            directory.release();
+        }
+    }
+
+    String cluster() {
+        return cluster;
+    }
+
+    /** Writes the readable rows into a new file. The cache of this connection may still have pages that are damaged on the disk. */
+    void rebuild(String damage) throws StorageException {
+        directory.rebuild(connection, new Format.Content(Format.VERSION, cluster, System.currentTimeMillis()), damage);
+    }
+
+    /** Closes a file that has been rebuilt. */
+    void abandon() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            LOG.warn("the damaged database was not closed error={}", e.getMessage());
         }
     }
 

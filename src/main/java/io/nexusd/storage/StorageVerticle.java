@@ -1,5 +1,6 @@
 package io.nexusd.storage;
 
+import io.micrometer.core.instrument.Counter;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Storage;
@@ -54,6 +55,7 @@ public final class StorageVerticle extends VerticleBase {
     private Settings settings;
     private WorkerExecutor thread;
     private Database database;
+    private Counter repairCounter;
     private long awayMs;
     private long jobBytes;
     private Storage.Room room = Storage.Room.ENOUGH;
@@ -67,6 +69,7 @@ public final class StorageVerticle extends VerticleBase {
     private boolean isProbing;
     private boolean isStopped;
     private int operations;
+    private int repairs;
     private int silentTicks;
     private long steps;
 
@@ -102,6 +105,9 @@ public final class StorageVerticle extends VerticleBase {
         meters.gauge(MeterId.DATA_REFUSING, refusing);
         meters.gauge(MeterId.DATA_STALLED, stalled);
         meters.gauge(MeterId.DATA_SLOW, slow);
+        repairs = database.repairs();
+        repairCounter = MeterId.DATA_REPAIRS.counter(meters.registry());
+        repairCounter.increment(repairs);
         bus.answer(
                 Storage.FOUND,
                 () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), jobBytes, announced)));
@@ -161,6 +167,12 @@ public final class StorageVerticle extends VerticleBase {
         return offLoop(thread, work).andThen(result -> {
             operations--;
             silentTicks = 0;
+            int times = database.repairs();
+            if (times > repairs) {
+                repairCounter.increment(times - repairs);
+                repairs = times;
+                bus.publish(Storage.REPAIRED, new Storage.Repaired(times));
+            }
         });
     }
 

@@ -105,6 +105,7 @@ public enum MeterId {
     DATA_STALLED(
             "nexusd.data.stalled", Kind.GAUGE, "1 while the disk of the data directory does not answer, otherwise 0"),
     DATA_SLOW("nexusd.data.slow", Kind.GAUGE, "1 while the disk of the data directory is slow to sync, otherwise 0"),
+    DATA_REPAIRS("nexusd.data.repairs", Kind.COUNTER, "Rebuilds of a damaged database"),
     JOBS_BYTES("nexusd.jobs.bytes", Kind.GAUGE, "Memory of the open jobs of this node"),
     JOBS_LIMIT_BYTES("nexusd.jobs.limit.bytes", Kind.GAUGE, "The limit of that memory"),
     JOBS_COPIES(

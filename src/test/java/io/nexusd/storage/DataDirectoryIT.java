@@ -14,9 +14,11 @@ import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -171,6 +173,49 @@ class DataDirectoryIT {
             assertThat(daemon.exitCode(LoopbackMesh.LIMIT)).as("refused, with the same file").isZero();
             assertThat(daemon.logLines())
                     .anySatisfy(line -> assertThat(line).contains("keeps format 1", "bytes free", "enlarge the volume"));
+        }
+    }
+
+    /** Stores jobs, and zeroes a page in the middle of them. */
+    private Path damagedDirectory() throws IOException, StorageException {
+        Path data = parent.resolve("damaged");
+        try (TestDaemon daemon = daemon(data)
+                        .environment("NEXUSD_JOBS_GROUPS", "workers/job/#")
+                        .start()
+                        .awaitReady();
+                NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
+            IntStream.range(0, 30).forEach(i -> client.publish("job/1", "<" + i + ">" + "x".repeat(100_000)));
+        }
+        // Moves the log into the file.
+        Database.open(data, "default").close();
+        byte[] bytes = Files.readAllBytes(data.resolve("nexusd.db"));
+        int page = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("<15>xxx") / 4096;
+        Arrays.fill(bytes, page * 4096, (page + 1) * 4096, (byte) 0);
+        Files.write(data.resolve("nexusd.db"), bytes);
+        return data;
+    }
+
+    @Test
+    void shouldRebuildADamagedDatabaseOnlyIfItsVolumeHasRoom() throws Exception {
+        Needs.NETWORK_NAMESPACES.require();
+        Path damaged = damagedDirectory();
+        Path data = Files.createDirectory(parent.resolve("data"));
+        String mounts = "mount -t tmpfs -o size=%3$s none %1$s && cp %2$s/nexusd.db %1$s && exec \"$@\"";
+
+        try (TestDaemon daemon = daemon(data)
+                .prefix(List.of("unshare", "--mount", "sh", "-c", mounts.formatted(data, damaged, "8m"), "sh"))
+                .start()) {
+            assertThat(daemon.exitCode(LoopbackMesh.LIMIT)).isOne();
+            assertThat(daemon.logLines())
+                    .anySatisfy(line -> assertThat(line).contains("is damaged", "not rebuilt", "make room"));
+        }
+        try (TestDaemon daemon = daemon(data)
+                .prefix(List.of("unshare", "--mount", "sh", "-c", mounts.formatted(data, damaged, "12m"), "sh"))
+                .start()
+                .awaitReady()) {
+            daemon.awaitLogged("readable rows. It has lost");
+            daemon.awaitLogged("the damaged database is deleted");
+            assertThat(daemon.metric("nexusd_data_repairs_total")).isOne();
         }
     }
 

@@ -147,7 +147,15 @@ class DataDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"empty", "cut", "header", "page", "payload"})
-    void shouldRefuseADamagedFile(String damage) throws IOException {
+    void shouldRefuseADamagedFile(String damage) throws IOException, StorageException {
+        // No peer restores these rows, so the file is not repaired.
+        Database database = Database.open(dir, "shop");
+        database.commit(
+                List.of(),
+                entries("k", ROWS, 100).stream()
+                        .map(row -> new Database.Entry(Table.RETAINED.id(), "k", row.number(), row.state(), row.message()))
+                        .toList());
+        database.close();
         byte[] bytes = Files.readAllBytes(file);
         switch (damage) {
             case "empty" -> bytes = new byte[0];
@@ -173,10 +181,9 @@ class DataDirectoryTest {
         database = Database.open(dir, "shop");
 
         assertThat(database.read(new Storage.Read(Table.SPILLED_JOBS, "k", 0, true, 1 << 20)))
-                .hasSize(ROWS)
-                .filteredOn(entry -> entry.message().length == 0)
+                .hasSize(ROWS - 1)
                 .map(Database.Entry::number)
-                .containsExactly(150L);
+                .doesNotContain(150L);
         database.close();
     }
 

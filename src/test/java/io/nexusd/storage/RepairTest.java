@@ -1,0 +1,351 @@
+package io.nexusd.storage;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nexusd.bus.Storage;
+import io.nexusd.bus.Storage.Table;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Damaged rows and pages, at the start and under a running node. */
+class RepairTest {
+    private static final int PAGE_BYTES = 4096;
+    private static final int JOBS = 300;
+    /** A page holds no more of these jobs. */
+    private static final int JOBS_IN_PAGE = 20;
+
+    private static final String KEY = "series group";
+    private static final Storage.Range ALL = new Storage.Range(Table.SEGMENT_JOBS, KEY, 0, JOBS);
+
+    @TempDir
+    Path parent;
+
+    private Path dir;
+    private Path file;
+
+    @BeforeEach
+    void fill() throws StorageException {
+        dir = parent.resolve("data");
+        file = dir.resolve("nexusd.db");
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), rows(Table.RETAINED, KEY, 3, 200));
+        database.commit(List.of(), rows(Table.SEGMENT_JOBS, KEY, JOBS, 200));
+        database.close();
+    }
+
+    private static List<Database.Entry> rows(Table table, String key, int count, int bytes) {
+        return LongStream.rangeClosed(1, count)
+                .mapToObj(number -> new Database.Entry(
+                        table.id(),
+                        key,
+                        number,
+                        new byte[0],
+                        Arrays.copyOf((table + " " + key + number + ";").getBytes(UTF_8), bytes)))
+                .toList();
+    }
+
+    private void add(List<Database.Entry> rows) throws StorageException {
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), rows);
+        database.close();
+    }
+
+    private int offset(Table table, String key, long number) throws IOException {
+        int offset = Files.readString(file, ISO_8859_1).lastIndexOf(table + " " + key + number + ";");
+        assertThat(offset).isPositive();
+        return offset;
+    }
+
+    private void write(long offset, byte[] bytes) throws IOException {
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.seek(offset);
+            out.write(bytes);
+        }
+    }
+
+    private void zeroPage(long offset) throws IOException {
+        write(offset - offset % PAGE_BYTES, new byte[PAGE_BYTES]);
+    }
+
+    /** Opens the directory with more rows than SQLite keeps in its cache, so that it reads the first pages again. */
+    private Database running() throws StorageException {
+        add(rows(Table.SEGMENT_REPLICAS, "filler", 1000, 3000));
+        Database database = Database.open(dir, "shop");
+        assertThat(numbers(database, Table.SEGMENT_REPLICAS, "filler")).hasSize(1000);
+        return database;
+    }
+
+    private static List<Long> numbers(Database database, Table table, String key) throws StorageException {
+        return database.read(new Storage.Read(table, key, 0, true, Integer.MAX_VALUE)).stream()
+                .map(Database.Entry::number)
+                .toList();
+    }
+
+    private static List<Long> jobs(Database database) throws StorageException {
+        return database.select(new Storage.Select(List.of(ALL), Integer.MAX_VALUE, true)).stream()
+                .map(Database.Entry::number)
+                .toList();
+    }
+
+    private void assertSound(Path directory) throws Exception {
+        try (Connection reader = Format.connect(directory.resolve("nexusd.db"), true)) {
+            assertThat(Format.check(reader, true).cluster()).isEqualTo("shop");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "SEGMENTS", "FINISHED_SEGMENTS", "SEGMENT_JOBS", "SEGMENT_REPLICAS", "SERVERS", "JOB_IDS", "JOBS", "JOB_REPLICAS"
+            })
+    void shouldLeaveOutARowOfJobsWithAWrongChecksum(Table table) throws Exception {
+        add(rows(table, "k", 3, 100));
+        write(offset(table, "k", 1), new byte[] {'x'});
+
+        Database database = Database.open(dir, "shop");
+
+        assertThat(numbers(database, table, "k")).containsExactly(2L, 3L);
+        assertThat(database.read(new Storage.Read(table, "k", 0, true, 1)))
+                .as("an empty page would be the last")
+                .hasSize(1);
+        assertThat(database.repairs()).isZero();
+        database.commit(List.of(), rows(table, "k", 1, 100));
+        assertThat(numbers(database, table, "k")).containsExactly(1L, 2L, 3L);
+        database.close();
+    }
+
+    @Test
+    void shouldBackUpWithoutADamagedJobAndSaySo() throws Exception {
+        write(offset(Table.SEGMENT_JOBS, KEY, 7), new byte[] {'x'});
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(text, true, UTF_8);
+
+        assertThat(BackupCommand.run(new String[] {dir.toString(), parent + "/copy"}, out, out)).isZero();
+
+        assertThat(text.toString(UTF_8)).contains("copied 302 rows", "left out 1 damaged rows");
+        assertSound(parent.resolve("copy"));
+    }
+
+    @Test
+    void shouldRepairOrRefuseAtTheStartWhicheverPageIsZeroed() throws Exception {
+        byte[] sound = Files.readAllBytes(file);
+        long retainedPage = offset(Table.RETAINED, KEY, 1) / PAGE_BYTES;
+        String text = new String(sound, ISO_8859_1);
+        int repairs = 0;
+        List<Long> fatal;
+        try (Connection reader = Format.connect(file, true)) {
+            String root = "SELECT rootpage - 1 FROM sqlite_schema WHERE name = ";
+            fatal = List.of(
+                    0L, retainedPage, Format.number(reader, root + "'node'"), Format.number(reader, root + "'entries'"));
+        }
+        for (long page = 0; page < sound.length / PAGE_BYTES; page++) {
+            dir = Files.createDirectory(parent.resolve("page " + page));
+            file = Files.write(dir.resolve("nexusd.db"), sound);
+            zeroPage(page * PAGE_BYTES);
+            byte[] damaged = Files.readAllBytes(file);
+            if (fatal.contains(page)) {
+                assertThatThrownBy(() -> Database.open(dir, "shop"), "page %s", page)
+                        .hasMessageContainingAll("is damaged", "restore a backup");
+                assertThat(file).hasBinaryContent(damaged);
+                assertThat(dir.resolve(Rebuild.DRAFT)).doesNotExist();
+                continue;
+            }
+            long zeroed = page;
+            List<Long> intact = LongStream.rangeClosed(1, JOBS)
+                    .filter(number -> text.lastIndexOf("SEGMENT_JOBS " + KEY + number + ";") / PAGE_BYTES != zeroed)
+                    .boxed()
+                    .toList();
+
+            Database database = Database.open(dir, "shop");
+
+            List<Long> jobs = jobs(database);
+            assertThat(jobs).as("page %s", page).isEqualTo(intact);
+            assertThat(database.jobs()).containsExactly(new Storage.Extent(Table.SEGMENT_JOBS, KEY, jobs.size()));
+            assertThat(numbers(database, Table.RETAINED, KEY)).hasSize(3);
+            repairs += database.repairs();
+            database.close();
+            assertSound(dir);
+            assertThat(dir.resolve(Rebuild.DAMAGED)).hasBinaryContent(damaged);
+        }
+        assertThat(repairs).isEqualTo(sound.length / PAGE_BYTES - fatal.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"select", "commit"})
+    void shouldRepairUnderARunningNodeAndRepeatTheOperation(String operation) throws Exception {
+        Database database = running();
+        database.commit(List.of(), rows(Table.SESSIONS, "in the log", 2, 100));
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+        write(offset(Table.SEGMENT_JOBS, KEY, 250), new byte[] {'x'});
+
+        if (operation.equals("commit")) {
+            database.commit(List.of(new Storage.Range(Table.SEGMENT_JOBS, KEY, 150, 150)), rows(Table.SEGMENTS, KEY, 1, 50));
+            assertThat(database.repairs()).isOne();
+            assertThat(numbers(database, Table.SEGMENTS, KEY)).hasSize(1);
+        }
+
+        assertThat(jobs(database)).hasSizeBetween(JOBS - JOBS_IN_PAGE, JOBS - 2).doesNotContain(150L, 250L);
+        assertThat(database.repairs()).isOne();
+        assertThat(numbers(database, Table.SESSIONS, "in the log")).hasSize(2);
+        assertThatThrownBy(() -> Database.open(dir, "shop")).hasMessageContaining("another daemon");
+        database.close();
+        assertSound(dir);
+    }
+
+    @Test
+    void shouldLoseOnlyTheLargeJobWhosePageIsZeroed() throws Exception {
+        add(rows(Table.SEGMENT_JOBS, "large", 5, 65_536));
+        try (Connection reader = Format.connect(file, true)) {
+            zeroPage(PAGE_BYTES
+                    * Format.number(reader, "SELECT pageno - 1 FROM dbstat WHERE pagetype = 'overflow' LIMIT 1 OFFSET 40"));
+        }
+
+        Database database = Database.open(dir, "shop");
+
+        assertThat(numbers(database, Table.SEGMENT_JOBS, "large")).containsExactly(1L, 2L, 4L, 5L);
+        database.close();
+    }
+
+    @Test
+    void shouldFindTheRowsBetweenDamagedPagesAfterLongUse() throws Exception {
+        try (Connection connection = Format.connect(file, false);
+                Statement sql = connection.createStatement()) {
+            sql.executeUpdate("UPDATE entries SET rowid = rowid * 1000000007; VACUUM");
+        }
+        for (int number : new int[] {100, 150, JOBS}) {
+            zeroPage(offset(Table.SEGMENT_JOBS, KEY, number));
+        }
+        String text = Files.readString(file, ISO_8859_1);
+
+        Database database = Database.open(dir, "shop");
+
+        assertThat(jobs(database))
+                .hasSizeGreaterThan(JOBS - 3 * JOBS_IN_PAGE)
+                .isEqualTo(LongStream.rangeClosed(1, JOBS)
+                        .filter(number -> text.contains("SEGMENT_JOBS " + KEY + number + ";"))
+                        .boxed()
+                        .toList());
+        database.close();
+    }
+
+    @Test
+    void shouldKeepFailingAndServeTheRestRatherThanLoseRetainedMessages() throws Exception {
+        Database database = running();
+        zeroPage(offset(Table.RETAINED, KEY, 1));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> jobs(database))
+                    .hasMessageContainingAll("is damaged", "3 rows of RETAINED", "restore a backup");
+        }
+
+        assertThat(database.repairs()).isZero();
+        assertThat(numbers(database, Table.SEGMENT_REPLICAS, "filler")).hasSize(1000);
+        database.close();
+    }
+
+    @Test
+    void shouldNotRepairTheDirectoryOfAnotherCluster() throws Exception {
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+        byte[] damaged = Files.readAllBytes(file);
+
+        assertThatThrownBy(() -> Database.open(dir, "bank")).hasMessageContaining("belongs to the cluster");
+        assertThat(file).hasBinaryContent(damaged);
+    }
+
+    @Test
+    void shouldFinishAnInterruptedDeletionInTheRebuiltFile() throws Exception {
+        add(rows(Table.SEGMENT_JOBS, "many", 3000, 40));
+        try (Connection connection = Format.connect(file, false)) {
+            new Deletions(connection, new Statements(connection))
+                    .begin(List.of(new Storage.Range(Table.SEGMENT_JOBS, "many", 0, 3000)), Map.of());
+        }
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+
+        Database database = Database.open(dir, "shop");
+
+        assertThat(database.repairs()).isOne();
+        assertThat(numbers(database, Table.SEGMENT_JOBS, "many")).isEmpty();
+        database.close();
+    }
+
+    /** The files of a node with a commit in its log, and a damaged page. */
+    private void killAndDamage() throws Exception {
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(), rows(Table.SESSIONS, "in the log", 2, 100));
+        Path killed = Files.createDirectory(parent.resolve("killed"));
+        try (Stream<Path> files = Files.list(dir)) {
+            for (Path one : files.toList()) {
+                Files.copy(one, killed.resolve(one.getFileName()));
+            }
+        }
+        database.close();
+        dir = killed;
+        file = dir.resolve("nexusd.db");
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+    }
+
+    private void rebuildWithoutInstalling() throws Exception {
+        try (Connection reader = Format.connect(file, true)) {
+            Rebuild.write(dir, reader, Format.content(reader), "a test");
+        }
+    }
+
+    @ParameterizedTest(name = "after step {0}")
+    @ValueSource(ints = {0, 1, 2, 3})
+    void shouldSurviveAKillAtAnyStepOfTheRebuild(int steps) throws Exception {
+        killAndDamage();
+        if (steps == 0) {
+            Files.write(dir.resolve(Rebuild.DRAFT), Arrays.copyOf(Files.readAllBytes(file), 5000));
+        } else {
+            rebuildWithoutInstalling();
+        }
+        if (steps >= 2) {
+            Files.move(file, dir.resolve(Rebuild.DAMAGED));
+        }
+        if (steps >= 3) {
+            Files.move(dir.resolve("nexusd.db-wal"), dir.resolve(Rebuild.DAMAGED + "-wal"));
+        }
+
+        Database database = Database.open(dir, "shop");
+
+        assertThat(jobs(database)).hasSizeBetween(JOBS - JOBS_IN_PAGE, JOBS - 1);
+        assertThat(numbers(database, Table.SESSIONS, "in the log")).hasSize(2);
+        database.close();
+        assertSound(dir);
+        assertThat(dir.resolve(Rebuild.DAMAGED + "-wal")).exists();
+    }
+
+    @Test
+    void shouldPreferARestoredBackupToAnInterruptedRebuild() throws Exception {
+        Path sound = dir;
+        killAndDamage();
+        rebuildWithoutInstalling();
+        PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
+
+        assertThat(RestoreCommand.run(new String[] {sound.toString(), dir.toString()}, out, out)).isZero();
+
+        Database database = Database.open(dir, "shop");
+        assertThat(jobs(database)).hasSize(JOBS);
+        database.close();
+    }
+}
