@@ -1,6 +1,7 @@
 package io.nexusd.launch;
 
 import io.nexusd.cli.shell.Cli;
+import io.nexusd.storage.BackupJobs;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -55,6 +56,6 @@ final class CdsTraining {
 
     private static int cli(List<String> words) {
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
-        return Cli.run(words.toArray(String[]::new), InputStream.nullInputStream(), discarded, discarded);
+        return Cli.run(words.toArray(String[]::new), InputStream.nullInputStream(), discarded, discarded, BackupJobs::open);
     }
 }

@@ -10,6 +10,7 @@ import io.nexusd.config.EffectiveConfig;
 import io.nexusd.config.LoadResult;
 import io.nexusd.model.Version;
 import io.nexusd.storage.BackupCommand;
+import io.nexusd.storage.BackupJobs;
 import io.nexusd.storage.InspectCommand;
 import io.nexusd.storage.RestoreCommand;
 import io.nexusd.systemd.ServiceManager;
@@ -53,7 +54,7 @@ public final class Main {
             case DemoProcesses.COMMAND -> exit(DemoProcesses.serve(rest));
             case "bench" -> exit(BenchCommand.run(rest, System.out, System.err));
             case "certs" -> exit(CertsCommand.run(rest, System.out, System.err));
-            case "cli" -> exit(Cli.run(rest, System.in, OUT, System.err));
+            case "cli" -> exit(Cli.run(rest, System.in, OUT, System.err, BackupJobs::open));
             case "backup" -> exit(BackupCommand.run(rest, System.out, System.err));
             case "restore" -> exit(RestoreCommand.run(rest, System.out, System.err));
             case "data" -> exit(InspectCommand.run(rest, System.out, System.err));

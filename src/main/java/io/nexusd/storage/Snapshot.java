@@ -37,22 +37,41 @@ final class Snapshot {
 
     static <T> T read(Path directory, Reading<T> reading) throws IOException, SQLException, StorageException {
         Path file = directory.resolve(DataDirectory.DATABASE);
-        LogPairing.check(directory);
         FileTime modified = Files.getLastModifiedTime(file);
-        boolean hasLog = Files.exists(directory.resolve(DataDirectory.LOG_FILE));
-        boolean isLocked = hasLog && Files.exists(directory.resolve(DataDirectory.LOG_INDEX));
-        // SQLite would create the files that are missing. Without them no daemon runs, and no lock is needed.
-        String query = isLocked ? "?readonly_shm=1" : hasLog ? "?vfs=unix-none" : "?immutable=1";
-        try (Connection connection = Format.connect(file, true, query);
-                Statement sql = connection.createStatement()) {
-            if (!isLocked) {
-                sql.executeUpdate("PRAGMA locking_mode = EXCLUSIVE");
-            }
+        boolean isLocked = isLocked(directory);
+        try (Connection connection = connect(directory, isLocked)) {
             T result = reading.from(connection);
             if (!isLocked && !modified.equals(Files.getLastModifiedTime(file))) {
                 throw new StorageException("the node of " + directory + " has started meanwhile; try again");
             }
             return result;
+        }
+    }
+
+    /** Connects to a directory in which no node starts meanwhile. */
+    static Connection connect(Path directory) throws IOException, SQLException, StorageException {
+        return connect(directory, isLocked(directory));
+    }
+
+    private static boolean isLocked(Path directory) {
+        return Files.exists(directory.resolve(DataDirectory.LOG_FILE))
+                && Files.exists(directory.resolve(DataDirectory.LOG_INDEX));
+    }
+
+    private static Connection connect(Path directory, boolean isLocked) throws IOException, SQLException, StorageException {
+        LogPairing.check(directory);
+        boolean hasLog = Files.exists(directory.resolve(DataDirectory.LOG_FILE));
+        // SQLite would create the files that are missing. Without them no daemon runs, and no lock is needed.
+        String query = isLocked ? "?readonly_shm=1" : hasLog ? "?vfs=unix-none" : "?immutable=1";
+        Connection connection = Format.connect(directory.resolve(DataDirectory.DATABASE), true, query);
+        try (Statement sql = connection.createStatement()) {
+            if (!isLocked) {
+                sql.executeUpdate("PRAGMA locking_mode = EXCLUSIVE");
+            }
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
         }
     }
 

@@ -9,6 +9,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Receipt;
 import io.nexusd.model.DaemonAddress;
 import io.nexusd.model.Endpoint;
+import io.nexusd.model.JobBackup;
 import io.nexusd.model.Settings;
 import io.nexusd.transport.connect.ClientOptions;
 import java.io.InputStream;
@@ -51,6 +52,9 @@ public final class CommandContext implements AutoCloseable {
     private NexusdClient messages;
 
     private volatile Runnable onInterrupt;
+
+    /** Null in a context that only describes the commands. */
+    private JobBackup.Opener backups;
 
     public CommandContext(InputStream in, Output output) {
         this.in = in;
@@ -267,6 +271,14 @@ public final class CommandContext implements AutoCloseable {
 
     public void output(Output other) {
         output = other;
+    }
+
+    JobBackup.Opener backups() {
+        return backups;
+    }
+
+    public void backups(JobBackup.Opener opener) {
+        backups = opener;
     }
 
     public InputStream in() {

@@ -37,7 +37,8 @@ import picocli.CommandLine.Parameters;
             JobQueries.Show.class,
             JobActions.Retry.class,
             JobActions.Delete.class,
-            JobActions.Move.class
+            JobActions.Move.class,
+            Republish.class
         })
 final class JobQueries {
     /** A search may read all jobs of a data directory. */

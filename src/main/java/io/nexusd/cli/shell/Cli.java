@@ -8,6 +8,7 @@ import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.Screen;
 import io.nexusd.model.Signals;
 import io.nexusd.transport.connect.ClientClasses;
+import io.nexusd.model.JobBackup;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,11 +38,12 @@ public final class Cli {
      * @return the exit code: 0 done, 1 failed, 2 usage, 3 unreachable, 4 denied, 5 timed out, 6 rejected by the daemon, 141 if the
      *     reader of standard output has closed it
      */
-    public static int run(String[] args, InputStream in, OutputStream out, PrintStream err) {
+    public static int run(String[] args, InputStream in, OutputStream out, PrintStream err, JobBackup.Opener backups) {
         disableUnusedFeatures();
         CompletableFuture<Void> libraries = ClientClasses.initialize();
         Screen screen = Screen.detect();
         try (CommandContext context = new CommandContext(in, new Output(out, err, screen, false))) {
+            context.backups(backups);
             CommandLine commands = Commands.parser(context, List.of(args));
             boolean needsPrompt = needsPrompt(commands, args);
             libraries.join();
