@@ -56,6 +56,7 @@ final class CdsTraining {
 
     private static int cli(List<String> words) {
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
-        return Cli.run(words.toArray(String[]::new), InputStream.nullInputStream(), discarded, discarded, BackupJobs::open);
+        return Cli.run(
+                words.toArray(String[]::new), InputStream.nullInputStream(), discarded, discarded, BackupJobs::open);
     }
 }

@@ -18,15 +18,15 @@ public final class BackupCommand {
 
     public static int run(String[] args, PrintStream out, PrintStream err) {
         return new StorageCommand("backup", USAGE, out, err)
-                .run(
-                        args,
-                        args.length == 2,
-                        () -> report(copy(Path.of(args[0]), Path.of(args[1])), args[1]));
+                .run(args, args.length == 2, () -> report(copy(Path.of(args[0]), Path.of(args[1])), args[1]));
     }
 
     private static String report(Snapshot.Copy copy, String directory) {
         return "copied " + copy.rows() + " rows to " + directory + "\nformat: " + copy.format()
- + (copy.damagedRows() == 0 ? "" : "\nwarning: left out " + copy.damagedRows() + " damaged rows of jobs; check the disk of the node");
+                + (copy.damagedRows() == 0
+                        ? ""
+                        : "\nwarning: left out " + copy.damagedRows()
+                                + " damaged rows of jobs; check the disk of the node");
     }
 
     private static Snapshot.Copy copy(Path from, Path to) throws StorageException {

@@ -67,7 +67,10 @@ public final class BackupJobs implements JobBackup {
             // All later reads see the same rows, even in the directory of a running node.
             connection.setAutoCommit(false);
             Format.content(connection);
-            read(Table.CLOCK, "", row -> aheadMs = ByteBuffer.wrap(row.entry.state()).getLong());
+            read(
+                    Table.CLOCK,
+                    "",
+                    row -> aheadMs = ByteBuffer.wrap(row.entry.state()).getLong());
             for (Table table : List.of(Table.SEGMENT_JOBS, Table.SEGMENT_REPLICAS)) {
                 for (String key : keys(table)) {
                     if (isWanted.test(key.substring(key.indexOf(' ') + 1))) {
@@ -128,8 +131,11 @@ public final class BackupJobs implements JobBackup {
                 }
             });
         } else if (isWanted.test(table == Table.JOB_REPLICAS ? spilled.group(1) : key)) {
-            read(table, key, row -> consumer.accept(
-                    new Job(row.id, decode(row.entry), StoredJobCodec.ofFormat1(row.entry.state(), aheadMs))));
+            read(
+                    table,
+                    key,
+                    row -> consumer.accept(
+                            new Job(row.id, decode(row.entry), StoredJobCodec.ofFormat1(row.entry.state(), aheadMs))));
         }
     }
 

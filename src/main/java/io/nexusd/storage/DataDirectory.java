@@ -175,8 +175,9 @@ final class DataDirectory {
     }
 
     private void requireRoomForUpgrade() throws SQLException, IOException, StorageException {
-        String tables =
-                UpgradeRoom.TABLES.stream().map(table -> String.valueOf(table.id())).collect(Collectors.joining(", "));
+        String tables = UpgradeRoom.TABLES.stream()
+                .map(table -> String.valueOf(table.id()))
+                .collect(Collectors.joining(", "));
         FileStore volume = Files.getFileStore(path);
         try (Connection reader = Format.connect(file(), true)) {
             long unusedBytes =
@@ -186,8 +187,8 @@ final class DataDirectory {
                     volume.getUsableSpace() + unusedBytes,
                     volume.getTotalSpace());
             if (refusal.isPresent()) {
-                throw new StorageException(
-                        "the data directory " + path + " (data.dir) keeps format 1, and its data is unchanged: " + refusal.get());
+                throw new StorageException("the data directory " + path
+                        + " (data.dir) keeps format 1, and its data is unchanged: " + refusal.get());
             }
         }
     }
@@ -221,8 +222,10 @@ final class DataDirectory {
     }
 
     private StorageException damaged(String detail, Exception cause) {
-        return new StorageException(file() + " is damaged (" + detail + "); restore a backup,"
-                + " or move the files of " + path + " away to start without their data", cause);
+        return new StorageException(
+                file() + " is damaged (" + detail + "); restore a backup," + " or move the files of " + path
+                        + " away to start without their data",
+                cause);
     }
 
     private static StorageException unusable(Path path, Exception cause) {

@@ -114,7 +114,8 @@ final class Inventory {
                 "\n",
                 "retained messages: " + retained.messages + " (" + retained.bytes + " bytes)",
                 section("groups", groups.values(), "jobs"),
-                "replicas of jobs: " + replicas.messages + " (" + replicas.bytes + " bytes)" + list(replicasByGroup.values(), "jobs"),
+                "replicas of jobs: " + replicas.messages + " (" + replicas.bytes + " bytes)"
+                        + list(replicasByGroup.values(), "jobs"),
                 section("durable subscriptions", names, "messages"),
                 section("MQTT sessions", clients, "messages"));
     }

@@ -123,7 +123,8 @@ final class Rebuild {
         File volume = directory.toFile();
         Path damaged = directory.resolve(DAMAGED);
         if (volume.getUsableSpace()
-                >= Capacity.reserveBytes(volume.getTotalSpace()) + damaged.toFile().length()) {
+                >= Capacity.reserveBytes(volume.getTotalSpace())
+                        + damaged.toFile().length()) {
             LOG.warn("the damaged database is kept until you delete it file={}", damaged);
         } else {
             deleteDamaged(directory);

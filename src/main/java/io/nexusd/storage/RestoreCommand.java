@@ -42,7 +42,7 @@ public final class RestoreCommand {
                         + install(draft, to)
                                 .map(aside -> "; its former content is in " + aside + ", which you can delete")
                                 .orElse("")
- + "\nformat: " + copy.format();
+                        + "\nformat: " + copy.format();
             } finally {
                 Files.deleteIfExists(draft);
             }
@@ -66,7 +66,11 @@ public final class RestoreCommand {
         Path restored = Files.move(draft, directory.resolve(DataDirectory.RESTORED), StandardCopyOption.ATOMIC_MOVE);
         OwnerOnly.sync(directory);
         List<Path> former = Stream.of(
-                        DataDirectory.DATABASE, DataDirectory.LOG_FILE, DataDirectory.LOG_INDEX, LogPairing.MARK, Rebuild.REBUILT)
+                        DataDirectory.DATABASE,
+                        DataDirectory.LOG_FILE,
+                        DataDirectory.LOG_INDEX,
+                        LogPairing.MARK,
+                        Rebuild.REBUILT)
                 .map(directory::resolve)
                 .filter(Files::exists)
                 .toList();

@@ -68,8 +68,8 @@ final class Salvage {
     /** The next rowid, or the highest value at the end of the table; empty if its page is damaged. */
     private OptionalLong rowAfter(long rowid) throws SQLException {
         // With "greater than", SQLite would begin in the page of that rowid, which may be the damaged one.
-        OptionalLong next = number(
-                "SELECT ifnull(min(rowid), " + Long.MAX_VALUE + ") FROM entries NOT INDEXED WHERE rowid >= " + (rowid + 1));
+        OptionalLong next = number("SELECT ifnull(min(rowid), " + Long.MAX_VALUE
+                + ") FROM entries NOT INDEXED WHERE rowid >= " + (rowid + 1));
         return next.orElse(Long.MAX_VALUE) > rowid ? next : OptionalLong.empty();
     }
 
@@ -145,9 +145,8 @@ final class Salvage {
         for (Table table : Table.values()) {
             OptionalLong lost = lostRows(table);
             if (Damage.isIrreplaceable(table) && lost.orElse(1) > 0) {
-                throw new StorageException(
-                        (lost.isPresent() ? "it would lose " + lost.getAsLong() : "it might lose") + " rows of " + table
-                                + ", which no peer restores");
+                throw new StorageException((lost.isPresent() ? "it would lose " + lost.getAsLong() : "it might lose")
+                        + " rows of " + table + ", which no peer restores");
             }
             if (lost.orElse(0) > 0) {
                 losses.put(table, lost.getAsLong());

@@ -58,7 +58,8 @@ final class Snapshot {
                 && Files.exists(directory.resolve(DataDirectory.LOG_INDEX));
     }
 
-    private static Connection connect(Path directory, boolean isLocked) throws IOException, SQLException, StorageException {
+    private static Connection connect(Path directory, boolean isLocked)
+            throws IOException, SQLException, StorageException {
         LogPairing.check(directory);
         boolean hasLog = Files.exists(directory.resolve(DataDirectory.LOG_FILE));
         // SQLite would create the files that are missing. Without them no daemon runs, and no lock is needed.
@@ -80,7 +81,8 @@ final class Snapshot {
      *
      * @param leavesOutDamage whether the copy goes without the damaged rows that a node leaves out too
      */
-    static Copy copy(Path directory, Path draft, boolean leavesOutDamage) throws IOException, SQLException, StorageException {
+    static Copy copy(Path directory, Path draft, boolean leavesOutDamage)
+            throws IOException, SQLException, StorageException {
         NativeLibrary.load(List.of(draft.toAbsolutePath().getParent(), NativeLibrary.temporary(), directory));
         read(directory, connection -> {
             try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
@@ -91,7 +93,8 @@ final class Snapshot {
         // The other nodes go on from the original, so the copy must not pass for it.
         try (Connection copy = Format.connect(draft, false);
                 Statement sql = copy.createStatement()) {
-            sql.executeUpdate("DELETE FROM entries WHERE tbl IN (" + Storage.Table.VOLUMES.id() + ", " + Storage.Table.SERVERS.id() + ") AND key = ''");
+            sql.executeUpdate("DELETE FROM entries WHERE tbl IN (" + Storage.Table.VOLUMES.id() + ", "
+                    + Storage.Table.SERVERS.id() + ") AND key = ''");
         }
         try (Connection copy = Format.connect(draft, false)) {
             List<Format.ChecksumException> damaged = new ArrayList<>();

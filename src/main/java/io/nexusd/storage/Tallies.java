@@ -26,7 +26,8 @@ final class Tallies {
     private static final int LARGEST = 256;
 
     /** A group has a tally for each of its series, and these are added up before the largest holders are chosen. */
-    private static final String SELECT_LARGEST = """
+    private static final String SELECT_LARGEST =
+            """
             SELECT tbl, CASE tbl WHEN %s THEN substr(key, instr(key, ' ')) WHEN %s THEN '' ELSE key END, sum(bytes)
             FROM tallies WHERE bytes > 0 GROUP BY 1, 2 ORDER BY 3 DESC LIMIT %s
             """.formatted(Table.SEGMENT_JOBS.id(), Table.SEGMENT_REPLICAS.id(), LARGEST);
@@ -95,7 +96,8 @@ final class Tallies {
 
     static long jobBytes(Connection connection) throws SQLException {
         return Format.number(
-                connection, "SELECT total(bytes) FROM tallies WHERE " + IS_JOB + " OR tbl = " + Table.JOB_REPLICAS.id());
+                connection,
+                "SELECT total(bytes) FROM tallies WHERE " + IS_JOB + " OR tbl = " + Table.JOB_REPLICAS.id());
     }
 
     static List<Storage.Extent> jobs(Connection connection) throws SQLException {

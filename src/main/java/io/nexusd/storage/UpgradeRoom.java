@@ -33,8 +33,10 @@ final class UpgradeRoom {
         if (jobRows == 0 || freeBytes >= neededBytes) {
             return Optional.empty();
         }
-        return Optional.of("its volume has " + freeBytes + " bytes free, and the upgrade of its " + jobRows
-                + " rows of jobs to format 2 needs " + neededBytes + " (" + reserveBytes + ", and " + GROWTH_BYTES
-                + " for each row); enlarge the volume, or run the former release until workers have finished more jobs");
+        return Optional.of(
+                "its volume has " + freeBytes + " bytes free, and the upgrade of its " + jobRows
+                        + " rows of jobs to format 2 needs " + neededBytes + " (" + reserveBytes + ", and "
+                        + GROWTH_BYTES
+                        + " for each row); enlarge the volume, or run the former release until workers have finished more jobs");
     }
 }

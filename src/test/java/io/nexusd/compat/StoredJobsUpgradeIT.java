@@ -70,7 +70,8 @@ class StoredJobsUpgradeIT {
                     .environment("NEXUSD_MESH_PORT", seed)
                     .start()) {
                 put(node, i * JOBS, i == 1);
-                assertThat(node.logLines().stream().filter(line -> line.contains("data directory upgraded"))).hasSize(i);
+                assertThat(node.logLines().stream().filter(line -> line.contains("data directory upgraded")))
+                        .hasSize(i);
                 node.kill();
             }
         }

@@ -51,7 +51,11 @@ class BackupJobsTest {
     }
 
     private static byte[] format1(long deliveries, int kind, long timeMs) {
-        return ByteBuffer.allocate(17).putLong(deliveries).put((byte) kind).putLong(timeMs).array();
+        return ByteBuffer.allocate(17)
+                .putLong(deliveries)
+                .put((byte) kind)
+                .putLong(timeMs)
+                .array();
     }
 
     /** The clock of the directory is 100 ms ahead. */
@@ -68,7 +72,8 @@ class BackupJobsTest {
         try (JobBackup backup = BackupJobs.open(dir)) {
             assertThat(backup.scan(one -> one.group().equals(group), jobs::add)).isEqualTo(damagedRows);
             for (JobBackup.Job job : jobs) {
-                assertThat(backup.message(job.row()).payload()).isEqualTo(job.message().payload());
+                assertThat(backup.message(job.row()).payload())
+                        .isEqualTo(job.message().payload());
                 found.put(job.message().payload().toUtf8String(), job.state());
             }
         }
@@ -82,7 +87,12 @@ class BackupJobsTest {
         add(Table.SEGMENT_JOBS, "p1 " + GROUP, 4, status(revision(0).setDueMs(5100)), "failed");
         add(Table.SEGMENT_JOBS, "p1 " + GROUP, 5, status(revision(3).setFailedMs(1)), "");
         add(Table.SEGMENT_JOBS, "p1 " + GROUP, 7, status(revision(3).setFailedMs(1)), "");
-        add(Table.SEGMENT_REPLICAS, "o2 " + GROUP, 2048, status(revision(4).setDueMs(9).setLeaseMs(9)), "leased");
+        add(
+                Table.SEGMENT_REPLICAS,
+                "o2 " + GROUP,
+                2048,
+                status(revision(4).setDueMs(9).setLeaseMs(9)),
+                "leased");
         add(Table.SEGMENT_REPLICAS, "o2 " + GROUP, 2049, status(revision(3).setFailedMs(1)), "");
         add(Table.SEGMENT_JOBS, "p1 $share/other/a b", 0, NONE, "other");
         store();
@@ -106,7 +116,12 @@ class BackupJobsTest {
         add(Table.JOB_REPLICAS, "volume 4 " + GROUP, 1, NONE, "spilled replica");
         add(Table.JOB_REPLICAS, "volume 4 $share/other/a b", 1, NONE, "other");
         add(Table.JOB_REPLICAS, "owner", 1, replica.setGroup(GROUP).build().toByteArray(), "replica");
-        add(Table.JOB_REPLICAS, "owner", 2, replica.setGroup("$share/other/a b").build().toByteArray(), "other");
+        add(
+                Table.JOB_REPLICAS,
+                "owner",
+                2,
+                replica.setGroup("$share/other/a b").build().toByteArray(),
+                "other");
         add(Table.JOB_REPLICAS, "owner/ids", 1, new byte[] {-1}, "");
         store();
 

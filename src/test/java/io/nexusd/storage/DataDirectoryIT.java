@@ -165,14 +165,20 @@ class DataDirectoryIT {
         Needs.NETWORK_NAMESPACES.require();
         String script =
                 "mount -t tmpfs -o size=6m none %1$s && cp %2$s %1$s && head -c 1000000 /dev/zero >%1$s/filler && ! \"$@\" && cmp %2$s %1$s/nexusd.db"
-                        .formatted(parent, Path.of("src/test/resources/data/format-1/nexusd.db").toAbsolutePath());
+                        .formatted(
+                                parent,
+                                Path.of("src/test/resources/data/format-1/nexusd.db")
+                                        .toAbsolutePath());
 
         try (TestDaemon daemon = daemon(parent)
                 .prefix(List.of("unshare", "--mount", "sh", "-c", script, "sh"))
                 .start()) {
-            assertThat(daemon.exitCode(LoopbackMesh.LIMIT)).as("refused, with the same file").isZero();
+            assertThat(daemon.exitCode(LoopbackMesh.LIMIT))
+                    .as("refused, with the same file")
+                    .isZero();
             assertThat(daemon.logLines())
-                    .anySatisfy(line -> assertThat(line).contains("keeps format 1", "bytes free", "enlarge the volume"));
+                    .anySatisfy(
+                            line -> assertThat(line).contains("keeps format 1", "bytes free", "enlarge the volume"));
         }
     }
 

@@ -153,7 +153,8 @@ class DataDirectoryTest {
         database.commit(
                 List.of(),
                 entries("k", ROWS, 100).stream()
-                        .map(row -> new Database.Entry(Table.RETAINED.id(), "k", row.number(), row.state(), row.message()))
+                        .map(row ->
+                                new Database.Entry(Table.RETAINED.id(), "k", row.number(), row.state(), row.message()))
                         .toList());
         database.close();
         byte[] bytes = Files.readAllBytes(file);

@@ -5,8 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.nexusd.bus.Bus;
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.Settings;
+import io.nexusd.telemetry.MeterId;
+import io.nexusd.telemetry.Meters;
+import io.nexusd.testkit.TestSettings;
+import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,6 +25,8 @@ import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,7 +125,14 @@ class RepairTest {
     @ParameterizedTest
     @EnumSource(
             names = {
-                "SEGMENTS", "FINISHED_SEGMENTS", "SEGMENT_JOBS", "SEGMENT_REPLICAS", "SERVERS", "JOB_IDS", "JOBS", "JOB_REPLICAS"
+                "SEGMENTS",
+                "FINISHED_SEGMENTS",
+                "SEGMENT_JOBS",
+                "SEGMENT_REPLICAS",
+                "SERVERS",
+                "JOB_IDS",
+                "JOBS",
+                "JOB_REPLICAS"
             })
     void shouldLeaveOutARowOfJobsWithAWrongChecksum(Table table) throws Exception {
         add(rows(table, "k", 3, 100));
@@ -140,7 +156,8 @@ class RepairTest {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(text, true, UTF_8);
 
-        assertThat(BackupCommand.run(new String[] {dir.toString(), parent + "/copy"}, out, out)).isZero();
+        assertThat(BackupCommand.run(new String[] {dir.toString(), parent + "/copy"}, out, out))
+                .isZero();
 
         assertThat(text.toString(UTF_8)).contains("copied 302 rows", "left out 1 damaged rows");
         assertSound(parent.resolve("copy"));
@@ -156,7 +173,10 @@ class RepairTest {
         try (Connection reader = Format.connect(file, true)) {
             String root = "SELECT rootpage - 1 FROM sqlite_schema WHERE name = ";
             fatal = List.of(
-                    0L, retainedPage, Format.number(reader, root + "'node'"), Format.number(reader, root + "'entries'"));
+                    0L,
+                    retainedPage,
+                    Format.number(reader, root + "'node'"),
+                    Format.number(reader, root + "'entries'"));
         }
         for (long page = 0; page < sound.length / PAGE_BYTES; page++) {
             dir = Files.createDirectory(parent.resolve("page " + page));
@@ -199,7 +219,8 @@ class RepairTest {
         write(offset(Table.SEGMENT_JOBS, KEY, 250), new byte[] {'x'});
 
         if (operation.equals("commit")) {
-            database.commit(List.of(new Storage.Range(Table.SEGMENT_JOBS, KEY, 150, 150)), rows(Table.SEGMENTS, KEY, 1, 50));
+            database.commit(
+                    List.of(new Storage.Range(Table.SEGMENT_JOBS, KEY, 150, 150)), rows(Table.SEGMENTS, KEY, 1, 50));
             assertThat(database.repairs()).isOne();
             assertThat(numbers(database, Table.SEGMENTS, KEY)).hasSize(1);
         }
@@ -213,11 +234,40 @@ class RepairTest {
     }
 
     @Test
+    void shouldAnnounceAndCountARepair() throws Exception {
+        running().close();
+        Vertx vertx = Vertx.vertx();
+        try {
+            Bus bus = new Bus(vertx);
+            Meters meters = new Meters(new SimpleMeterRegistry());
+            CompletableFuture<Storage.Repaired> announced = new CompletableFuture<>();
+            bus.on(Storage.REPAIRED, announced::complete);
+            Settings settings = new TestSettings().build(Map.of("data.dir", dir.toString(), "cluster.id", "shop"));
+            vertx.deployVerticle(new StorageVerticle(bus, settings, meters)).await();
+            zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+
+            Storage.Page page = bus.request(Storage.SELECT, new Storage.Select(List.of(ALL), Integer.MAX_VALUE, false))
+                    .await();
+
+            assertThat(page.rows()).hasSizeBetween(JOBS - JOBS_IN_PAGE, JOBS - 1);
+            assertThat(announced.get(1, TimeUnit.MINUTES).times()).isOne();
+            assertThat(meters.registry()
+                            .get(MeterId.DATA_REPAIRS.id())
+                            .counter()
+                            .count())
+                    .isOne();
+        } finally {
+            vertx.close().await();
+        }
+    }
+
+    @Test
     void shouldLoseOnlyTheLargeJobWhosePageIsZeroed() throws Exception {
         add(rows(Table.SEGMENT_JOBS, "large", 5, 65_536));
         try (Connection reader = Format.connect(file, true)) {
             zeroPage(PAGE_BYTES
-                    * Format.number(reader, "SELECT pageno - 1 FROM dbstat WHERE pagetype = 'overflow' LIMIT 1 OFFSET 40"));
+                    * Format.number(
+                            reader, "SELECT pageno - 1 FROM dbstat WHERE pagetype = 'overflow' LIMIT 1 OFFSET 40"));
         }
 
         Database database = Database.open(dir, "shop");
@@ -342,7 +392,8 @@ class RepairTest {
         rebuildWithoutInstalling();
         PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, UTF_8);
 
-        assertThat(RestoreCommand.run(new String[] {sound.toString(), dir.toString()}, out, out)).isZero();
+        assertThat(RestoreCommand.run(new String[] {sound.toString(), dir.toString()}, out, out))
+                .isZero();
 
         Database database = Database.open(dir, "shop");
         assertThat(jobs(database)).hasSize(JOBS);

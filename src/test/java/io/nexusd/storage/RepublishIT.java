@@ -64,7 +64,8 @@ class RepublishIT {
         client.publish(Message.of("j/later", "later").delay(Duration.ofHours(1)));
         client.publish(Message.of("j/once", "-1").dedupId("order-17"));
         IntStream.range(0, ORDERED)
-                .mapToObj(i -> client.publishAsync(Message.of("j/ordered", "" + i).orderKey("k" + i % KEYS)))
+                .mapToObj(
+                        i -> client.publishAsync(Message.of("j/ordered", "" + i).orderKey("k" + i % KEYS)))
                 .toList()
                 .forEach(confirmed -> confirmed.toCompletableFuture().join());
         backUp();
@@ -78,24 +79,33 @@ class RepublishIT {
             assertThat(count(republish(daemon, "w"), "already_in_group")).isEqualTo(JOBS);
             cli(daemon, "GROUPS", "PURGE", "w").ends(0);
 
-            assertThat(count(republish(daemon, "w", "--dry-run"), "would_publish")).isEqualTo(JOBS);
+            assertThat(count(republish(daemon, "w", "--dry-run"), "would_publish"))
+                    .isEqualTo(JOBS);
             CliRun first = republish(daemon, "w");
             assertThat(count(first, "published")).isEqualTo(JOBS);
             assertThat(first.err()).contains("plain subscribers");
             assertThat(count(republish(daemon, "w"), "already_in_group")).isEqualTo(JOBS);
 
             List<Integer> done = new CopyOnWriteArrayList<>();
-            client.subscribe(Subscribe.to("j/#").group("w").acknowledged(), job -> done.add(Integer.valueOf(job.text())));
+            client.subscribe(
+                    Subscribe.to("j/#").group("w").acknowledged(), job -> done.add(Integer.valueOf(job.text())));
             await().atMost(LoopbackMesh.LIMIT)
-                    .until(() -> cli(daemon, "--json", "JOBS", "LIST", "w").ends(0).lines().size() == 1);
+                    .until(() -> cli(daemon, "--json", "JOBS", "LIST", "w")
+                                    .ends(0)
+                                    .lines()
+                                    .size()
+                            == 1);
             CliRun late = republish(daemon, "w");
             assertThat(count(late, "published")).isZero();
             assertThat(count(late, "duplicates")).isEqualTo(JOBS - 1);
 
             assertThat(done).hasSize(JOBS - 1).doesNotHaveDuplicates();
             IntStream.range(0, KEYS)
-                    .forEach(key -> assertThat(done).filteredOn(job -> job % KEYS == key).isSorted());
-            JsonObject delayed = cli(daemon, "--json", "JOBS", "LIST", "w").ends(0).objects().get(0);
+                    .forEach(key -> assertThat(done)
+                            .filteredOn(job -> job % KEYS == key)
+                            .isSorted());
+            JsonObject delayed =
+                    cli(daemon, "--json", "JOBS", "LIST", "w").ends(0).objects().get(0);
             assertThat(delayed.getString("state")).isEqualTo("delayed");
             assertThat(delayed.getLong("due_in_ms")).isBetween(3_000_000L, 3_600_000L);
         }
@@ -115,8 +125,10 @@ class RepublishIT {
             assertThat(republish(daemon, "both").ends(6).err()).contains("audit/audited", "--other-groups");
             assertThat(republish(daemon, "both", "--dry-run").ends(0).err()).contains("audit/audited");
 
-            assertThat(count(republish(daemon, "both", "--other-groups"), "published")).isOne();
-            assertThat(cli(daemon, "--json", "JOBS", "LIST", "audit").ends(0).lines()).hasSize(2);
+            assertThat(count(republish(daemon, "both", "--other-groups"), "published"))
+                    .isOne();
+            assertThat(cli(daemon, "--json", "JOBS", "LIST", "audit").ends(0).lines())
+                    .hasSize(2);
         }
     }
 }

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 @Simulated
 class SlowDiskSimulationTest {
     private static List<String> namedAsSlow(Simulation sim) {
-        return sim.node(1)
+        return sim
+                .node(1)
                 .client()
                 .admin("GetMeshHealth", GetMeshHealthRequest.getDefaultInstance(), GetMeshHealthResponse.parser())
                 .getNodesList()

@@ -160,7 +160,8 @@ class StorageCommandsTest {
     void shouldKeepAndReportTheFormatUntilANodeOpensTheDirectory() throws Exception {
         Path backup = parent.resolve("backup");
         Path data = parent.resolve("data");
-        assertThat(BackupCommand.run(new String[] {old.toString(), backup.toString()}, out, out)).isZero();
+        assertThat(BackupCommand.run(new String[] {old.toString(), backup.toString()}, out, out))
+                .isZero();
         assertThat(restore(backup, data)).isZero();
         assertThat(text.toString(UTF_8).lines()).filteredOn("format: 1"::equals).hasSize(2);
         assertThat(inspect(data, 0)).contains("format: 1");
@@ -178,7 +179,9 @@ class StorageCommandsTest {
     @Test
     void shouldCountTheBodiesOfAllSeriesByGroup() throws Exception {
         Database database = Database.open(old, "default");
-        byte[] message = database.read(new Storage.Read(Table.JOBS, "", 0, false, 1)).get(0).message();
+        byte[] message = database.read(new Storage.Read(Table.JOBS, "", 0, false, 1))
+                .get(0)
+                .message();
         long formerBytes = database.jobBytes();
         List<Database.Entry> rows = new ArrayList<>();
         for (int series = 0; series < 300; series++) {
@@ -207,11 +210,13 @@ class StorageCommandsTest {
     void shouldLeaveTheIdentityOfTheDirectoryOutOfABackup() throws Exception {
         Database database = Database.open(old, "default");
         for (String key : List.of("", "other")) {
-            database.commit(List.of(), List.of(new Database.Entry(Table.SERVERS.id(), key, 0, new byte[1], new byte[0])));
+            database.commit(
+                    List.of(), List.of(new Database.Entry(Table.SERVERS.id(), key, 0, new byte[1], new byte[0])));
         }
         database.close();
 
-        assertThat(BackupCommand.run(new String[] {old.toString(), parent + "/copy"}, out, out)).isZero();
+        assertThat(BackupCommand.run(new String[] {old.toString(), parent + "/copy"}, out, out))
+                .isZero();
 
         database = Database.open(parent.resolve("copy"), "default");
         assertThat(database.count(new Storage.Keys(Table.SERVERS, "")))

@@ -14,7 +14,11 @@ class UpgradeRoomTest {
 
         assertThat(UpgradeRoom.refusal(1_000_000, neededBytes, GIB)).isEmpty();
         assertThat(UpgradeRoom.refusal(1_000_000, neededBytes - 1, GIB).orElseThrow())
-                .contains((neededBytes - 1) + " bytes free", "1000000 rows", "needs " + neededBytes, "enlarge the volume");
+                .contains(
+                        (neededBytes - 1) + " bytes free",
+                        "1000000 rows",
+                        "needs " + neededBytes,
+                        "enlarge the volume");
     }
 
     @Test

@@ -33,7 +33,7 @@ public final class CliRun {
                         new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
- BackupJobs::open),
+                        BackupJobs::open),
                 task -> new Thread(task, "cli-run").start());
     }
 

@@ -158,7 +158,8 @@ final class Republish extends JobQueries.OnGroup {
 
     /** Deduplication ids are remembered for minutes only, so they alone would not make a later repetition safe. */
     private void leaveOutPresent(RepublishPlan plan) {
-        ListJobsRequest.Builder request = ListJobsRequest.newBuilder().setGroup(group).setLimit(PAGE_JOBS);
+        ListJobsRequest.Builder request =
+                ListJobsRequest.newBuilder().setGroup(group).setLimit(PAGE_JOBS);
         long listed = 0;
         do {
             JobPage page = call("ListJobs", request.build(), JobPage.parser());
@@ -166,7 +167,8 @@ final class Republish extends JobQueries.OnGroup {
             if (!missing.isEmpty()) {
                 throw new CliException(
                         CliException.TIMED_OUT,
-                        missing + ", so jobs could be doubled, and none was published; repeat the command when those nodes are back or upgraded");
+                        missing
+                                + ", so jobs could be doubled, and none was published; repeat the command when those nodes are back or upgraded");
             }
             if (page.getJobsList().stream().anyMatch(JobView::getRedacted)) {
                 throw new CliException(
@@ -188,7 +190,8 @@ final class Republish extends JobQueries.OnGroup {
         if (unmatched > 0) {
             throw new CliException(
                     CliException.REJECTED,
-                    "no present filter of '" + Text.safe(group) + "' matches the topics of " + Text.count(unmatched, "job")
+                    "no present filter of '" + Text.safe(group) + "' matches the topics of "
+                            + Text.count(unmatched, "job")
                             + ", so none was published; declare the former filter in jobs.groups, or name one filter as name/filter");
         }
         List<String> others = plan.otherGroups(jobs);
@@ -222,7 +225,8 @@ final class Republish extends JobQueries.OnGroup {
                     System.currentTimeMillis(),
                     System.nanoTime());
             if (message.isPresent()) {
-                unconfirmed.add(new Sent(client.publishAsync(message.get()), message.get().payload().length));
+                unconfirmed.add(new Sent(
+                        client.publishAsync(message.get()), message.get().payload().length));
                 bytes += unconfirmed.getLast().bytes;
             } else {
                 counts.expired++;
@@ -233,7 +237,10 @@ final class Republish extends JobQueries.OnGroup {
 
     /** Waits for a receipt, and returns the size of its message. */
     private int confirm(Sent sent, int total, Counts counts) {
-        Receipt receipt = context().await(client -> sent.receipt, Math.max(CONFIRMATION_MS, context().timeoutMs()));
+        Receipt receipt = context()
+                .await(
+                        client -> sent.receipt,
+                        Math.max(CONFIRMATION_MS, context().timeoutMs()));
         if (receipt.isDuplicate()) {
             counts.duplicates++;
         } else {

@@ -51,7 +51,10 @@ final class RepublishedJob {
         int offset = job.payload().offset();
         Message message = Message.of(
                         job.topic(),
-                        Arrays.copyOfRange(job.payload().array(), offset, offset + job.payload().size()))
+                        Arrays.copyOfRange(
+                                job.payload().array(),
+                                offset,
+                                offset + job.payload().size()))
                 .contentType(job.contentType())
                 .correlationId(job.correlationId())
                 .headers(headers)

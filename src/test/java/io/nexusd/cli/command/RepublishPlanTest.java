@@ -78,7 +78,12 @@ class RepublishPlanTest {
             add(1, 2, jobs.get(2), new State(2, true, 0));
 
             plan.onPresent(jobs.get(0).messageId(), "own id");
-            plan.onPresent("new id", RepublishedJob.of(jobs.get(1), 0, NOW_MS, 0).orElseThrow().headers().get(DEDUP_ID));
+            plan.onPresent(
+                    "new id",
+                    RepublishedJob.of(jobs.get(1), 0, NOW_MS, 0)
+                            .orElseThrow()
+                            .headers()
+                            .get(DEDUP_ID));
             plan.onPresent("unrelated", "");
 
             assertThat(List.of(plan.present(), plan.expired(), plan.failed()))
@@ -108,14 +113,23 @@ class RepublishPlanTest {
         Message message = RepublishedJob.of(job, NOW_MS + 9000, NOW_MS, 0).orElseThrow();
 
         assertThat(message.payload()).asString().isEqualTo("payload");
-        assertThat(List.of(message.topic(), message.contentType(), message.correlationId(), message.ttlMs(), message.isRetained()))
+        assertThat(List.of(
+                        message.topic(),
+                        message.contentType(),
+                        message.correlationId(),
+                        message.ttlMs(),
+                        message.isRetained()))
                 .isEqualTo(List.of("k", "text/plain", "correlated", 60_000L, false));
         assertThat(message.headers())
                 .isEqualTo(Map.of(
-                        "own", "header",
-                        DELIVER_AT, Instant.ofEpochMilli(NOW_MS + 9000).toString(),
-                        DEDUP_ID, "republished-" + job.messageId(),
-                        RepublishedJob.ORIGINAL_DEDUP_ID, "order-17"));
+                        "own",
+                        "header",
+                        DELIVER_AT,
+                        Instant.ofEpochMilli(NOW_MS + 9000).toString(),
+                        DEDUP_ID,
+                        "republished-" + job.messageId(),
+                        RepublishedJob.ORIGINAL_DEDUP_ID,
+                        "order-17"));
         assertThat(RepublishedJob.of(job("k", 2, Envelope.NEVER, message.headers()), NOW_MS + 9000, NOW_MS, 0)
                         .orElseThrow()
                         .headers())
@@ -125,7 +139,9 @@ class RepublishPlanTest {
 
     @Test
     void shouldNotDelayAnOrderedJobThatAwaitedARetry() {
-        assertThat(RepublishedJob.of(ordered(1, 5), NOW_MS + 9000, NOW_MS, 0).orElseThrow().headers())
+        assertThat(RepublishedJob.of(ordered(1, 5), NOW_MS + 9000, NOW_MS, 0)
+                        .orElseThrow()
+                        .headers())
                 .containsOnlyKeys(ORDER_KEY, DEDUP_ID);
     }
 }

@@ -215,7 +215,10 @@ public final class SimDisk implements Database {
         for (Storage.Range range : wanted.ranges()) {
             int table = range.table().id();
             for (Entry entry : rows.subMap(
-                            new Key(table, range.key(), range.from()), true, new Key(table, range.key(), range.to()), true)
+                            new Key(table, range.key(), range.from()),
+                            true,
+                            new Key(table, range.key(), range.to()),
+                            true)
                     .values()) {
                 if (room <= 0) {
                     return page;
