@@ -32,7 +32,7 @@ class SlowDiskSimulationTest {
     void shouldNameASlowDiskAndNoticeItsRecoveryWithoutAWrite() {
         Simulation sim = new Simulation(1, 2).set("data.dir", "data").up();
         SimNode node = sim.node(0);
-        node.disk().setDelay(ofMillis(1000));
+        node.disk().setDelay(ofSeconds(1));
 
         node.client().publish(GrpcClient.message("state", "m").setRetain(true));
         sim.run(ofSeconds(3));
