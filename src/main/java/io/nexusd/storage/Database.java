@@ -46,8 +46,16 @@ public interface Database {
     /** The rows of jobs at the time of opening. */
     List<Storage.Extent> jobs();
 
+    /** The size of those rows, and of the replicas of format 1. */
+    long jobBytes();
+
     /** A number that changes while a long operation makes progress. May be called on any thread. */
     default long steps() {
+        return 0;
+    }
+
+    /** How often this process has rebuilt a damaged file, which may have lost rows of jobs. May be called on any thread. */
+    default int repairs() {
         return 0;
     }
 
@@ -57,6 +65,7 @@ public interface Database {
      */
     void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException;
 
+    /** Reads a page. A damaged row of jobs is left out. */
     List<Entry> read(Storage.Read wanted) throws StorageException;
 
     /** Reads rows of jobs. A damaged row is left out, because another node can supply it. */
@@ -71,6 +80,9 @@ public interface Database {
     default boolean isDeleting() {
         return false;
     }
+
+    /** Commits one page, and returns the milliseconds for which that has waited for the disk. */
+    long probe() throws StorageException;
 
     Usage usage() throws StorageException;
 

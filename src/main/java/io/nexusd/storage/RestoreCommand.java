@@ -37,11 +37,12 @@ public final class RestoreCommand {
             Files.deleteIfExists(draft);
             Files.deleteIfExists(to.resolve(draft.getFileName() + "-journal"));
             try {
-                long rows = Snapshot.copy(from, OwnerOnly.createFile(draft));
-                return "restored " + rows + " rows to " + to
+                Snapshot.Copy copy = Snapshot.copy(from, OwnerOnly.createFile(draft), false);
+                return "restored " + copy.rows() + " rows to " + to
                         + install(draft, to)
                                 .map(aside -> "; its former content is in " + aside + ", which you can delete")
-                                .orElse("");
+                                .orElse("")
+                        + "\nformat: " + copy.format();
             } finally {
                 Files.deleteIfExists(draft);
             }
@@ -65,7 +66,11 @@ public final class RestoreCommand {
         Path restored = Files.move(draft, directory.resolve(DataDirectory.RESTORED), StandardCopyOption.ATOMIC_MOVE);
         OwnerOnly.sync(directory);
         List<Path> former = Stream.of(
-                        DataDirectory.DATABASE, DataDirectory.LOG_FILE, DataDirectory.LOG_INDEX, LogPairing.MARK)
+                        DataDirectory.DATABASE,
+                        DataDirectory.LOG_FILE,
+                        DataDirectory.LOG_INDEX,
+                        LogPairing.MARK,
+                        Rebuild.REBUILT)
                 .map(directory::resolve)
                 .filter(Files::exists)
                 .toList();

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Reads a data directory at one instant and changes none of its data, whether its node runs, was killed or was stopped. */
@@ -18,6 +19,9 @@ final class Snapshot {
     interface Reading<T> {
         T from(Connection connection) throws SQLException;
     }
+
+    /** What a copy holds. */
+    record Copy(long format, long rows, int damagedRows) {}
 
     private Snapshot() {}
 
@@ -33,17 +37,9 @@ final class Snapshot {
 
     static <T> T read(Path directory, Reading<T> reading) throws IOException, SQLException, StorageException {
         Path file = directory.resolve(DataDirectory.DATABASE);
-        LogPairing.check(directory);
         FileTime modified = Files.getLastModifiedTime(file);
-        boolean hasLog = Files.exists(directory.resolve(DataDirectory.LOG_FILE));
-        boolean isLocked = hasLog && Files.exists(directory.resolve(DataDirectory.LOG_INDEX));
-        // SQLite would create the files that are missing. Without them no daemon runs, and no lock is needed.
-        String query = isLocked ? "?readonly_shm=1" : hasLog ? "?vfs=unix-none" : "?immutable=1";
-        try (Connection connection = Format.connect(file, true, query);
-                Statement sql = connection.createStatement()) {
-            if (!isLocked) {
-                sql.executeUpdate("PRAGMA locking_mode = EXCLUSIVE");
-            }
+        boolean isLocked = isLocked(directory);
+        try (Connection connection = connect(directory, isLocked)) {
             T result = reading.from(connection);
             if (!isLocked && !modified.equals(Files.getLastModifiedTime(file))) {
                 throw new StorageException("the node of " + directory + " has started meanwhile; try again");
@@ -52,8 +48,41 @@ final class Snapshot {
         }
     }
 
-    /** Copies the database of a directory into an empty file, checks the copy, and returns the number of its rows. */
-    static long copy(Path directory, Path draft) throws IOException, SQLException, StorageException {
+    /** Connects to a directory in which no node starts meanwhile. */
+    static Connection connect(Path directory) throws IOException, SQLException, StorageException {
+        return connect(directory, isLocked(directory));
+    }
+
+    private static boolean isLocked(Path directory) {
+        return Files.exists(directory.resolve(DataDirectory.LOG_FILE))
+                && Files.exists(directory.resolve(DataDirectory.LOG_INDEX));
+    }
+
+    private static Connection connect(Path directory, boolean isLocked)
+            throws IOException, SQLException, StorageException {
+        LogPairing.check(directory);
+        boolean hasLog = Files.exists(directory.resolve(DataDirectory.LOG_FILE));
+        // SQLite would create the files that are missing. Without them no daemon runs, and no lock is needed.
+        String query = isLocked ? "?readonly_shm=1" : hasLog ? "?vfs=unix-none" : "?immutable=1";
+        Connection connection = Format.connect(directory.resolve(DataDirectory.DATABASE), true, query);
+        try (Statement sql = connection.createStatement()) {
+            if (!isLocked) {
+                sql.executeUpdate("PRAGMA locking_mode = EXCLUSIVE");
+            }
+            return connection;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Copies the database of a directory into an empty file, and checks the copy, which has the same format.
+     *
+     * @param leavesOutDamage whether the copy goes without the damaged rows that a node leaves out too
+     */
+    static Copy copy(Path directory, Path draft, boolean leavesOutDamage)
+            throws IOException, SQLException, StorageException {
         NativeLibrary.load(List.of(draft.toAbsolutePath().getParent(), NativeLibrary.temporary(), directory));
         read(directory, connection -> {
             try (PreparedStatement vacuum = connection.prepareStatement("VACUUM INTO ?")) {
@@ -64,12 +93,38 @@ final class Snapshot {
         // The other nodes go on from the original, so the copy must not pass for it.
         try (Connection copy = Format.connect(draft, false);
                 Statement sql = copy.createStatement()) {
-            sql.executeUpdate("DELETE FROM entries WHERE tbl = " + Storage.Table.VOLUMES.id() + " AND key = ''");
+            sql.executeUpdate("DELETE FROM entries WHERE tbl IN (" + Storage.Table.VOLUMES.id() + ", "
+                    + Storage.Table.SERVERS.id() + ") AND key = ''");
         }
-        OwnerOnly.sync(draft);
-        try (Connection copy = Format.connect(draft, true)) {
-            Format.check(copy, true);
-            return Format.number(copy, "SELECT count(*) FROM entries");
+        try (Connection copy = Format.connect(draft, false)) {
+            List<Format.ChecksumException> damaged = new ArrayList<>();
+            Format.Content content = Format.check(copy, true, row -> {
+                if (!leavesOutDamage || !Damage.isLeftOut(row.table())) {
+                    throw row;
+                }
+                damaged.add(row);
+            });
+            if (!damaged.isEmpty()) {
+                delete(copy, damaged);
+                Format.check(copy, true);
+            }
+            return new Copy(content.version(), Format.number(copy, "SELECT count(*) FROM entries"), damaged.size());
+        } finally {
+            OwnerOnly.sync(draft);
         }
+    }
+
+    private static void delete(Connection copy, List<Format.ChecksumException> rows) throws SQLException {
+        copy.setAutoCommit(false);
+        try (PreparedStatement delete =
+                copy.prepareStatement("DELETE FROM entries WHERE tbl = ? AND key = ? AND number = ?")) {
+            for (Format.ChecksumException row : rows) {
+                delete.setInt(1, row.table());
+                delete.setString(2, row.key());
+                delete.setLong(3, row.number());
+                delete.executeUpdate();
+            }
+        }
+        copy.setAutoCommit(true);
     }
 }

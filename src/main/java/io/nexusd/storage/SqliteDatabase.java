@@ -55,6 +55,7 @@ final class SqliteDatabase implements Database {
     private final Statements statements;
     private final Deletions deletions;
     private final List<Storage.Extent> jobs;
+    private final long jobBytes;
     private final AtomicLong steps = new AtomicLong();
 
     private String cluster;
@@ -70,17 +71,17 @@ final class SqliteDatabase implements Database {
         try {
             execute("PRAGMA journal_mode = WAL; PRAGMA journal_size_limit = 8388608; PRAGMA fullfsync = ON");
             pageBytes = Format.number(connection, "PRAGMA page_size");
-            if (!Format.isExtended(connection)) {
+            if (content.version() < Format.VERSION || !Format.isExtended(connection)) {
                 execute("BEGIN IMMEDIATE");
                 Format.extend(connection);
                 execute("COMMIT");
             }
-            Tallies.upgrade(connection);
             statements = new Statements(connection);
             deletions = new Deletions(connection, statements);
             delete(Long.MAX_VALUE);
             LogPairing.begin(directory.file().getParent(), connection);
             jobs = Tallies.jobs(connection);
+            jobBytes = Tallies.jobBytes(connection);
         } catch (SQLException | IOException | StorageException e) {
             connection.close();
             throw e;
@@ -95,6 +96,11 @@ final class SqliteDatabase implements Database {
     @Override
     public List<Storage.Extent> jobs() {
         return jobs;
+    }
+
+    @Override
+    public long jobBytes() {
+        return jobBytes;
     }
 
     long rows() throws SQLException {
@@ -196,9 +202,13 @@ final class SqliteDatabase implements Database {
             List<Entry> page = new ArrayList<>();
             try (ResultSet rows = select.executeQuery()) {
                 for (long bytes = 0; bytes < wanted.maxBytes() && rows.next(); ) {
-                    Entry entry = entry(wanted, rows);
-                    page.add(entry);
-                    bytes += ROW_BYTES + entry.state().length + entry.message().length;
+                    try {
+                        Entry entry = Format.entry(rows);
+                        page.add(entry);
+                        bytes += ROW_BYTES + entry.state().length + entry.message().length;
+                    } catch (Format.ChecksumException e) {
+                        directory.damageLog().leaveOut(e);
+                    }
                 }
             }
             return page;
@@ -230,7 +240,7 @@ final class SqliteDatabase implements Database {
                             bytes += ROW_BYTES + entry.state().length + entry.message().length;
                             page.add(wanted.hasMessages() ? entry : entry.withoutMessage());
                         } catch (Format.ChecksumException e) {
-                            LOG.error("{} is damaged ({}); check its disk", directory.file(), e.getMessage());
+                            directory.damageLog().leaveOut(e);
                         }
                     }
                 }
@@ -262,21 +272,9 @@ final class SqliteDatabase implements Database {
         }
     }
 
-    /** Jobs are read after the start. A damaged one comes without its message, so that it does not hold up the others. */
-    private Entry entry(Storage.Read wanted, ResultSet row) throws SQLException {
-        try {
-            return Format.entry(row);
-        } catch (Format.ChecksumException e) {
-            if (!JOB_TABLES.contains(wanted.table()) && wanted.table() != Storage.Table.JOB_REPLICAS) {
-                throw e;
-            }
-            LOG.error("a job is lost, because {} is damaged ({}); check its disk", directory.file(), e.getMessage());
-            return new Entry(wanted.table().id(), wanted.key(), row.getLong("number"), new byte[0], new byte[0]);
-        }
-    }
-
     @Override
     public void maintain(String presentCluster) throws StorageException {
+        directory.damageLog().logIfDue();
         Ballast.releaseIfNeeded(directory.file().getParent());
         if (deletions.arePending()) {
             delete(DELETION_NS);
@@ -305,6 +303,13 @@ final class SqliteDatabase implements Database {
     }
 
     @Override
+    public long probe() throws StorageException {
+        long beganMs = DiskWait.clockMs();
+        transact(this::noteAlive);
+        return Math.max(0, DiskWait.clockMs() - beganMs);
+    }
+
+    @Override
     public Usage usage() throws StorageException {
         try {
             long unused = Format.number(connection, "PRAGMA freelist_count") * pageBytes;
@@ -328,8 +333,24 @@ final class SqliteDatabase implements Database {
             LogPairing.end(directory.file().getParent());
         } catch (SQLException | IOException e) {
             throw new StorageException(e.getMessage(), e);
-        } finally {
-            directory.release();
+        }
+    }
+
+    String cluster() {
+        return cluster;
+    }
+
+    /** Writes the readable rows into a new file. The cache of this connection may still have pages that are damaged on the disk. */
+    void rebuild(String damage) throws StorageException {
+        directory.rebuild(connection, new Format.Content(Format.VERSION, cluster, System.currentTimeMillis()), damage);
+    }
+
+    /** Closes a file that has been rebuilt. */
+    void abandon() {
+        try {
+            connection.close();
+        } catch (SQLException e) {
+            LOG.warn("the damaged database was not closed error={}", e.getMessage());
         }
     }
 

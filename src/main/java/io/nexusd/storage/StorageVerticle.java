@@ -1,8 +1,10 @@
 package io.nexusd.storage;
 
+import io.micrometer.core.instrument.Counter;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Storage;
+import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
@@ -47,10 +49,13 @@ public final class StorageVerticle extends VerticleBase {
     private final AtomicLong maxBytes = new AtomicLong();
     private final AtomicLong refusing = new AtomicLong();
     private final AtomicLong stalled = new AtomicLong();
+    private final AtomicLong slow = new AtomicLong();
+    private final SlowDisk slowDisk = new SlowDisk();
 
     private Settings settings;
     private WorkerExecutor thread;
     private Database database;
+    private Counter repairCounter;
     private long awayMs;
     private long jobBytes;
     private Storage.Room room = Storage.Room.ENOUGH;
@@ -61,8 +66,10 @@ public final class StorageVerticle extends VerticleBase {
     private long quietUntilNs = System.nanoTime();
     private long timer;
     private boolean isMaintaining;
+    private boolean isProbing;
     private boolean isStopped;
     private int operations;
+    private int repairs;
     private int silentTicks;
     private long steps;
 
@@ -85,7 +92,7 @@ public final class StorageVerticle extends VerticleBase {
                     return offLoop(thread, opened::usage);
                 })
                 .onSuccess(usage -> {
-                    usage.shares().forEach((share, size) -> jobBytes += share.table() == Storage.Table.JOBS ? size : 0);
+                    jobBytes = database.jobBytes();
                     onUsage(usage);
                     report();
                     listen();
@@ -97,6 +104,10 @@ public final class StorageVerticle extends VerticleBase {
         meters.gauge(MeterId.DATA_MAX_BYTES, maxBytes);
         meters.gauge(MeterId.DATA_REFUSING, refusing);
         meters.gauge(MeterId.DATA_STALLED, stalled);
+        meters.gauge(MeterId.DATA_SLOW, slow);
+        repairs = database.repairs();
+        repairCounter = MeterId.DATA_REPAIRS.counter(meters.registry());
+        repairCounter.increment(repairs);
         bus.answer(
                 Storage.FOUND,
                 () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), jobBytes, announced)));
@@ -121,6 +132,7 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private Future<Optional<String>> commit(Storage.Changes changes) {
+        long beganMs = MonotonicClock.nowMs();
         return watched(() -> {
                     database.commit(changes.deletes(), RowCodec.encode(changes.puts()));
                     return database.usage();
@@ -129,6 +141,8 @@ public final class StorageVerticle extends VerticleBase {
                     writeFailure = Optional.ofNullable(result.cause()).map(e -> failure("written", e));
                     if (result.succeeded()) {
                         onUsage(result.result());
+                        slowDisk.onCommit(MonotonicClock.nowMs() - beganMs);
+                        probeIfDue();
                     }
                     report();
                     return Future.succeededFuture(writeFailure);
@@ -153,6 +167,12 @@ public final class StorageVerticle extends VerticleBase {
         return offLoop(thread, work).andThen(result -> {
             operations--;
             silentTicks = 0;
+            int times = database.repairs();
+            if (times > repairs) {
+                repairCounter.increment(times - repairs);
+                repairs = times;
+                bus.publish(Storage.REPAIRED, new Storage.Repaired(times));
+            }
         });
     }
 
@@ -163,9 +183,47 @@ public final class StorageVerticle extends VerticleBase {
         steps = database.steps();
         silentTicks = operations > 0 && steps == before ? silentTicks + 1 : 0;
         report();
+        probeIfDue();
         if (!isMaintaining) {
             maintain();
         }
+    }
+
+    private void probeIfDue() {
+        if (isProbing || isStopped || !slowDisk.wantsProbe(MonotonicClock.nowMs())) {
+            return;
+        }
+        isProbing = true;
+        int syncs = slowDisk.syncsToProbe();
+        watched(() -> {
+                    long shortestMs = Long.MAX_VALUE;
+                    for (int i = 0; i < syncs && shortestMs >= SlowDisk.SLOW_MS; i++) {
+                        shortestMs = Math.min(shortestMs, database.probe());
+                    }
+                    return shortestMs;
+                })
+                .onComplete(result -> isProbing = false)
+                .onSuccess(this::onProbe)
+                .onFailure(e -> {
+                    // The next commit reports a disk that fails.
+                    LOG.debug("the probe of the data directory failed error={}", e.getMessage());
+                    slowDisk.onFailedProbe(MonotonicClock.nowMs());
+                });
+    }
+
+    private void onProbe(long syncMs) {
+        boolean wasSlow = slowDisk.isSlow();
+        slowDisk.onProbe(syncMs, MonotonicClock.nowMs());
+        if (slowDisk.isSlow() && !wasSlow) {
+            LOG.warn(
+                    "the disk of this node is slow: a sync takes {} ms, and {} ms or more count as slow; check the disk of data.dir and its limits",
+                    syncMs,
+                    SlowDisk.SLOW_MS);
+        } else if (wasSlow && !slowDisk.isSlow()) {
+            LOG.info("the disk of this node is no longer slow");
+        }
+        slow.set(slowDisk.isSlow() ? 1 : 0);
+        report();
     }
 
     private void maintain() {
@@ -199,7 +257,8 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private void report() {
-        Storage.Room present = silentTicks >= STALLED_TICKS ? STALLED : room;
+        Storage.Room space = silentTicks >= STALLED_TICKS ? STALLED : room;
+        Storage.Room present = new Storage.Room(space.refusal(), space.isStalled(), space.full(), slowDisk.isSlow());
         if (!present.equals(announced)) {
             announced = present;
             bus.publish(Storage.ROOM, present);

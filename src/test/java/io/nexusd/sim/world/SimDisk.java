@@ -215,7 +215,10 @@ public final class SimDisk implements Database {
         for (Storage.Range range : wanted.ranges()) {
             int table = range.table().id();
             for (Entry entry : rows.subMap(
-                            new Key(table, range.key(), range.from()), true, new Key(table, range.key(), range.to()), true)
+                            new Key(table, range.key(), range.from()),
+                            true,
+                            new Key(table, range.key(), range.to()),
+                            true)
                     .values()) {
                 if (room <= 0) {
                     return page;
@@ -232,6 +235,23 @@ public final class SimDisk implements Database {
     @Override
     public void maintain(String cluster) {
         aliveAtMs = Hooks.currentTimeMillis();
+    }
+
+    @Override
+    public long probe() throws StorageException {
+        if (isFailing) {
+            throw new StorageException("disk I/O error");
+        }
+        return latency.plus(delay).toMillis();
+    }
+
+    @Override
+    public long jobBytes() {
+        return shares.entrySet().stream()
+                .filter(share -> share.getKey().table() == Storage.Table.JOBS
+                        || share.getKey().table() == Storage.Table.JOB_REPLICAS)
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     @Override
