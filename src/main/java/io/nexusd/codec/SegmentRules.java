@@ -7,6 +7,7 @@ import io.nexusd.proto.jobs.SegmentDigest;
 import io.nexusd.proto.jobs.SegmentHead;
 import io.nexusd.proto.jobs.SegmentNote;
 import io.nexusd.proto.jobs.SegmentPart;
+import io.nexusd.proto.notes.Wire;
 import java.io.IOException;
 import org.roaringbitmap.RoaringBitmap;
 

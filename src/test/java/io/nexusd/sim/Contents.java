@@ -2,14 +2,15 @@ package io.nexusd.sim;
 
 import static io.nexusd.sim.world.Stores.field;
 
+import io.nexusd.core.jobs.segment.SegmentId;
+import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.JobId;
-import io.nexusd.model.Packed;
 import io.nexusd.sim.world.Stores;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,19 +48,20 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
     }
 
     /** Whether a daemon has a job in memory. Unlike {@link #jobs}, this takes no time in proportion to the backlog. */
-    static boolean hasJob(Daemon daemon, JobId job) {
-        return jobTables(daemon).anyMatch(table -> table.containsKey(job));
+    static boolean hasJob(Daemon daemon, SegmentId segment, int slot) {
+        return table(daemon).map(table -> table.get(segment)).map(copy -> copy.inMemory(slot)).isPresent();
     }
 
-    private static Stream<Map<?, ?>> jobTables(Daemon daemon) {
-        return Stream.concat(Stores.of(daemon.host, "JobTable").stream(), values(daemon, "StandbyCopies", "byOwner"))
-                .map(owner -> map(owner, "jobs"));
+    private static Optional<SegmentTable> table(Daemon daemon) {
+        return Stores.of(daemon.host, "SegmentTable").map(SegmentTable.class::cast);
     }
 
     private static Stream<Envelope> jobMessages(Daemon daemon) {
-        return jobTables(daemon)
-                .flatMap(table -> table.values().stream())
-                .map(job -> ((Packed) field(job, "message")).unpack());
+        return table(daemon).stream()
+                .flatMap(table -> table.all().stream())
+                .flatMap(segment -> segment.bodies().stream().mapToObj(segment::inMemory))
+                .filter(Objects::nonNull)
+                .map(job -> job.message().unpack());
     }
 
     private static Set<Publication> publications(Simulation sim, Stream<Envelope> messages) {

@@ -80,7 +80,7 @@ final class JobHistory implements Calls.Observer {
         Events events = of(job.id, job.message());
         events.completions.add(now);
         sim.daemons.values().stream()
-                .filter(other -> other.end == null && !other.equals(now.by) && Contents.hasJob(other, job.id))
+                .filter(other -> other.end == null && !other.equals(now.by) && hasJob(other, job))
                 .forEach(other -> events.replicas.add(new Held(other, now.sinceNs)));
     }
 
@@ -90,7 +90,7 @@ final class JobHistory implements Calls.Observer {
         List<Held> ends = new ArrayList<>(events.completions);
         if (!ends.isEmpty()) {
             events.replicas.stream()
-                    .filter(replica -> !Contents.hasJob(replica.by, job.id) && !replica.by.hasDisk)
+                    .filter(replica -> !hasJob(replica.by, job) && !replica.by.hasDisk)
                     .forEach(ends::add);
             Publication publication = sim.ledger.find(job.message().unpack());
             long completedNs = ends.get(0).sinceNs;
@@ -101,5 +101,9 @@ final class JobHistory implements Calls.Observer {
                             .forEach(deletedNs -> ends.add(new Held(machine.daemon(), deletedNs))));
         }
         events.grants.add(new Grant(now.by, node.value(), now.sinceNs, ends));
+    }
+
+    private static boolean hasJob(Daemon daemon, Job job) {
+        return Contents.hasJob(daemon, job.place().segment().id, job.place().slot());
     }
 }

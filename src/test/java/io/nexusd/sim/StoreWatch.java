@@ -2,12 +2,10 @@ package io.nexusd.sim;
 
 import static io.nexusd.sim.world.Stores.field;
 
-import io.nexusd.bus.Storage;
+import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.StoreInvariants;
-import io.nexusd.sim.world.SimDisk;
 import io.nexusd.sim.world.Stores;
-import io.nexusd.storage.Database;
 
 /** Checks the invariants of the job store of a daemon throughout its life, and fails the run at the first that is broken. */
 final class StoreWatch {
@@ -28,7 +26,7 @@ final class StoreWatch {
     void check() {
         JobStore store = (JobStore) Stores.of(daemon.host, "JobStore").orElseThrow();
         long version = store.memory()
-                + store.lastRow()
+                + store.lastSerial()
                 + store.spilled()
                 + store.queues().stream()
                         .mapToLong(queue -> 31 * queue.done() + 7 * queue.redelivered() + queue.queued())
@@ -42,14 +40,14 @@ final class StoreWatch {
         credit = 0;
         StoreInvariants.checkMemory(store);
         if (daemon.hasDisk) {
-            if ((boolean) field(field(field(field(store, "rows"), "disk"), "disk"), "isBusy")) {
+            SegmentTable table = (SegmentTable) Stores.of(daemon.host, "SegmentTable").orElseThrow();
+            if ((boolean) field(field(field(table, "disk"), "disk"), "isBusy")) {
                 return;
             }
-            SimDisk disk = sim.world.disk(daemon.ip);
-            StoreInvariants.checkRows(
-                    store,
-                    Database.JOB_TABLES.stream().mapToLong(disk::rows).sum(),
-                    (group, row) -> disk.has(Storage.Table.JOBS, group, row));
+            // A copy finds damage only when it reads the rows.
+            if (!sim.timeline.any(span -> span.kind == Timeline.Kind.DAMAGE, 0, sim.world.nowNs())) {
+                StoreInvariants.checkRows(table, sim.world.disk(daemon.ip).select(StoredJobs::isJob).size());
+            }
         }
         checkedVersion = version;
     }

@@ -115,7 +115,7 @@ final class Rewriter {
 
     /** The classes whose instances the checker reads. */
     private static final Pattern STORES = Pattern.compile(
-            "io/nexusd/core/(jobs/dispatch/Leases|jobs/store/JobStore|jobs/store/JobTable|jobs/replication/StandbyCopies|cluster/NoteExchange|replay/LogStore|retained/RetainedStore|roaming/Holdings|roaming/KeptSessions)");
+            "io/nexusd/core/(jobs/dispatch/Leases|jobs/store/JobStore|jobs/store/JobTable|jobs/segment/SegmentTable|cluster/NoteExchange|replay/LogStore|retained/RetainedStore|roaming/Holdings|roaming/KeptSessions)");
 
     /** The methods whose calls the checker observes. */
     private static final Pattern OBSERVED = Pattern.compile(

@@ -319,7 +319,7 @@ public final class SimDisk implements Database {
 
     /** Removes the identity of the volume, as {@code nexusd backup} does. */
     public void turnIntoBackup() {
-        int table = Storage.Table.VOLUMES.id();
+        int table = Storage.Table.SERVERS.id();
         List.copyOf(rows.subMap(new Key(table, "", Long.MIN_VALUE), true, new Key(table, "", Long.MAX_VALUE), true)
                         .keySet())
                 .forEach(key -> replace(key, null));

@@ -18,6 +18,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Hint;
 import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.StoredReplicas;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;

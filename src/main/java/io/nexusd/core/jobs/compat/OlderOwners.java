@@ -13,6 +13,7 @@ import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.KeyParcel;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.LinkedHashMap;

@@ -8,6 +8,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.notes.Wire;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,6 +5,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

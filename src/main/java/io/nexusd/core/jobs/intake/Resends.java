@@ -3,7 +3,7 @@ package io.nexusd.core.jobs.intake;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.JobRules;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.Copies;
 import io.nexusd.model.Envelope;

@@ -8,6 +8,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.proto.jobs.Merge;
 import io.nexusd.proto.jobs.RevisedStatus;
 import io.nexusd.proto.jobs.SegmentPart;
+import io.nexusd.proto.jobs.Stored;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

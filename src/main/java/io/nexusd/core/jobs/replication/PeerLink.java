@@ -7,6 +7,8 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Compare;
 import io.nexusd.proto.jobs.Merge;
 import io.nexusd.proto.jobs.SegmentNote;
+import io.nexusd.proto.jobs.Stored;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -17,6 +17,8 @@ import io.nexusd.proto.jobs.RevisedStatus;
 import io.nexusd.proto.jobs.SegmentDigest;
 import io.nexusd.proto.jobs.SegmentNote;
 import io.nexusd.proto.jobs.SegmentPart;
+import io.nexusd.proto.jobs.Stored;
+import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -14,6 +14,7 @@ import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.Predecessor;
 import io.nexusd.proto.jobs.SegmentDigest;
 import io.nexusd.proto.jobs.SegmentPart;
+import io.nexusd.proto.jobs.Stored;
 import java.util.BitSet;
 import java.util.List;
 

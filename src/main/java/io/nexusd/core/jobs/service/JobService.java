@@ -7,6 +7,7 @@ import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Refused.Cause;
+import io.nexusd.bus.Storage;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -175,7 +176,11 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
             node.onStarted();
             notes.wake();
         });
-        bus.answer(Jobs.POLL, poll -> notes.ask(reply -> node.pollers().add(poll, reply)));
+        bus.on(Storage.REPAIRED, repaired -> {
+ node.replication().onDiskRepaired();
+ notes.wake();
+ });
+ bus.answer(Jobs.POLL, poll -> notes.ask(reply -> node.pollers().add(poll, reply)));
         bus.answer(
                 Jobs.LEASE_REPORT,
                 report -> notes.ask(reply -> node.leaseCalls().report(report, reply)));

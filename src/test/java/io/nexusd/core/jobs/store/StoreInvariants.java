@@ -1,11 +1,15 @@
 package io.nexusd.core.jobs.store;
 
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.core.jobs.store.Job.State;
+import io.nexusd.sim.world.Stores;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiPredicate;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -38,18 +42,19 @@ public final class StoreInvariants {
             require(table.queueOf(job).jobs(job.state).contains(job), job, "is not in the index of its state");
             // A failed job that an operator moves is unconfirmed in its new group, until CONFIRM makes it failed again.
             require(
-                    job.state == State.LEAVING
-                            || job.state == State.UNCONFIRMED
+                    job.state == State.UNCONFIRMED
                             || job.status.isFailed() == (job.state == State.FAILED),
                     job,
                     "has another status");
-            require(job.mayRun() || job.isLeaving == (job.state == State.LEAVING), job, "is both offered and leaving");
+            require(!job.isLeaving() || job.state == State.LEASED || job.state == State.UNCONFIRMED, job, "is offered without its segment");
+            require(job.equals(job.owned.job(job.slot)) && !job.owned.isUnloaded(job.slot), job, "is also on the disk alone");
             require(
                     job.isInOrder() == (job.order != null && !job.status.isFailed()),
                     job,
                     "has a wrong place in its key");
         }
-        if (!table.keyQueues.hasChanged()) {
+        checkBacklog(store);
+ if (!table.keyQueues.hasChanged()) {
             checkKeys(all);
         }
     }
@@ -73,23 +78,30 @@ public final class StoreInvariants {
         return job.state == State.WAITING || job.state == State.DELAYED || job.state == State.AVOIDING;
     }
 
-    /** Compares the store with a disk that has all its changes. A job whose publish is open may have no row yet. */
-    public static void checkRows(JobStore store, long rows, BiPredicate<String, Long> hasRow) {
-        long written = 0;
-        for (Job job : store.all()) {
-            boolean isWritten = hasRow.test(job.id.group(), job.row);
-            require(isWritten || job.state == State.UNCONFIRMED, job, "has no row");
-            written += isWritten ? 1 : 0;
+    /** Each job of an owned segment is in memory, on the disk alone, or being replaced. */
+    private static void checkBacklog(JobStore store) {
+        long unloaded = 0;
+        for (OwnedSegment owned : store.segments().all()) {
+            BitSet known = owned.unloaded();
+            unloaded += known.cardinality();
+            known.or(owned.reserved);
+            owned.loaded().forEach(job -> known.set(job.slot));
+            BitSet unknown = owned.segment.bodies();
+            unknown.andNot(known);
+            equal("forgotten jobs of " + owned.segment, 0, owned.isOwned ? unknown.cardinality() : 0);
         }
-        equal(
-                "jobs with a row",
-                written
-                        + store.leftRows()
-                        + store.spill().runs().stream()
-                                .filter(RunId::isOwn)
-                                .mapToLong(store::spilled)
-                                .sum(),
-                rows);
+        equal("jobs on the disk alone", store.spilled(), unloaded);
+    }
+
+    /** Compares the segments with a disk that has all their changes, given its number of rows with a body. */
+    public static void checkRows(SegmentTable table, long rows) {
+        boolean areFlushed = ((Set<?>) Stores.field(table, "unflushed")).isEmpty();
+        if (areFlushed && table.all().stream().allMatch(Segment::isRead)) {
+            equal(
+                    "jobs with a row",
+                    table.all().stream().mapToLong(segment -> segment.bodies().stream().filter(segment::isOnDisk).count()).sum(),
+                    rows);
+        }
     }
 
     private static long bytes(Collection<Job> jobs, Predicate<Job> condition) {
