@@ -7,10 +7,6 @@ import io.nexusd.core.jobs.dispatch.Attempts;
 import io.nexusd.core.jobs.dispatch.Grants;
 import io.nexusd.core.jobs.dispatch.Leases;
 import io.nexusd.core.jobs.groups.Pauses;
-import io.nexusd.core.jobs.replication.Adoption;
-import io.nexusd.core.jobs.replication.JobHandover;
-import io.nexusd.core.jobs.replication.Replication;
-import io.nexusd.core.jobs.replication.Takeovers;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
@@ -28,12 +24,7 @@ public abstract class DispatchFixture extends JobFixture {
     protected final Pauses pauses = new Pauses(peers, groups, disk, key -> {});
     protected final Grants grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
     protected final Leases leases = new Leases(peers, workers, attempts, effects);
-    protected final Takeovers takeovers = new Takeovers(disk);
-    protected final Replication replication =
-            new Replication(peers, () -> store, FakeVolumes::new, new Takeovers(disk));
-    protected final JobHandover handover = new JobHandover(parts, replication, grants);
-    protected final Adoption adoption = new Adoption(parts, room, grants, attempts, takeovers, handover, replication);
-
+    
     protected Job leasedTo(NodeId node) {
         Job job = admit(job());
         store.lease(job, node, 0);

@@ -205,7 +205,7 @@ class DispatchMeshTest {
         standby.isFrozen = true;
         owner.node
                 .store()
-                .admit(new JobCopy(GROUP, Packed.of(owner.message("j/1")), JobStatus.NEW), JobStore.Entry.AT_ONCE);
+                .admit(new JobCopy(GROUP, Packed.of(owner.message("j/1")), JobStatus.NEW), JobStore.Entry.AT_ONCE, false);
         mesh.beginDrain(owner);
         owner.node.proceed(DrainPhase.LAST_ATTEMPT);
         mesh.pass(2 * SECOND);

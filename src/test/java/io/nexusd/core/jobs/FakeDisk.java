@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs;
 
+import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Extent;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
@@ -19,12 +20,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A data directory that commits and reads when {@link #answer} is called. Reads see committed rows only, three at a time. */
+/** A data directory that commits and reads when {@link #answer} is called. Reads see committed rows only, and those with a size limit three at a time. */
 public final class FakeDisk implements JobDisk {
+    private static final List<Table> JOB_TABLES = List.of(Table.SEGMENT_JOBS, Table.SEGMENT_REPLICAS);
+
     public boolean isOn = true;
     public boolean hangs;
+    public boolean isSlow;
 
     /** The tables that cannot be read. */
     public final Set<Table> unreadable = new HashSet<>();
@@ -94,7 +99,7 @@ public final class FakeDisk implements JobDisk {
         return answers;
     }
 
-    void powerOff() {
+    public void powerOff() {
         uncommitted.clear();
         callbacks.clear();
         hangs = false;
@@ -180,5 +185,54 @@ public final class FakeDisk implements JobDisk {
     @Override
     public void count(Table table, String prefix, Consumer<Optional<List<Extent>>> reply) {
         callbacks.add(() -> reply.accept(Optional.of(extents(table, prefix)).filter(rows -> !isFailing())));
+    }
+
+    @Override
+    public boolean isSlow() {
+        return isSlow;
+    }
+
+    @Override
+    public void select(Storage.Select wanted, Consumer<Optional<List<Row>>> reply) {
+        reads.add(wanted.maxBytes());
+        List<Row> page = wanted.ranges().stream()
+                .flatMap(range -> of(range.table(), range.key()).subMap(range.from(), true, range.to(), true).values().stream())
+                .limit(wanted.maxBytes() == Integer.MAX_VALUE ? Long.MAX_VALUE : 3)
+                .map(row -> wanted.hasMessages() ? row : new Row(row.table(), row.key(), row.number(), row.state(), Optional.empty()))
+                .toList();
+        Table table = wanted.ranges().get(0).table();
+        callbacks.add(() -> reply.accept(Optional.of(page).filter(rows -> !isFailing() && !unreadable.contains(table))));
+    }
+
+    /** The keys that have rows of jobs. */
+    public List<Extent> jobExtents() {
+        return JOB_TABLES.stream().flatMap(table -> extents(table, "").stream()).toList();
+    }
+
+    /** The rows with the body of a job, after a commit. */
+    public List<Row> bodies() {
+        return JOB_TABLES.stream()
+                .flatMap(table -> rows(table).stream())
+                .filter(row -> row.message().isPresent())
+                .toList();
+    }
+
+    /** Loses the committed rows of a table that meet a condition. */
+    public void lose(Table table, Predicate<Row> isLost) {
+        tables.getOrDefault(table, Map.of()).values().forEach(rows -> rows.values().removeIf(isLost));
+        commits++;
+    }
+
+    /** Copies the committed rows, and returns the action that puts them back. */
+    public Runnable backup() {
+        List<Row> saved = tables.values().stream()
+                .flatMap(keys -> keys.values().stream())
+                .flatMap(rows -> rows.values().stream())
+                .toList();
+        return () -> {
+            tables.clear();
+            saved.forEach(row -> of(row.table(), row.key()).put(row.number(), row));
+            commits++;
+        };
     }
 }

@@ -1,92 +1,70 @@
 package io.nexusd.core.jobs;
 
-import io.nexusd.core.jobs.store.Job;
-import io.nexusd.core.jobs.store.Replica;
-import io.nexusd.core.jobs.store.Replicator;
-import io.nexusd.model.JobId;
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.segment.SegmentCodec;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import java.util.ArrayDeque;
+import io.nexusd.model.Rank;
+import io.nexusd.proto.jobs.Merge;
+import io.nexusd.proto.jobs.SegmentNote;
+import io.nexusd.proto.jobs.Stored;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** A standby that records what it gets, and answers at once unless it lags. */
-public final class FakeStandby implements Replicator {
-    public final List<Replica> added = new ArrayList<>();
-    public final List<JobStatus> changed = new ArrayList<>();
-    public final List<JobId> removed = new ArrayList<>();
-    public Kept kept = Kept.ON_DISK;
-    public boolean keepsOptions = true;
+/** A server that records the merges that it gets, and acknowledges them unless it lags. It is no member until it {@linkplain #join joins}. */
+public final class FakeStandby {
+    public static final NodeId ID = new NodeId("standby");
+
+    public final List<Merge> merges = new ArrayList<>();
     public boolean lags;
     public boolean isDeclining;
-    private final Deque<Consumer<Kept>> waiting = new ArrayDeque<>();
 
-    public void catchUp() {
-        lags = false;
-        while (!waiting.isEmpty()) {
-            waiting.remove().accept(kept);
+    private final NotePeers peers;
+    private final Replication replication;
+    private final Supplier<List<Note>> inbox;
+
+    FakeStandby(NotePeers peers, Replication replication, Supplier<List<Note>> inbox) {
+        this.peers = peers;
+        this.replication = replication;
+        this.inbox = inbox;
+    }
+
+    public void join(Rank rank) {
+        TestPeers.add(peers, ID.value(), rank);
+        replication.setEnabled(true);
+    }
+
+    /** The statuses that it has got apart from their jobs. */
+    public List<JobStatus> changed() {
+        return merges.stream()
+                .flatMap(merge -> merge.getPartsList().stream())
+                .flatMap(part -> part.getStatusesList().stream())
+                .map(status -> SegmentCodec.decode(status, 0, peers.clock().nowNs()))
+                .toList();
+    }
+
+    /** Returns whether there was a request to answer. */
+    boolean answer() {
+        List<SegmentNote> requests = lags
+                ? List.of()
+                : inbox.get().stream().filter(Note::hasSegments).map(note -> note.getSegments().getNote()).toList();
+        for (SegmentNote request : requests) {
+            boolean hasDisk = peers.placement().hasDisk(ID);
+            Stored.Builder answer = Stored.newBuilder()
+                    .setDeclined(isDeclining && request.hasMerge())
+                    .setOnDisk(hasDisk)
+                    .setHasDiskRoom(hasDisk && !isDeclining)
+                    .setRoomBytes(isDeclining ? 0 : Long.MAX_VALUE)
+                    .addAllDigests(request.getCompare().getDigestsList());
+            if (request.hasMerge() && !isDeclining) {
+                merges.add(request.getMerge());
+            }
+            replication.onNote(ID, SegmentNote.newBuilder().setSerial(request.getSerial()).setStored(answer).build(), List.of());
         }
-    }
-
-    @Override
-    public void onAdded(Replica replica) {
-        added.add(replica);
-    }
-
-    @Override
-    public void onChanged(Job job, JobStatus status) {
-        changed.add(status);
-    }
-
-    @Override
-    public void onRemoved(Job job) {
-        removed.add(job.id);
-    }
-
-    @Override
-    public void whenCopied(Consumer<Kept> proceed) {
-        if (lags) {
-            waiting.add(proceed);
-        } else {
-            proceed.accept(kept);
-        }
-    }
-
-    @Override
-    public void whenCopiedOrLagging(Consumer<Kept> proceed) {
-        proceed.accept(lags ? Kept.NOWHERE : kept);
-    }
-
-    @Override
-    public void whenReceived(Runnable proceed) {
-        whenCopied(any -> proceed.run());
-    }
-
-    @Override
-    public boolean canStore() {
-        return isDeclining || kept == Kept.ON_DISK;
-    }
-
-    @Override
-    public Optional<NodeId> node() {
-        return Optional.of(new NodeId("standby")).filter(any -> canCopy());
-    }
-
-    @Override
-    public boolean keepsOptions() {
-        return keepsOptions;
-    }
-
-    @Override
-    public boolean canCopy() {
-        return kept != Kept.NOWHERE;
-    }
-
-    @Override
-    public int copies() {
-        return canCopy() ? 2 : 1;
+        return !requests.isEmpty();
     }
 }

@@ -182,7 +182,7 @@ class FullMeshTest {
         mesh.kill(mesh.nodes.get(0));
         mesh.pass(15 * SECOND);
 
-        assertThat(sidecar.received.stream().filter(note -> note.hasHanded()).count())
+        assertThat(sidecar.received.stream().filter(note -> note.hasSegments()).count())
                 .isZero();
     }
 

@@ -12,7 +12,14 @@ import io.nexusd.core.jobs.groups.GroupMembers;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.groups.Workers;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdTable;
+import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.segment.Assignment;
+import io.nexusd.core.jobs.segment.Head;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentCodec;
+import io.nexusd.core.jobs.segment.SegmentId;
+import io.nexusd.core.jobs.segment.Series;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
@@ -27,12 +34,16 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Rank;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.jobs.Merge;
+import io.nexusd.proto.jobs.SegmentNote;
+import io.nexusd.proto.jobs.SegmentPart;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.GroupState;
 import io.nexusd.proto.notes.Wire.Groups;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Roster;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +53,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The store and the groups of one node, with a clock, a disk and a standby that the test controls. Durations are in milliseconds. */
@@ -74,14 +86,17 @@ public abstract class JobFixture {
             (to, note) -> sent.computeIfAbsent(to, first -> new ArrayList<>()).add(note));
     protected final FakeDisk disk = new FakeDisk(() -> BOOT_MS + nowNs / 1_000_000);
     protected final RecordedEffects effects = new RecordedEffects();
-    protected final FakeStandby standby = new FakeStandby();
+    
     protected final TestRules rules = new TestRules();
     protected final JobPost post = new JobPost(peers);
     protected final GroupTable groups = new GroupTable(clock, disk);
-    protected final JobStore store = new JobStore(peers, groups, effects, disk, standby);
-    protected final JobParts parts = new JobParts(peers, groups, store, effects, disk, new Freezes(clock));
+    protected final Freezes freezes = new Freezes(clock);
+    protected final Replication replication = new Replication(peers, disk, effects, freezes, rules);
+    protected final JobStore store = new JobStore(peers, groups, effects, replication);
+    protected final JobParts parts = new JobParts(peers, groups, store, replication, effects, disk, freezes);
     protected final Room room = new Room(parts, rules);
-    protected final Paging paging = new Paging(parts, room, run -> false);
+    protected final Paging paging = new Paging(parts, room);
+    protected final FakeStandby standby = new FakeStandby(peers, replication, () -> sentTo(FakeStandby.ID));
     protected final Workers workers = new Workers(clock, post);
     protected final GroupMembers members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {
         @Override
@@ -241,7 +256,7 @@ public abstract class JobFixture {
     }
 
     protected Job admit(JobCopy job) {
-        return store.admit(job, JobStore.Entry.AT_ONCE);
+        return store.admit(job, JobStore.Entry.AT_ONCE, false);
     }
 
     protected List<Job> admit(int count, String key, JobStatus status) {
@@ -252,20 +267,67 @@ public abstract class JobFixture {
         return admit(count, key, JobStatus.NEW);
     }
 
+    /** Admits a job that stays on the disk alone. */
+    protected void spill(JobCopy job) {
+        store.admit(job, JobStore.Entry.AT_ONCE, true);
+    }
+
+    /** Lets disk, standby and replication answer each other until all are idle. */
+    protected void settle() {
+        boolean isBusy = true;
+        for (int turns = 0; isBusy; turns++) {
+            assertThat(turns).as("turns until the node is idle").isLessThan(1000);
+            replication.advance();
+            isBusy = standby.answer();
+            isBusy |= disk.answer();
+            isBusy |= replication.release();
+        }
+    }
+
     protected List<JobCopy> spill(int count, String key, JobStatus status) {
         List<JobCopy> jobs =
                 Stream.generate(() -> job(key, status)).limit(count).toList();
-        jobs.forEach(store::admitSpilled);
+        jobs.forEach(this::spill);
         disk.answer();
         return jobs;
     }
-    /** Repeats a step and serves the readers of spilled jobs, until the disk is idle. */
-    protected void readPages(boolean mayLoad, Runnable step) {
+    /** Repeats a step and reads jobs from the disk, until the disk is idle. */
+    protected void readPages(Runnable step) {
         for (int turns = 0, idle = 0; idle < 3; turns++) {
             assertThat(turns).as("turns until the disk is idle").isLessThan(1000);
             step.run();
-            paging.advance(run -> mayLoad, (table, key) -> false);
+            paging.advance();
             idle = disk.answer() ? 0 : idle + 1;
+            settle();
         }
+    }
+
+    /** Gets jobs that no worker has had from an owner that then leaves. No other server may be a member. */
+    protected void inherit(List<JobCopy> jobs) {
+        NodeId former = server("former");
+        SegmentId id = new SegmentId(Series.of(jobs.get(0).group(), clock.next(), false), 0);
+        Head head = new Head(id, new Assignment(2, SELF, Optional.empty()), jobs.size(), new BitSet(), new BitSet());
+        SegmentPart.Builder part = SegmentPart.newBuilder().setHead(SegmentCodec.encode(head));
+        IntStream.range(0, jobs.size()).forEach(slot -> part.addSlots(slot).addRevisions(0));
+        replication.onNote(former, SegmentNote.newBuilder().setMerge(Merge.newBuilder().addParts(part)).build(), jobs);
+        replication.onDown(former);
+        TestPeers.remove(peers, former);
+        readPages(() -> {});
+    }
+
+    /** Another node becomes the owner of the segment of a job. */
+    protected void disown(Job job, NodeId owner) {
+        Segment segment = job.place().segment();
+        Head head = new Head(segment.id, segment.assignment().next(owner, Optional.empty()), 0, new BitSet(), new BitSet());
+        SegmentPart.Builder part = SegmentPart.newBuilder().setHead(SegmentCodec.encode(head));
+        replication.onNote(owner, SegmentNote.newBuilder().setMerge(Merge.newBuilder().addParts(part)).build(), List.of());
+    }
+
+    /** The jobs of a group as the next process would read them from the disk. */
+    protected List<JobCopy> stored(String group) {
+        settle();
+        Restarted next = new Restarted(clock, disk);
+        next.scan();
+        return next.jobs().stream().filter(job -> job.group().equals(group)).toList();
     }
 }

@@ -10,15 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.intake.Acceptance;
-import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
-import io.nexusd.proto.jobs.KeyNote;
-import io.nexusd.proto.jobs.KeyParcel;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Census;
 import java.util.List;
@@ -195,7 +192,7 @@ class KeyMeshTest {
         holder.work();
         mesh.skip(5 * MINUTE);
         assertThat(holder.node.bytes() + standby.node.copyBytes()).isZero();
-        assertThat(standby.disk.rows(Table.JOB_REPLICAS)).isEmpty();
+        assertThat(standby.disk.rows(Table.JOB_IDS)).isEmpty();
         assertThat(holder.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
     }
 
@@ -208,24 +205,9 @@ class KeyMeshTest {
                                 GROUP,
                                 Packed.of(standby.message("j/1", DEDUP_ID, "1").withId(withId)),
                                 JobStatus.NEW),
-                        JobStore.Entry.AT_ONCE);
+                        JobStore.Entry.AT_ONCE, false);
         standby.census(Census.newBuilder().setAction(Action.PURGE));
         assertThat(holder.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
-    }
-
-    @Test
-    void shouldDeclineKeysUnlessItIsTheHolder() {
-        standby.node.onNote(
-                holder.id,
-                KeyHolders.note(
-                        holder.node.keyed().holders().claim("w"),
-                        KeyNote.newBuilder().setSerial(77).setParcel(KeyParcel.getDefaultInstance())));
-        mesh.settle();
-        assertThat(holder.received)
-                .map(note -> note.getKeys().getNote())
-                .filteredOn(KeyNote::hasParcelTaken)
-                .map(KeyNote::getParcelTaken)
-                .containsExactly(false);
     }
 
     @Test

@@ -6,14 +6,13 @@ import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Jobs;
-import io.nexusd.bus.Storage.Row;
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.PendingPublish;
-import io.nexusd.core.jobs.replication.Restoration;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.core.jobs.store.StoreInvariants;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
@@ -30,22 +29,18 @@ import io.nexusd.proto.jobs.LeaseVerdict;
 import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.sim.world.Stores;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** One process of a {@link JobMesh}, with its publishers, workers and operators. An answer is a list that stays empty until it comes. */
 final class MeshNode {
-    private static final List<Table> JOB_TABLES =
-            List.of(Table.JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.FAILED_JOBS, Table.ORDERED_JOBS);
-
     private record Letter(NodeId from, Note note) {}
 
     final NodeIdentity identity;
@@ -88,23 +83,8 @@ final class MeshNode {
     }
 
     private void restore() {
-        Restoration found = node.restoration();
-        disk.rows(Table.PAUSES).forEach(node.pauses()::restore);
-        disk.rows(Table.PROCESSES).forEach(found::addProcess);
-        found.begin();
-        disk.rows(Table.TAKEOVERS).forEach(found::addTakeover);
-        disk.rows(Table.DELAYED_COUNT).forEach(found::setDelayedCount);
-        disk.rows(Table.GROUPS).forEach(found::addGroup);
-        disk.rows(Table.DECLARERS).forEach(found::addDeclarers);
-        found.addJobs(JOB_TABLES.stream()
-                .flatMap(table -> disk.extents(table, "").stream())
-                .toList());
-        disk.rows(Table.VOLUMES).forEach(node.volumes()::restore);
-        disk.rows(Table.REPLICA_OWNERS).forEach(node.volumes()::restore);
-        node.onRestored();
-        disk.rows(Table.KEY_HOLDERS).forEach(node.keyed()::restore);
-        node.keyed().onRestored();
-        disk.rows(Table.JOB_IDS).forEach(node.keyed()::restore);
+        JobNode.TABLES.forEach(table -> disk.rows(table).forEach(node::restore));
+        node.onRestored(disk.jobExtents());
     }
 
     private void send(NodeId to, Note note) {
@@ -146,7 +126,7 @@ final class MeshNode {
         if (!inbox.isEmpty()) {
             Letter next = inbox.remove();
             received.add(next.note());
-            node.setRoom(mesh.roomBytes - node.bytes() - node.copyBytes());
+            node.setRoom(mesh.roomBytes - node.bytes() - node.copyBytes(), mesh.roomBytes / 10);
             node.onNote(next.from(), next.note());
         }
         isAwake = false;
@@ -280,24 +260,43 @@ final class MeshNode {
     Figures figures() {
         return census(Census.newBuilder().setName("w")).groups().get(0);
     }
-    /** The number of jobs of other nodes on the disk. */
-    long replicas() {
-        return disk.rows(Table.JOB_REPLICAS).stream()
-                .filter(row -> row.message().isPresent())
-                .count();
+    /** The number of jobs on the disk, owned or not. */
+    long stored() {
+        return disk.bodies().size();
+    }
+
+    SegmentTable segments() {
+        return (SegmentTable) Stores.field(node.replication(), "table");
+    }
+
+    /** The number of jobs that this node has in memory or on the disk, owned or not. */
+    long copies() {
+        return segments().all().stream().mapToLong(Segment::jobs).sum();
     }
 
     void check() {
         assertThat(effects.balance).as("the ledger of %s", id).isEqualTo(node.queued() + effects.leases.size());
         StoreInvariants.checkMemory(node.store());
         if (disk.isOn && !disk.hangs && !disk.isFailing()) {
-            Set<Long> rows = disk.rows(Table.JOBS).stream().map(Row::number).collect(Collectors.toSet());
-            StoreInvariants.checkRows(
-                    node.store(),
-                    JOB_TABLES.stream()
-                            .mapToLong(table -> disk.rows(table).size())
-                            .sum(),
-                    (group, row) -> rows.contains(row));
+            StoreInvariants.checkRows(segments(), stored());
         }
+    }
+
+    /** The number of jobs on the disk that another node owns. */
+    long replicas() {
+        return segments().all().stream()
+                .filter(segment -> disk.isOn && !segment.assignment().owner().equals(id))
+                .mapToLong(segment -> segment.bodies().stream().filter(segment::isOnDisk).count())
+                .sum();
+    }
+
+    /** The number of jobs that other nodes have sent with their bodies. */
+    int jobsReceived() {
+        return received.stream().mapToInt(note -> note.getSegments().getJobs().getMessagesCount()).sum();
+    }
+
+    /** The names of the nodes that an operator is told may have further jobs. */
+    List<String> away() {
+        return census(Census.newBuilder()).silent();
     }
 }

@@ -11,7 +11,6 @@ import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.JobState;
-import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,7 +114,7 @@ class OneOwnerMeshTest {
         MeshNode owner = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         owner.publish(10);
-        standby.node.onNote(owner.id, Note.newBuilder().setDiscard(true).build());
+        
         standby.isFrozen = true;
         assertThat(owner.work()).hasSize(8);
         mesh.pass(SECOND);
@@ -263,7 +262,7 @@ class OneOwnerMeshTest {
         owner.begin(move.clone().addGroups(GROUP).addTargets(JobFixture.OTHER));
         mesh.pass(100);
         owner.begin(move.clone().addGroups(JobFixture.OTHER).addTargets(GROUP));
-        mesh.afterInput = node -> assertThat(owner.disk.rows(Table.JOBS)).hasSize(1);
+        mesh.afterInput = node -> assertThat(owner.disk.bodies()).hasSize(1);
 
         mesh.pass(100);
         standby.thaw();
@@ -281,7 +280,7 @@ class OneOwnerMeshTest {
         owner.publish(8);
         standby.disk.hangs = true;
         owner.work(GROUP, Result.FAILED);
-        assertThat(owner.disk.rows(Table.FAILED_JOBS)).isNotEmpty();
+        assertThat(owner.node.spilled()).isPositive();
         mesh.kill(owner, standby);
         standby.disk.hangs = false;
         MeshNode taker = mesh.restart(standby);

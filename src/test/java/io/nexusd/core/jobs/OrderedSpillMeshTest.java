@@ -7,8 +7,6 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
-import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
@@ -16,7 +14,6 @@ import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.JobView;
 import io.nexusd.proto.jobs.ListedJob;
-import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Census;
 import java.util.ArrayList;
@@ -64,33 +61,27 @@ class OrderedSpillMeshTest {
         for (MeshNode each : mesh.nodes) {
             assertThat(each.waits).isFalse();
             assertThat(each.replicas()).isZero();
-            assertThat(each.node.store().horizons().all()).isEmpty();
+            assertThat(each.stored()).isZero();
         }
-    }
-
-    private static List<String> notedAsSpilled(MeshNode at) {
-        return at.disk.rows(Table.KEY_HOLDERS).stream()
-                .flatMap(row -> RowStates.parse(row, StoredKeyHolder.parser()).getSpilledList().stream())
-                .toList();
     }
 
     @Test
     void shouldRunThemInOrderAndForgetTheSpill() {
         assertThat(holder.figures().getBlocked()).isEqualTo(19);
         assertThat(standby.replicas()).isEqualTo(20);
-        assertThat(notedAsSpilled(standby)).containsExactly(GROUP);
+        
         assertRunInOrder(standby, GROUP);
-        assertThat(mesh.nodes).allMatch(each -> notedAsSpilled(each).isEmpty());
+        
     }
 
     @Test
-    void shouldAskOnceASecondWithoutReadingWhileThereIsNoRoom() {
+    void shouldNeitherAskNorReadWhileThereIsNoRoom() {
         standby.received.clear();
         holder.disk.reads.clear();
         mesh.pass(4 * SECOND);
-        assertThat(standby.received).hasSize(4);
+        assertThat(standby.received).isEmpty();
         assertThat(holder.disk.reads).isEmpty();
-        assertThat(holder.node.store().horizons().unattended()).isEmpty();
+        
     }
 
     @Test

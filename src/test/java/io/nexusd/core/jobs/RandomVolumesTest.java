@@ -5,24 +5,18 @@ import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.sim.Seeds;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Servers with disks and backlogs through random faults. After each, every open job has an owner and two disks. With enough memory, it has two throughout. */
+/** Servers with disks and backlogs through random faults. After each, every open job has one owner. It has two disks throughout. */
 class RandomVolumesTest {
     private static final int BACKLOG_JOBS = 16;
     private static final int[] AWAY_SECONDS = {0, 1, 4, 7, 70};
@@ -47,9 +41,6 @@ class RandomVolumesTest {
     private final List<String> story = new ArrayList<>();
     private final TwoDisksWatch watch = new TwoDisksWatch();
     private SplittableRandom random;
-    private int lastPauseS;
-    private boolean mayRepeat;
-
     static LongStream seeds() {
         return Seeds.of(200);
     }
@@ -63,10 +54,7 @@ class RandomVolumesTest {
 
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;
         mesh.roomBytes = random.nextBoolean() ? Long.MAX_VALUE : 4 * mesh.rules.backlogBytes;
-        if (mesh.roomBytes == Long.MAX_VALUE) {
-            // A standby that is short of memory declines or evicts replicas.
-            mesh.afterInput = watch::afterInput;
-        }
+        mesh.afterInput = watch::afterInput;
         List.of("a", "b", "c", "d").subList(0, random.nextInt(2, 5)).forEach(mesh::withDisk);
         story.add(mesh.nodes.size() + (mesh.roomBytes == Long.MAX_VALUE ? " servers" : " small servers"));
 
@@ -83,11 +71,7 @@ class RandomVolumesTest {
 
             assertThat(watch.violations()).as("on one disk after %s", story).isEmpty();
 
-            assertThat(mesh.open()).as("open after %s", story).isGreaterThanOrEqualTo(open.size());
-            mayRepeat |= mayHaveDoubled(step);
-            assertThat(mayRepeat ? Set.of() : doubled())
-                    .as("doubled after %s", story)
-                    .isEmpty();
+            assertThat(mesh.open()).as("open after %s", story).isEqualTo(open.size());
             assertThat(mesh.nodes.stream().mapToLong(MeshNode::replicas).sum())
                     .as("replicas after %s", story)
                     .isGreaterThanOrEqualTo(open.size());
@@ -105,39 +89,10 @@ class RandomVolumesTest {
                 done.add(worker.end(Result.DONE, 0));
             }
         }
-        assertThat(mayRepeat ? Set.copyOf(done) : done)
+        assertThat(done)
                 .as("done after %s", story)
                 .containsExactlyInAnyOrderElementsOf(open);
         mesh.check();
-    }
-
-    /** A killed heir may have committed jobs that it has not confirmed. A row that spills during a takeover is not found by the id of its job. */
-    private boolean mayHaveDoubled(Step step) {
-        return switch (step) {
-            case KILL_IN_DRAIN -> !doubled().isEmpty() && (isSpillDoubled() || mesh.nodes.size() > 3);
-            case KILL_IN_TAKEOVER -> isSpillDoubled();
-            case PARTITION, FREEZE -> (lastPauseS > 60 || mesh.roomBytes < Long.MAX_VALUE) && isSpillDoubled();
-            default -> false;
-        };
-    }
-
-    private boolean isSpillDoubled() {
-        return doubled().stream().flatMap(List::stream).anyMatch(place -> place.endsWith("spilled_jobs"));
-    }
-
-    /** The places of the jobs that have several rows. A spilled ordered job is merged with its second copy when it is loaded. */
-    private Set<List<String>> doubled() {
-        Map<String, List<String>> places = new HashMap<>();
-        for (MeshNode node : mesh.nodes) {
-            for (Table table : List.of(Table.JOBS, Table.SPILLED_JOBS)) {
-                node.disk
-                        .rows(table)
-                        .forEach(row -> places.computeIfAbsent(
-                                        row.message().orElseThrow().messageId(), first -> new ArrayList<>())
-                                .add(node.id + " " + table.name().toLowerCase(Locale.ROOT)));
-            }
-        }
-        return places.values().stream().filter(all -> all.size() > 1).collect(Collectors.toSet());
     }
 
     private void publish() {
@@ -228,9 +183,9 @@ class RandomVolumesTest {
     }
 
     private void pause() {
-        lastPauseS = AWAY_SECONDS[random.nextInt(AWAY_SECONDS.length)];
-        story.add(lastPauseS + " s");
-        mesh.pass(lastPauseS * SECOND);
+        int seconds = AWAY_SECONDS[random.nextInt(AWAY_SECONDS.length)];
+        story.add(seconds + " s");
+        mesh.pass(seconds * SECOND);
     }
 
     private MeshNode any() {

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs;
 
 import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobEffects.Move;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
@@ -58,6 +59,11 @@ public final class RecordedEffects implements JobEffects {
     @Override
     public void moved(Move move, String otherNode, long jobs) {
         // Only the log shows it.
+    }
+
+    @Override
+    public void damaged(String group, int jobs, boolean haveReplicas) {
+        events.add("damaged " + jobs + (haveReplicas ? " with replicas" : ""));
     }
 
     @Override

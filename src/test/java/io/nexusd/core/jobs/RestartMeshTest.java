@@ -5,13 +5,10 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.codec.JobCodec;
 import io.nexusd.model.JobHeaders;
-import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobProgress;
-import io.nexusd.proto.notes.Wire;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -214,7 +211,7 @@ class RestartMeshTest {
         sidecar.worker(GROUP, 1);
         List<String> jobs = owner.publish(2);
         mesh.kill(owner);
-        owner.disk.unreadable.add(Table.JOBS);
+        owner.disk.unreadable.add(Table.SEGMENT_JOBS);
         MeshNode back = mesh.restart(owner);
 
         List<JobProgress> answer = back.begin(JobCommand.newBuilder()
@@ -306,47 +303,6 @@ class RestartMeshTest {
         assertThat(returned.work()).containsExactlyInAnyOrderElementsOf(jobs);
     }
 
-    @Test
-    void shouldAdoptStoredReplicasOfJobsThatAnotherVolumeHasRemoved() {
-        MeshNode first = mesh.withDisk("a");
-        MeshNode standby = mesh.withDisk("c");
-        first.publish(1);
-        mesh.kill(first, standby);
-        standby.disk.unreadable.add(Table.JOB_REPLICAS);
-        MeshNode second = mesh.restart(standby);
-        MeshNode owner = mesh.withDisk("b");
-        owner.publish(5);
-        List<JobOutcome> removals = owner.node.store().all().stream()
-                .map(job -> new JobOutcome(job.id, Result.DONE))
-                .toList();
-        mesh.kill(owner, second);
-        MeshNode adopter = mesh.restart(second);
-
-        // The first volume says so if it returns with rows of these jobs, and learns that they were taken over.
-        Wire.Copy.Builder copy = Wire.Copy.newBuilder()
-                .setVolume(first.id.value())
-                .addAllOutcomes(JobCodec.encodeOutcomes(removals, 0).getOutcomesList());
-        adopter.node.onNote(
-                mesh.withDisk("d").id, Wire.Note.newBuilder().setCopy(copy).build());
-        adopter.disk.unreadable.clear();
-        mesh.skip(JobFixture.HOUR);
-        mesh.pass(10 * SECOND);
-
-        assertThat(mesh.open()).isEqualTo(6);
-    }
-
-    @Test
-    void shouldStoreItsProcessBeforeItsFirstJob() {
-        MeshNode owner = mesh.withDisk("a");
-        assertThat(owner.disk.rows(Table.PROCESSES)).allMatch(row -> row.state().isEmpty());
-
-        mesh.withDisk("b");
-
-        assertThat(owner.disk.rows(Table.PROCESSES))
-                .map(row -> row.state().toUtf8String())
-                .containsExactly(owner.id.value());
-    }
-
     /** The worker runs the first job on, and no disk has its lease. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -382,14 +338,13 @@ class RestartMeshTest {
             taker.publish("later");
         }
         mesh.kill(owner, taker);
-        // The taker cannot read all its rows then, so it never has a complete replica.
+        
         mesh.rules.backlogBytes /= 4;
         MeshNode restoring = mesh.restart(taker);
         restoring.worker("$share/l/later", 0);
         MeshNode standby = mesh.withDisk("c");
         mesh.pass(30 * SECOND);
         mesh.restart(owner);
-        assertThat(restoring.node.store().isRestoring()).isTrue();
         assertThat(restoring.work()).hasSize(3);
         mesh.kill(standby);
         mesh.pass(8 * SECOND);
@@ -402,19 +357,15 @@ class RestartMeshTest {
         assertThat(last.work()).isEmpty();
     }
 
-    /** The latest jobs of an owner are those that may have spilled without the knowledge of its standby. */
+    
     @Test
-    void shouldNameTheLatestOfManyJobsThatHaveEndedAtATaker() {
+    void shouldNotBringBackAnyOfManyJobsThatHaveEndedAtATaker() {
         mesh.rules.backlogBytes *= 8;
         mesh.rules.declare("$share/l/later", "");
         MeshNode owner = mesh.withDisk("a");
         MeshNode taker = mesh.withDisk("b");
         owner.publish(300);
         owner.publish("later");
-        long latest = owner.node.store().all().stream()
-                .mapToLong(job -> job.id.number())
-                .max()
-                .orElseThrow();
         mesh.kill(owner);
         assertThat(taker.work("$share/l/later", Result.DONE)).hasSize(1);
         assertThat(taker.work()).hasSize(300);
@@ -422,9 +373,8 @@ class RestartMeshTest {
         MeshNode returned = mesh.restart(owner);
         mesh.pass(SECOND);
 
-        assertThat(returned.received.stream()
-                        .flatMap(note -> JobCodec.decodeIds(note.getSucceeded().getInheritedList()).stream()))
-                .anyMatch(job -> job.number() == latest);
+        assertThat(returned.work("$share/l/later", Result.DONE)).isEmpty();
+        assertThat(returned.stored()).isZero();
     }
 
     /** The third server has taken over an earlier process of the owner, and knows nothing of its later jobs. */
@@ -446,7 +396,6 @@ class RestartMeshTest {
         later.worker("$share/l/later", 0);
         List<String> jobs = later.publish(1);
         mesh.pass(30 * SECOND);
-        assertThat(later.node.store().isRestoring()).isTrue();
         mesh.kill(later, keeper);
 
         MeshNode survivor = mesh.restart(keeper);

@@ -4,17 +4,13 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
-import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.jobs.JobCommand;
-import io.nexusd.proto.jobs.StoredVolume;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Jobs that were confirmed with two disks change their owner or standby, and then one disk is destroyed. */
 class SecondDiskTest {
     private static final long NO_ROOM = -1;
+    private static final int LARGE_BYTES = 256 * 1024;
 
     private final JobMesh mesh = new JobMesh();
     private MeshNode owner;
@@ -114,7 +111,7 @@ class SecondDiskTest {
         standby.disk.setFailing(fails);
         owner.work(GROUP, Result.FAILED);
         mesh.pass(2 * SECOND);
-        assertThat(owner.disk.rows(Table.FAILED_JOBS)).isNotEmpty();
+        assertThat(owner.node.spilled()).isPositive();
 
         mesh.kill(owner);
         standby.disk.full.clear();
@@ -124,18 +121,6 @@ class SecondDiskTest {
         taker.run(JobCommand.newBuilder().setVerb(JobCommand.Verb.RETRY).addGroups(GROUP));
 
         assertEachRunsOnce();
-    }
-
-    @Test
-    void shouldDeleteRowsThatWereTakenOverIfTheDiskStaysFull() {
-        mesh.kill(owner);
-        owner.disk.full.add("");
-        MeshNode back = mesh.restart(owner);
-
-        mesh.pass(58 * SECOND);
-        assertThat(back.replicas()).isEqualTo(jobs.size());
-        mesh.pass(4 * SECOND);
-        assertThat(back.replicas()).isZero();
     }
 
     @ParameterizedTest(name = "it fails: {0}")
@@ -184,16 +169,6 @@ class SecondDiskTest {
     }
 
     @Test
-    void shouldRecordTheStandbyOfASpilledJobInTheCommitOfItsRow() {
-        JobStore store = owner.node.store();
-
-        store.admitSpilled(store.all().iterator().next().copy());
-
-        assertThat(owner.disk.rows(Table.VOLUMES))
-                .anyMatch(row -> RowStates.parse(row, StoredVolume.parser()).getHasReplicas());
-    }
-
-    @Test
     void shouldLeaveRowsWithADrainingOwnerWhenItsOnlyHeirDrainsToo() {
         drainOwnerWithoutRoomForReplicas();
         mesh.pass(2 * SECOND);
@@ -208,23 +183,23 @@ class SecondDiskTest {
         assertEachRunsOnce();
     }
 
-    /** The row waits behind a snapshot that exceeds the window, or for the next standby. */
+    /** The row waits behind a repair that exceeds the window, or for the next standby. */
     @ParameterizedTest(name = "it is purged: {0}")
     @ValueSource(booleans = {false, true})
     void shouldLeaveNoReplicaOfARowThatIsRemovedOnItsWayToANewStandby(boolean isPurged) {
         JobStore store = owner.node.store();
-        mesh.rules.backlogBytes = 64L * Standby.NOTE_BYTES;
+        mesh.rules.backlogBytes = 64L * LARGE_BYTES;
         mesh.nodes.forEach(each -> each.node.setRules(mesh.rules.get()));
-        owner.jobBytes = Standby.NOTE_BYTES;
+        owner.jobBytes = LARGE_BYTES;
         owner.publish(10);
         MeshNode third = mesh.withDisk("c");
         mesh.pass(2 * SECOND);
-        boolean isFirst = store.replicator().node().orElseThrow().equals(standby.id);
+        boolean isFirst = standby.replicas() > 0;
         MeshNode next = isFirst ? third : standby;
         standby.isFrozen = true;
         third.isFrozen = true;
 
-        store.admitSpilled(new JobCopy(GROUP, Packed.of(owner.message("j/spilled")), JobStatus.NEW));
+        store.admit(new JobCopy(GROUP, Packed.of(owner.message("j/spilled")), JobStatus.NEW), JobStore.Entry.AT_ONCE, true);
         if (isPurged) {
             store.purge(GROUP, Removal.DELETED);
         }

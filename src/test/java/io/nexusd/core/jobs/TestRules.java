@@ -3,7 +3,7 @@ package io.nexusd.core.jobs;
 import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
 
 import io.nexusd.core.jobs.context.JobRules;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.Map;

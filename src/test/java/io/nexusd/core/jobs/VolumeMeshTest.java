@@ -9,14 +9,11 @@ import static io.nexusd.model.JobHeaders.DELAY_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobState;
-import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Action;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Figures;
 import java.util.ArrayList;
@@ -67,22 +64,15 @@ class VolumeMeshTest {
         assertThat(mesh.open()).isEqualTo(4);
     }
 
-    private static int spilledCopiesSentTo(MeshNode node) {
-        return node.received.stream()
-                .mapToInt(note -> note.getCopy().getSpilledRowsCount())
-                .sum();
-    }
-
     @Test
     void shouldRemoveTheReplicasOfJobsThatAreDone() {
         assertTwoCopies();
-        assertThat(owner.node.volumes().replicated()).isEqualTo(16);
         assertThat(owner.figures())
                 .extracting(Figures::getWaiting, Figures::getDelayed, Figures::getOnNoDisk)
                 .containsExactly(24L, 4L, 0L);
         assertEachRunsOnce(standby);
         assertTwoCopies();
-        assertThat(owner.disk.rows(Table.HINTS)).isEmpty();
+        assertThat(mesh.nodes).allMatch(each -> each.stored() == 4);
     }
 
     @Test
@@ -100,7 +90,6 @@ class VolumeMeshTest {
     void shouldNotBringBackJobsThatRanWhileTheirOwnerWasAway() {
         mesh.kill(owner);
         assertThat(standby.node.unreplicated()).isEqualTo(16);
-        assertThat(standby.node.volumes().replicated()).isZero();
         assertThat(standby.figures().getSingleCopy()).isEqualTo(24);
         assertEachRunsOnce(standby);
         MeshNode back = mesh.restart(owner);
@@ -109,7 +98,7 @@ class VolumeMeshTest {
     }
 
     @Test
-    void shouldKeepHintsThroughARestart() {
+    void shouldKeepEndsThroughARestart() {
         mesh.kill(owner);
         assertEachRunsOnce(standby);
         mesh.kill(standby);
@@ -132,7 +121,7 @@ class VolumeMeshTest {
         ids.addAll(owner.publish(5));
         MeshNode back = mesh.restart(standby);
         mesh.pass(SECOND);
-        assertThat(spilledCopiesSentTo(back)).isEqualTo(5);
+        assertThat(back.jobsReceived()).isEqualTo(5);
         assertTwoCopies();
     }
 
@@ -151,7 +140,7 @@ class VolumeMeshTest {
     void shouldLeaveSpilledJobsOnBothDisksInADrain() {
         mesh.drain(owner);
         assertThat(owner.node.open()).isEqualTo(16);
-        assertThat(standby.node.volumes().away()).isEmpty();
+        assertThat(standby.away()).isEmpty();
         mesh.restart(owner);
         mesh.pass(SECOND);
         assertTwoCopies();
@@ -166,7 +155,7 @@ class VolumeMeshTest {
         mesh.pass(SECOND);
         assertTwoCopies();
         mesh.kill(isOwner ? standby : owner);
-        assertThat(empty.node.volumes().away()).isEmpty();
+        assertThat(empty.away()).isEmpty();
         assertEachRunsOnce(empty);
     }
 
@@ -200,9 +189,10 @@ class VolumeMeshTest {
     void shouldNotRetireWhileAnOwnerReliesOnIt() {
         mesh.withDisk("c");
         mesh.pass(SECOND);
-        assertThat(standby.node.volumes().isSettled()).isTrue();
+        assertThat(standby.node.open()).isZero();
         standby.peers.onRetiring();
-        assertThat(standby.node.volumes().isSettled()).isFalse();
+        assertThat(standby.node.open()).isEqualTo(24);
+        assertThat(standby.node.isHandedOver()).isFalse();
     }
 
     @Test
@@ -211,7 +201,7 @@ class VolumeMeshTest {
         mesh.restart(owner);
         MeshNode back = mesh.restart(standby);
         mesh.pass(2 * SECOND);
-        assertThat(spilledCopiesSentTo(back)).isZero();
+        assertThat(back.jobsReceived()).isZero();
         assertTwoCopies();
         assertEachRunsOnce(back);
     }
@@ -225,9 +215,7 @@ class VolumeMeshTest {
         mesh.pass(4 * SECOND);
         assertThat(first.work()).isEmpty();
         assertThat(first.census(Census.newBuilder()).silent()).containsExactly(isOwner ? "b" : "a");
-        assertThat(first.node.volumes().dismissed()).isEmpty();
         mesh.pass(2 * SECOND);
-        assertThat(first.node.volumes().dismissed()).containsExactly((isOwner ? standby : owner).id.value());
         assertEachRunsOnce(first);
         assertEachRunsOnce(mesh.restart(isOwner ? standby : owner));
         mesh.pass(SECOND);
@@ -242,7 +230,7 @@ class VolumeMeshTest {
         MeshNode back = mesh.restart(owner);
         mesh.skip(MINUTE);
         assertThat(back.work()).isEmpty();
-        assertThat(back.node.volumes().away()).containsExactly("b");
+        assertThat(back.away()).containsExactly("b");
         assertEachRunsOnce(mesh.restart(standby));
     }
 
@@ -251,7 +239,7 @@ class VolumeMeshTest {
         MeshNode third = mesh.withDisk("c");
         mesh.kill(standby);
         mesh.kill(owner);
-        assertThat(third.node.volumes().away()).containsExactly("a");
+        assertThat(third.away()).containsExactly("a");
         mesh.restart(standby);
         mesh.skip(11 * MINUTE);
         mesh.pass(SECOND);
@@ -267,7 +255,7 @@ class VolumeMeshTest {
         mesh.kill(owner, standby);
         MeshNode back = mesh.restart(standby);
         mesh.pass(7 * SECOND);
-        assertThat(back.node.volumes().away()).containsExactly("a");
+        assertThat(back.away()).containsExactly("a");
     }
 
     @Test
@@ -285,14 +273,14 @@ class VolumeMeshTest {
         standby.disk.hangs = true;
         assertThat(third.census(Census.newBuilder().setAction(Action.PURGE)).silent())
                 .containsExactlyInAnyOrder("a", "b");
-        assertThat(owner.node.volumes().isSettled()).isFalse();
+        
         standby.disk.hangs = false;
         mesh.settle();
         assertThat(replicas()).isZero();
     }
 
     @Test
-    void shouldSendLostHintsAgain() {
+    void shouldSendLostEndsAgain() {
         mesh.isolate(standby);
         owner.work();
         standby.disk.hangs = true;
@@ -301,7 +289,7 @@ class VolumeMeshTest {
         standby.disk.hangs = false;
         mesh.settle();
         mesh.reset(owner, standby);
-        assertThat(owner.node.volumes().isSettled()).isTrue();
+        assertThat(standby.stored()).isEqualTo(4);
     }
 
     @Test
@@ -319,56 +307,22 @@ class VolumeMeshTest {
     @Test
     void shouldBeginABackupAsANewVolume() {
         mesh.kill(standby);
-        standby.disk.delete(Table.VOLUMES, "", 0, 0);
+        standby.disk.lose(Table.SERVERS, row -> row.key().isEmpty());
         MeshNode back = mesh.restart(standby);
         mesh.pass(2 * SECOND);
-        assertThat(back.node.volumes().ownId()).isEqualTo(back.id.value());
         assertTwoCopies();
     }
 
     @Test
-    void shouldForgetAVolumeAfterAMonthOnceItsJobsAreGone() {
+    void shouldForgetAVolumeAndItsSegmentsAfterAMonth() {
         mesh.kill(owner);
-        mesh.skip(31 * DAY);
-        assertThat(standby.node.volumes().bytes()).isEqualTo(1024);
         standby.census(Census.newBuilder().setAction(Action.PURGE));
-        mesh.pass(SECOND);
-        assertThat(standby.node.volumes().bytes()).isZero();
-        assertThat(standby.disk.rows(Table.HINTS)).isEmpty();
-        assertThat(standby.disk.rows(Table.VOLUMES)).hasSize(1);
-    }
-
-    @Test
-    void shouldDropTheReplicasOfANodeThatReturnsWithAnOlderRelease() {
-        mesh.kill(owner);
-        standby.node.volumes().onReset(TestPeers.add(standby.peers, "a", Capability.REPLAY_VALUE));
-        standby.wake();
-        assertThat(standby.node.open()).isEqualTo(8);
-        assertThat(standby.replicas()).isZero();
-    }
-
-    @Test
-    void shouldKeepASecondCopyOfJobsThatSpillAfterTheStandbyHasDeclined() {
-        mesh.rules.backlogBytes = 2L * JOB_BYTES;
-        owner.node.setRules(mesh.rules.get());
-        owner.node.onNote(
-                standby.id,
-                Wire.Note.newBuilder()
-                        .setCopied(Wire.Verdict.getDefaultInstance())
-                        .build());
-        owner.onTimer(true);
-        for (boolean isBusy = true; isBusy; ) {
-            isBusy = owner.turn();
-            while (standby.turn()) {
-                isBusy = true;
-                assertThat(standby.replicas()).isGreaterThanOrEqualTo(24);
-            }
-        }
-        assertThat(owner.node.store().all()).hasSize(2);
-        mesh.pass(2 * SECOND);
-        assertTwoCopies();
-        mesh.kill(owner);
-        assertEachRunsOnce(standby);
+        mesh.skip(29 * DAY);
+        assertThat(standby.disk.rows(Table.SERVERS)).hasSize(2);
+        assertThat(standby.disk.rows(Table.SEGMENTS)).isNotEmpty();
+        mesh.skip(2 * DAY);
+        assertThat(standby.disk.rows(Table.SERVERS)).hasSize(1);
+        assertThat(standby.disk.rows(Table.SEGMENTS)).isEmpty();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
+import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.Envelopes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
@@ -191,7 +192,7 @@ class GrantsTest extends DispatchFixture {
 
     @Test
     void shouldKeepUncertainJobsUntilAllInReachHaveAnswered() {
-        store.adopt(job(), true, null);
+        store.admit(job(), JobStore.Entry.UNCERTAIN, false);
         grants.inquireOfAll();
         answerInquiry(peer);
         TestPeers.setLinked(peers, second, false);
@@ -210,7 +211,7 @@ class GrantsTest extends DispatchFixture {
 
     @Test
     void shouldStopWaitingForASilentNode() {
-        store.adopt(job(), true, null);
+        store.admit(job(), JobStore.Entry.UNCERTAIN, false);
         grants.inquireOfAll();
         answerInquiry(SELF);
         answerInquiry(second);
@@ -231,7 +232,7 @@ class GrantsTest extends DispatchFixture {
                                 .setLease(LeaseState.newBuilder().setHolder(5).setDurationMs(10_000)))
                         .build());
         assertThat(sentTo(peer)).isEmpty();
-        disk.answer();
+        settle();
         assertThat(post.jobsIn(lastTo(peer))).hasSize(1);
         assertThat(store.all()).map(Job::status).containsExactly(lease(2, 5));
         admit(2, GROUP);

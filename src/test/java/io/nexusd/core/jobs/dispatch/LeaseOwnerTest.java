@@ -11,33 +11,31 @@ import static io.nexusd.proto.jobs.LeaseVerdict.LEASE_UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.nexusd.bus.Storage.Extent;
-import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
-import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobStatus;
+import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseOrder.Verb;
 import io.nexusd.proto.jobs.LeaseOrders;
 import io.nexusd.proto.jobs.LeaseVerdict;
-import java.util.HashSet;
+import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaseOwnerTest extends DispatchFixture {
-    private final Set<JobId> replicas = new HashSet<>();
-    private final LeaseOwner owner = new LeaseOwner(parts, attempts, grants, post, replicas::contains);
+    
+    private final LeaseOwner owner = new LeaseOwner(parts, attempts, grants, post);
     private final Job job = admit(job());
 
     private static LeaseOrder.Builder order(Job about, Verb verb, int attempt) {
@@ -59,8 +57,9 @@ class LeaseOwnerTest extends DispatchFixture {
                         .addGroups(GROUP)
                         .setOrders(all)
                         .build());
-        disk.answer();
-        return lastTo(peer).getLeases().getNote().getVerdicts().getVerdictsList();
+        settle();
+        List<Note> answers = sentTo(peer).stream().filter(Note::hasLeases).toList();
+        return answers.get(answers.size() - 1).getLeases().getNote().getVerdicts().getVerdictsList();
     }
 
     @ParameterizedTest
@@ -114,7 +113,7 @@ class LeaseOwnerTest extends DispatchFixture {
     @Test
     void shouldTakeAReportAboutAJobThatWasJustAdopted() {
         JobCopy copy = job(GROUP, lease(1, 5));
-        store.adopt(copy, true, null);
+        store.admit(copy, JobStore.Entry.UNCERTAIN, false);
         send(order(store.get(copy.id()), Verb.REJECT, 1).setError("oops"));
         assertThat(store.get(copy.id()).status().error()).isEqualTo("oops");
     }
@@ -129,14 +128,14 @@ class LeaseOwnerTest extends DispatchFixture {
     @Test
     void shouldDoubtAJobThatIsLeavingOrMayCome() {
         LeaseOrder.Builder report = order(job, Verb.ACKNOWLEDGE, 1);
-        store.send(job);
+        NodeId next = server("next");
+        store.lease(job, SELF, 0);
+        disown(job, next);
         assertThat(send(report)).containsExactly(LEASE_IN_DOUBT);
-        store.transfer(job);
+        store.retry(job, JobStatus.NEW, false);
         assertThat(send(report)).containsExactly(LEASE_UNKNOWN);
-        replicas.add(job.id);
-        assertThat(send(report)).containsExactly(LEASE_IN_DOUBT);
-        replicas.clear();
-        paging.restore(new Extent(Table.JOBS, GROUP, 1));
+        replication.onDown(next);
+        TestPeers.remove(peers, next);
         assertThat(send(report)).containsExactly(LEASE_IN_DOUBT);
     }
 
@@ -164,7 +163,7 @@ class LeaseOwnerTest extends DispatchFixture {
                 leasedTo(peer),
                 admit(job(GROUP, failed())),
                 admit(job(GROUP, delayed(HOUR))),
-                store.admit(job(), JobStore.Entry.UNCONFIRMED))) {
+                store.admit(job(), JobStore.Entry.UNCONFIRMED, false))) {
             assertThat(send(order(other, Verb.CLAIM, 1))).containsExactly(LEASE_OVER);
         }
     }
@@ -212,7 +211,7 @@ class LeaseOwnerTest extends DispatchFixture {
         for (Verb verb : List.of(Verb.CLAIM, Verb.EXTEND, Verb.ACKNOWLEDGE)) {
             assertThat(next.state()).isEqualTo(State.BLOCKED);
             send(order(deleted, verb, 1));
-            readPages(false, store::advanceKeys);
+            readPages(store::advanceKeys);
         }
         assertThat(next.state()).isEqualTo(State.WAITING);
     }
@@ -221,7 +220,7 @@ class LeaseOwnerTest extends DispatchFixture {
     @CsvSource({"CLAIM_REJECTED, DELAYED", "CLAIM, WAITING"})
     void shouldAwaitLaterAttemptsAfterARepeatedRejection(Verb verb, State state) {
         JobCopy copy = job();
-        store.adopt(copy, true, null);
+        store.admit(copy, JobStore.Entry.UNCERTAIN, false);
         Job adopted = store.get(copy.id());
         grants.claims().onRestart(1);
         assertThat(send(order(adopted, verb, 1))).containsExactly(LEASE_APPLIED);

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.replication.Durability.Kept;
 import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
-import io.nexusd.core.jobs.store.Replicator;
 import io.nexusd.model.Copies;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
+import io.nexusd.model.Rank;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ class IntakeTest extends JobFixture {
         Intake.Batch batch = intake.begin();
         Admission admission = batch.add(job, false, isSoleReceiver);
         batch.confirm(confirmations::add);
-        disk.answer();
+        settle();
         return admission;
     }
 
@@ -47,8 +48,10 @@ class IntakeTest extends JobFixture {
         "IN_MEMORY, true, false, 2, 1",
         "ON_DISK, true, false, 2, 2"
     })
-    void shouldStateTheCopies(Replicator.Kept kept, boolean hasDisk, boolean isDiskACopy, int nodes, int disks) {
-        standby.kept = kept;
+    void shouldStateTheCopies(Kept kept, boolean hasDisk, boolean isDiskACopy, int nodes, int disks) {
+        if (kept != Kept.NOWHERE) {
+            standby.join(kept == Kept.ON_DISK ? Rank.SERVER_WITH_DISK : Rank.SERVER);
+        }
         disk.isOn = hasDisk;
         rules.isDiskACopy = isDiskACopy;
         assertThat(publish(job(), true)).isEqualTo(Admission.UNATTENDED);
@@ -57,15 +60,12 @@ class IntakeTest extends JobFixture {
     }
 
     @Test
-    void shouldStateOneCopyOfAJobThatTheStandbyCannotKeep() {
-        standby.kept = Replicator.Kept.IN_MEMORY;
-        standby.keepsOptions = false;
+    void shouldStateOneCopyOfAJobThatTheStandbyDeclines() {
+        standby.join(Rank.SERVER);
         publish(job(), true);
-        publish(job(GROUP, delayed(HOUR)), true);
-        admit(62, GROUP);
+        standby.isDeclining = true;
         publish(job(), true);
-        assertThat(confirmations).map(one -> one.copies().nodes()).containsExactly(2, 1, 1);
-        assertThat(store.spilled()).isOne();
+        assertThat(confirmations).map(one -> one.copies().nodes()).containsExactly(2, 1);
     }
 
     @ParameterizedTest
@@ -81,27 +81,13 @@ class IntakeTest extends JobFixture {
     void shouldWithdrawAJobWithoutItsSecondCopyAtOnce() {
         nearlyFill();
         rules.minCopies = 2;
+        standby.join(Rank.SERVER);
         assertThat(intake.hasEnoughNodes()).isTrue();
-        standby.kept = Replicator.Kept.NOWHERE;
+        replication.setEnabled(false);
         assertThat(intake.hasEnoughNodes()).isFalse();
         publish(job(), true);
-        assertThat(confirmations).containsExactly(new Intake.Confirmation(Copies.NONE, Optional.of(Intake.NO_STANDBY)));
+        assertThat(confirmations).containsExactly(new Intake.Confirmation(Copies.NONE, Optional.of(Intake.NO_STANDBY), false));
         assertThat(effects.removed).isEqualTo(Map.of(Removal.UNCONFIRMED, 1L));
-    }
-
-    @Test
-    void shouldNotWithdrawAJobThatAnotherOwnerHasSentBackMeanwhile() {
-        JobCopy job = job();
-        Intake.Batch batch = intake.begin();
-        batch.add(job, false, true);
-        batch.confirm(confirmations::add);
-        store.adopt(job, false, null);
-
-        disk.failure = Optional.of("broken");
-        disk.answer();
-
-        assertThat(confirmations).map(Intake.Confirmation::failure).containsExactly(Optional.of("broken"));
-        assertThat(store.get(job.id()).state()).isEqualTo(Job.State.WAITING);
     }
 
     @Test

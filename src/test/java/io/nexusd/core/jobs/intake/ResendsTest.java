@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Routing.Refused.Cause;
 import io.nexusd.core.jobs.JobFixture;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.model.Copies;
 import io.nexusd.model.JobOptions;
 import java.util.ArrayList;

@@ -4,112 +4,60 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
-import io.nexusd.core.jobs.FakeVolumes;
+import io.nexusd.core.jobs.FakeStandby;
 import io.nexusd.core.jobs.JobFixture;
-import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.core.jobs.context.RowStates;
-import io.nexusd.core.jobs.replication.Replication;
-import io.nexusd.core.jobs.replication.Takeovers;
-import io.nexusd.core.jobs.store.Horizon;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
 import io.nexusd.proto.jobs.KeyHolder;
+import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
-import io.nexusd.proto.jobs.StoredKeyHolder;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class KeyHoldersTest extends JobFixture {
     private final NodeId peer = server("peer");
-    private final FakeKeys keys = new FakeKeys();
-    private final Replication replication = new Replication(peers, () -> store, FakeVolumes::new, new Takeovers(disk));
-    private final KeyHolders holders = new KeyHolders(parts, replication, rules, keys);
+    private final FakeOlderKeys older = new FakeOlderKeys();
+    private boolean hasUnconfirmed;
+    private final KeyHolders holders = new KeyHolders(parts, rules, name -> hasUnconfirmed, older);
     private KeyClaim claim;
 
-    private static final class FakeKeys implements KeyHolders.Keys {
-        private boolean has;
-        private boolean areOnDisk;
-        private boolean isLoading;
-        private boolean isStranded;
-        private Optional<NodeId> successor = Optional.empty();
-        private final Set<String> receivers = new HashSet<>();
+    private static final class FakeOlderKeys implements OlderKeys {
+        private final List<NodeId> owners = new ArrayList<>();
+        private final List<String> fetched = new ArrayList<>();
+        private final List<IdTable.Entry> sent = new ArrayList<>();
+        private boolean takesIds = true;
 
         @Override
-        public boolean expectsDirectory() {
+        public List<NodeId> replicatedOwners() {
+            return owners;
+        }
+
+        @Override
+        public boolean hasOrderedRows(String name) {
             return false;
         }
 
         @Override
-        public boolean has(String group) {
-            return has;
+        public void fetch(String group) {
+            fetched.add(group);
         }
 
         @Override
-        public boolean isLeaving(String group) {
+        public boolean isFetching(String name) {
             return false;
         }
 
         @Override
-        public boolean areOnDisk(String group) {
-            return areOnDisk;
-        }
-
-        @Override
-        public boolean isLoading() {
-            return isLoading;
-        }
-
-        @Override
-        public List<NodeId> replicated() {
-            return List.of();
-        }
-
-        @Override
-        public boolean areIncomplete(NodeId holder) {
-            return false;
-        }
-
-        @Override
-        public boolean isWrittenOff(NodeId process) {
-            return true;
-        }
-
-        @Override
-        public boolean wereAdopted(NodeId holder) {
-            return false;
-        }
-
-        @Override
-        public boolean areWithheld(NodeId holder) {
-            return false;
-        }
-
-        @Override
-        public Optional<NodeId> successor(NodeId process) {
-            return successor;
-        }
-
-        @Override
-        public boolean isStranded(String process) {
-            return isStranded;
-        }
-
-        @Override
-        public List<String> dismissed() {
-            return List.of();
-        }
-
-        @Override
-        public void handOver(KeyHolder holder) {
-            receivers.add(holder.getNode());
+        public void sendIds(KeyClaim claim, List<IdTable.Entry> ids, Consumer<Boolean> reply) {
+            sent.addAll(ids);
+            reply.accept(takesIds);
         }
     }
 
@@ -128,7 +76,7 @@ class KeyHoldersTest extends JobFixture {
         holders.find(claim);
         holders.advance();
         long poll = claim.poll;
-        peers.reachable().forEach(member -> holders.onState(member, poll, answer.build()));
+        peers.reachable().forEach(member -> holders.onNote(member, KeyHolders.note(claim, KeyNote.newBuilder().setSerial(poll).setState(answer))));
         holders.advance();
         return poll != 0;
     }
@@ -144,8 +92,10 @@ class KeyHoldersTest extends JobFixture {
         sentTo(peer);
     }
 
-    private StoredKeyHolder row() {
-        return RowStates.parse(disk.rows(Table.KEY_HOLDERS).get(0), StoredKeyHolder.parser());
+    /** What this node answers to an inquiry. */
+    private KeyState stateFor(NodeId asking) {
+        holders.onNote(asking, KeyHolders.note(claim, KeyNote.newBuilder().setSerial(1).setInquiry(true)));
+        return lastTo(asking).getKeys().getNote().getState();
     }
 
     @Test
@@ -175,7 +125,7 @@ class KeyHoldersTest extends JobFixture {
     void shouldClaimAboveAnEpochFromAFastClockAndWaitForAllKeys() {
         long epoch = clock.next() + ns(DAY);
         holders.learn(heldBy("dead", epoch).build());
-        keys.has = true;
+        store.ids().put(id(1, HOUR));
         inquire(KeyState.newBuilder().setHasKeys(true));
         assertThat(sentTo(peer)).map(note -> note.getKeys().getNote()).anyMatch(note -> !note.hasInquiry());
         assertThat(claim.holder().getEpoch()).isEqualTo(epoch + 1);
@@ -194,12 +144,12 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldNameTheMemberThatHasTheDirectoryOfTheHolder() {
+    void shouldNameTheRunningHolderAndTheOwnersOfItsReplicas() {
         holders.learn(heldBy("ended", 1).build());
-        keys.successor = Optional.of(peer);
-
-        assertThat(holders.state(claim).getProcessesList()).containsExactly("ended");
-        assertThat(holders.state(claim).getSourcesList()).containsExactly("peer");
+        assertThat(stateFor(peer).getSourcesList()).isEmpty();
+        holders.learn(heldBy("peer", 2).build());
+        older.owners.add(new NodeId("old"));
+        assertThat(stateFor(peer).getSourcesList()).containsExactly("peer", "old");
     }
 
     @Test
@@ -213,32 +163,57 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldHandItsKeysToAHigherClaim() {
+    void shouldHandItsIdsToAHigherClaimOnceItsJobsAreConfirmed() {
         becomeHolder();
         Job job = admit(ordered("k"));
-        keys.has = true;
-        holders.learn(heldBy("peer", Long.MAX_VALUE).build());
+        store.ids().put(id(1, HOUR));
+        hasUnconfirmed = true;
+        standby.join(Rank.SERVER);
+        holders.learn(heldBy(FakeStandby.ID.value(), Long.MAX_VALUE).build());
         store.advanceKeys();
         assertThat(job.state()).isEqualTo(State.BLOCKED);
         assertThat(holders.advance()).isTrue();
-        assertThat(keys.receivers).containsExactly("peer");
-        assertThat(holders.state(claim))
-                .isEqualTo(KeyState.newBuilder()
-                        .setHasKeys(true)
-                        .setKnewHolder(true)
-                        .addSources("peer")
-                        .build());
-        disk.isOn = false;
-        assertThat(holders.state(claim).getKnewHolder()).isFalse();
-        keys.has = false;
+        assertThat(sentTo(FakeStandby.ID)).isEmpty();
+        hasUnconfirmed = false;
+        holders.advance();
+        assertThat(stateFor(peer).getHasKeys()).isTrue();
+        assertThat(holders.hasIdsToHandOver()).isTrue();
+        settle();
+        assertThat(standby.merges).anyMatch(merge -> merge.getOnlyCopy() && merge.getIdsCount() == 1);
+        assertThat(stateFor(peer).getHasKeys()).isFalse();
+        assertThat(holders.hasIdsToHandOver()).isFalse();
+    }
+
+    @Test
+    void shouldSendDeclinedIdsAgainAfterAPause() {
+        TestPeers.add(peers, "old", RELEASE_0_4);
+        holders.learn(heldBy("old", 1).build());
+        store.ids().put(id(1, HOUR));
+        older.takesIds = false;
+        holders.advance();
+        older.takesIds = true;
+        assertAfter(250, () -> holders.advance() && older.sent.size() == 2);
+        store.ids().put(id(2, HOUR));
+        holders.advance();
+        assertThat(older.sent).map(IdTable.Entry::low).containsExactly(1L, 1L, 2L);
         assertThat(holders.advance()).isFalse();
+    }
+
+    @Test
+    void shouldTellAnOlderNodeThatOrderedJobsAreKeys() {
+        NodeId old = TestPeers.add(peers, "old", RELEASE_0_4);
+        admit(ordered("k", 7));
+        assertThat(stateFor(old).getHasKeys()).isTrue();
+        assertThat(stateFor(peer))
+                .extracting(KeyState::getHasKeys, KeyState::getHasOrderedJobs, KeyState::getLastNumbersList)
+                .containsExactly(false, true, List.of(7L));
     }
 
     @Test
     void shouldLookAgainWhenTheHolderEnds() {
         holders.learn(heldBy("peer", 1).build());
         holders.advance();
-        keys.has = true;
+        hasUnconfirmed = true;
         holders.onChanged(peer, false);
         TestPeers.remove(peers, peer);
         assertThat(holders.advance()).isTrue();
@@ -276,46 +251,13 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldWaitTenMinutesForTheDirectoriesOfAHolderThatNoneSawEnd() {
-        holders.learn(heldBy("a1", 1)
-                .putDirectories("a1", "a")
-                .putDirectories("b1", "b")
-                .putDirectories("peer", "peer")
-                .build());
-        inquire(KeyState.newBuilder().addProcesses("b1"));
-        pass(10 * MINUTE - SECOND);
-        inquire();
-        assertThat(holders.isOwn(claim)).isFalse();
-        assertThat(effects.events).singleElement().asString().contains("directory of a;");
-        pass(SECOND);
-        inquire();
-        assertThat(holders.isOwn(claim)).isTrue();
-    }
-
-    @Test
-    void shouldNameTheDirectoryOfItsStandby() {
-        NodeId withDisk = TestPeers.add(peers, "old", RELEASE_0_4);
-        becomeHolder();
-        replication.standby().appoint(withDisk);
-        holders.advance();
-        assertThat(lastTo(peer).getKeys().getNote().getHolder().getDirectoriesMap())
-                .containsOnlyKeys("self", "old");
-        replication.standby().appoint(peer);
-        holders.advance();
-        assertThat(row().getHolder().getDirectoriesMap()).containsOnlyKeys("self");
-    }
-
-    @Test
     void shouldAppointItsStandbyInADrain() {
         TestPeers.add(peers, "old", RELEASE_0_3);
-        NodeId chosen = server("q");
+        standby.join(Rank.SERVER_WITH_DISK);
         becomeHolder();
-        replication.standby().appoint(chosen);
         peers.onDraining(SELF);
         holders.advance();
-        assertThat(claim.holder())
-                .extracting(KeyHolder::getNode, KeyHolder::getPredecessor, KeyHolder::getDirectoriesCount)
-                .containsExactly("q", "self", 1);
+        assertThat(claim.holder()).extracting(KeyHolder::getNode, KeyHolder::getPredecessor).containsExactly("standby", "self");
     }
 
     @Test
@@ -329,24 +271,25 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldReclaimAGroupOnlyWithTwoCopies() {
-        holders.learn(heldBy("peer", 1).build());
-        assertThat(holders.reclaim(claim, peer)).isFalse();
+    void shouldReclaimOrderedJobsFromAnOlderHolderOnlyWithTheRequiredCopies() {
+        rules.minCopies = 2;
+        TestPeers.add(peers, "old", RELEASE_0_4);
+        holders.learn(heldBy("old", 1).build());
+        admit(ordered("k"));
+        holders.advance();
+        assertThat(holders.isOwn(claim)).isFalse();
         replication.setEnabled(true);
-        assertThat(holders.reclaim(claim, server("other"))).isFalse();
-        assertThat(holders.reclaim(claim, peer)).isTrue();
+        holders.advance();
+        assertThat(holders.isOwn(claim)).isTrue();
     }
 
     @Test
-    void shouldNoteOrderedRowsAndForgetAnEndedGroup() {
+    void shouldStoreItsClaimAndForgetAnEndedGroup() {
         becomeHolder();
-        admit(ordered("k"));
-        assertThat(row().getHasOrderedJobs()).isTrue();
         holders.tick();
-        assertThat(row().getHasOrderedJobs()).isTrue();
-        store.remove(GROUP, Removal.DELETED);
-        holders.tick();
-        assertThat(row().getHasOrderedJobs()).isFalse();
+        KeyHolders next = new KeyHolders(parts, rules, name -> false, older);
+        disk.rows(Table.KEY_HOLDERS).forEach(next::restore);
+        assertThat(next.claim("w").holder()).isEqualTo(claim.holder());
         groups.remove(group(GROUP));
         holders.tick();
         assertThat(disk.rows(Table.KEY_HOLDERS)).isEmpty();
@@ -354,57 +297,24 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldBeginOnlyWhenItsStoredJobsAreLoaded() {
-        holders.restore("", StoredKeyHolder.newBuilder().addProcesses("earlier").build());
-        holders.restore(
-                "w",
-                StoredKeyHolder.newBuilder()
-                        .setHolder(heldBy("earlier", 1))
-                        .setHasOrderedJobs(true)
-                        .build());
-        holders.onRestored();
-        assertThat(row().getProcessesList()).containsExactly("self", "earlier");
-        assertThat(holders.state(claim).getProcessesList()).containsExactly("earlier");
-        keys.areOnDisk = true;
-        keys.isLoading = true;
+    void shouldAcceptJobsBeforeItOwnsAllOrderedOnesAndStartThemAfterwards() {
+        Job job = admit(ordered("k", 5));
         inquire();
-        inquire();
-        assertThat(claim.isReady()).isFalse();
-        assertThat(holders.isRestoring("w")).isTrue();
-        assertThat(claim.isRestoring()).isTrue();
-        keys.areOnDisk = false;
-        pass(10);
-        inquire();
+        inquire(KeyState.newBuilder().setHasOrderedJobs(true).addLastNumbers(70));
+        store.advanceKeys();
         assertThat(claim.isReady()).isTrue();
-        assertThat(holders.isRestoring("w")).isFalse();
+        assertThat(store.keyQueues().nextNumber(1)).isEqualTo(71);
+        assertThat(job.state()).isEqualTo(State.BLOCKED);
+        pass(SECOND);
+        inquire();
+        readPages(store::advanceKeys);
+        assertThat(job.state()).isEqualTo(State.WAITING);
     }
 
     @Test
-    void shouldTakeSpilledGroupsFromAHolderThatWouldNotFetchThem() {
-        TestPeers.add(peers, "old", RELEASE_0_4);
-        holders.learn(heldBy("old", 1).build());
-        holders.setSpilled(GROUP, true);
-        becomeHolder();
-        assertThat(store.horizons().get(GROUP).through()).isEqualTo(Horizon.UNKNOWN);
-    }
-
-    @Test
-    void shouldAwaitAPredecessorThatHasLeftTheKeysOnItsDisk() {
-        holders.learn(heldBy(SELF.value(), 1)
-                .setPredecessor("gone")
-                .putDirectories("gone", "old")
-                .build());
-        inquire(KeyState.newBuilder().setHasKeys(true));
-        keys.isStranded = true;
-
-        nowNs += 1_000_000_000L;
+    void shouldFetchTheGroupsThatOlderNodesHaveSpilled() {
         inquire();
-        assertThat(claim.isReady()).isFalse();
-        assertThat(holders.problem(claim)).contains("are in the data directory of old");
-
-        keys.isStranded = false;
-        nowNs += 1_000_000_000L;
-        inquire();
-        assertThat(claim.isReady()).isTrue();
+        inquire(KeyState.newBuilder().addSpilled(GROUP));
+        assertThat(older.fetched).contains(GROUP);
     }
 }

@@ -6,12 +6,10 @@ import static io.nexusd.core.jobs.JobFixture.OTHER;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job;
-import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class JobOperationsTest extends DispatchFixture {
     private final JobOperations operations =
-            new JobOperations(parts, pauses, new JobChanges(parts, rules), () -> List.of("away"));
+            new JobOperations(parts, pauses, new JobChanges(parts, room, rules), () -> List.of("away"), group -> false);
     private final List<JobProgress> replies = new ArrayList<>();
 
     private static JobCommand.Builder command(Verb verb) {
@@ -35,9 +33,9 @@ class JobOperationsTest extends DispatchFixture {
     }
 
     private boolean advance() {
-        operations.advance(run -> true);
-        disk.answer();
-        return operations.advance(run -> true);
+        operations.advance();
+        settle();
+        return operations.advance();
     }
 
     private void submit(JobCommand.Builder command) {
@@ -155,14 +153,6 @@ class JobOperationsTest extends DispatchFixture {
         assertThat(sentTo(peer)).hasSize(32);
         IntStream.range(0, 17).forEach(i -> submit(command(Verb.LIST).setOperation("s" + i)));
         assertThat(replies).singleElement().matches(reply -> reply.getRefusal().contains("the maximum"));
-    }
-
-    @Test
-    void shouldPinTheRowsOfATask() {
-        spill(1, GROUP, failed());
-        receive(command(Verb.LIST));
-        assertThat(operations.pins(RunId.own(Table.FAILED_JOBS, GROUP))).isTrue();
-        assertThat(operations.pins(RunId.own(Table.FAILED_JOBS, OTHER))).isFalse();
     }
 
     @Test

@@ -10,14 +10,12 @@ import static io.nexusd.proto.jobs.JobState.STATE_WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
-import io.nexusd.core.jobs.store.RunId;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
@@ -39,9 +37,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class JobTaskTest extends DispatchFixture {
-    private final JobChanges changes = new JobChanges(parts, rules);
+    private final JobChanges changes = new JobChanges(parts, room, rules);
+    private boolean isImporting;
 
     private JobCommand.Builder command(Verb verb) {
         return JobCommand.newBuilder()
@@ -52,11 +52,14 @@ class JobTaskTest extends DispatchFixture {
     }
 
     private JobTask begin(JobCommand.Builder command) {
-        return new JobTask(parts, changes, command.build());
+        return new JobTask(parts, changes, command.build(), group -> isImporting);
     }
 
     private JobProgress finish(JobTask task) {
-        readPages(false, () -> task.advance(run -> true));
+        for (int turns = 0; turns < 100 && !task.isEnded(); turns++) {
+            task.advance();
+            settle();
+        }
         assertThat(task.isEnded()).isTrue();
         return task.progress(List.of("away"));
     }
@@ -71,6 +74,13 @@ class JobTaskTest extends DispatchFixture {
 
     private static String idOf(JobCopy job) {
         return job.message().messageId();
+    }
+
+    /** Puts each job into a segment of its own. */
+    private List<JobCopy> spillSegments(int count) {
+        List<JobCopy> jobs = Stream.generate(() -> large(1024)).limit(count).toList();
+        jobs.forEach(this::spill);
+        return jobs;
     }
 
     private void addEachKind() {
@@ -150,11 +160,7 @@ class JobTaskTest extends DispatchFixture {
             assertThat(jobs).hasSize(2);
             for (ListedJob job : jobs) {
                 ids.add(job.getView().getId());
-                if (job.getRow() == 0) {
-                    token.setNumber(job.getNumber()).setKey(job.getKey());
-                } else {
-                    token.putRows(job.getKey(), job.getRow());
-                }
+                token.setNumber(job.getNumber()).setKey(job.getKey());
             }
         }
         assertThat(ids).doesNotHaveDuplicates().isSorted();
@@ -162,16 +168,18 @@ class JobTaskTest extends DispatchFixture {
 
     @Test
     void shouldReadNoMoreThanAnAnswerNeeds() {
-        rules.backlogBytes = bytes(1024);
-        List<JobCopy> jobs = spill(12, GROUP, JobStatus.NEW);
-        run(command(Verb.LIST).setLimit(6));
-        assertThat(disk.reads).containsExactly(48 * 1024, 128 * 1024);
+        List<JobCopy> jobs = spillSegments(4);
+        run(command(Verb.LIST).setLimit(2));
+        assertThat(disk.reads).hasSize(2);
         JobProgress shown = run(command(Verb.SHOW).addIds(idOf(jobs.get(0))));
         assertThat(disk.reads).hasSize(3);
         assertThat(shown.getSilentNodesList()).isEmpty();
-        assertThat(run(command(Verb.SHOW).addIds("unknown")).getSilentNodesList())
-                .containsExactly("away");
+        assertThat(run(command(Verb.SHOW).addIds("unknown")).getSilentNodesList()).containsExactly("away");
         assertThat(disk.reads).hasSize(7);
+        run(command(Verb.LIST).setAfter(PageToken.newBuilder().setNumber(jobs.get(3).id().number())));
+        assertThat(disk.reads).hasSize(8);
+        run(command(Verb.LIST).setState(JobState.STATE_FAILED));
+        assertThat(disk.reads).hasSize(8);
     }
 
     @ParameterizedTest
@@ -209,7 +217,7 @@ class JobTaskTest extends DispatchFixture {
                 .map(JobView::getAttempts)
                 .containsExactly(0, 0, 2);
         assertThat(group(GROUP).isExpired()).isFalse();
-        assertThat(standby.removed).hasSize(2);
+        assertThat(stored(GROUP)).map(JobCopy::deliveries).containsExactly(0, 0, 2);
     }
 
     @Test
@@ -249,10 +257,10 @@ class JobTaskTest extends DispatchFixture {
     @Test
     void shouldMoveAnIdForTheRestOfItsWindow() {
         List<String> names = new ArrayList<>();
-        store.keyQueues().onFirstJob(names::add);
+        store.ids().onStray(id -> names.add(id.group()));
         admit(job(DEDUP_ID, "old"));
         pass(4 * MINUTE);
-        store.admitSpilled(new JobCopy(GROUP, Packed.of(message(DEDUP_ID, "1")), JobStatus.NEW));
+        spill(new JobCopy(GROUP, Packed.of(message(DEDUP_ID, "1")), JobStatus.NEW));
         pass(2 * MINUTE);
         run(command(Verb.MOVE).addTargets(OTHER));
         assertThat(store.ids().table().of("o"))
@@ -273,7 +281,7 @@ class JobTaskTest extends DispatchFixture {
         Job later = admit(ordered("k"));
         assertThat(store.queue(OTHER).queued()).isOne();
         store.complete(running, true);
-        readPages(false, store::advanceKeys);
+        readPages(store::advanceKeys);
         assertThat(store.queue(OTHER).queued()).isEqualTo(2);
         assertThat(later.state()).isEqualTo(State.WAITING);
         assertThat(effects.balance).isEqualTo(3);
@@ -310,50 +318,84 @@ class JobTaskTest extends DispatchFixture {
 
     @Test
     void shouldLeaveJobsAloneThatFollowTheCommand() {
-        JobCommand.Builder delete = command(Verb.DELETE);
-        pass(900);
-        admit(job());
-        pass(200);
-        admit(job());
-        assertThat(run(delete).getChanged()).isOne();
+        spill(1, GROUP, JobStatus.NEW);
+        JobTask task = begin(command(Verb.DELETE));
+        task.advance();
+        Job later = admit(job());
+        assertThat(finish(task).getChanged()).isOne();
+        assertThat(store.all()).containsExactly(later);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DELETE", "MOVE"})
+    void shouldListAndChangeJobsFromAClockThatWasAhead(Verb verb) {
+        List<JobCopy> jobs = Stream.of(0L, DAY, 2 * DAY)
+                .map(aheadMs -> new JobCopy(GROUP, Packed.of(message().numbered(clock.next() + ns(aheadMs))), JobStatus.NEW))
+                .toList();
+        spill(jobs.get(2));
+        admit(jobs.get(1));
+        spill(jobs.get(0));
+        assertThat(list(command(Verb.LIST))).map(JobView::getId).isEqualTo(jobs.stream().map(JobTaskTest::idOf).toList());
+        assertThat(run(command(verb).addTargets(OTHER)).getChanged()).isEqualTo(3);
+        assertThat(stored(GROUP)).isEmpty();
+        assertThat(stored(OTHER)).hasSize(verb == Verb.MOVE ? 3 : 0);
     }
 
     @Test
-    void shouldChangeOnePageAtATime() {
-        List<Job> jobs = Stream.generate(() -> admit(large(256))).limit(4).toList();
+    void shouldChangeAJobOnceThatIsLoadedOrEndsDuringTheRead() {
+        spill(2, GROUP, JobStatus.NEW);
+        Job done = admit(job());
+        paging.advance();
+        JobTask task = begin(command(Verb.MOVE).addTargets(OTHER));
+        task.advance();
+        store.complete(done, true);
+        assertThat(finish(task).getChanged()).isEqualTo(2);
+        assertThat(stored(OTHER)).hasSize(2);
+        assertThat(store.has(GROUP)).isFalse();
+    }
+
+    @Test
+    void shouldStartNoOrderedJobDuringAMoveAndKeepTheOrder() {
+        store.keyQueues().setHeld("w", true);
+        store.keyQueues().setHeld("o", true);
+        List<JobCopy> jobs = List.of(ordered("k"), ordered("k"), ordered("k"));
+        Job first = admit(jobs.get(0));
+        spill(jobs.get(1));
+        admit(jobs.get(2));
+        JobTask task = begin(command(Verb.MOVE).addTargets(OTHER));
+        task.advance();
+        store.advanceKeys();
+        assertThat(first.state()).isEqualTo(State.BLOCKED);
+        finish(task);
+        for (JobCopy job : jobs) {
+            readPages(store::advanceKeys);
+            assertThat(store.queue(OTHER).jobs(State.WAITING)).map(next -> idOf(next.copy())).containsExactly(idOf(job));
+            store.complete(store.queue(OTHER).nextFor(SELF), true);
+        }
+    }
+
+    @Test
+    void shouldChangeOneSegmentAtATime() {
+        List<Job> jobs = Stream.generate(() -> admit(large(512))).limit(4).toList();
         JobTask task = begin(command(Verb.DELETE));
-        task.advance(run -> true);
-        task.advance(run -> true);
+        task.advance();
+        task.advance();
         assertThat(store.all()).hasSize(2);
-        store.transfer(jobs.get(3));
+        store.end(jobs.get(3));
         assertThat(finish(task).getChanged()).isEqualTo(3);
     }
 
-    @Test
-    void shouldPinRowsUntilItHasReadThem() {
-        spill(4, GROUP, delayed(HOUR));
+    @ParameterizedTest
+    @CsvSource({"DELETE, 1", "MOVE, 0"})
+    void shouldStopWaitingForJobsThatAreYetToCome(Verb verb, long changed) {
         spill(1, GROUP, JobStatus.NEW);
-        RunId delayed = RunId.own(Table.DELAYED_JOBS, GROUP);
-        RunId waiting = RunId.own(Table.SPILLED_JOBS, GROUP);
-        JobTask task = begin(command(Verb.LIST));
-        assertThat(task.pins(delayed)).isTrue();
-        task.advance(run -> false);
-        readPages(false, () -> {});
-        assertThat(task.pins(delayed)).isFalse();
-        assertThat(task.pins(waiting)).isTrue();
-        finish(task);
-        assertThat(task.pins(waiting)).isFalse();
-    }
-
-    @Test
-    void shouldGiveUpOnRowsThatStayOutdated() {
-        spill(1, GROUP, JobStatus.NEW);
-        JobTask task = begin(command(Verb.DELETE));
-        assertBeyond(10 * SECOND, () -> {
-            task.advance(run -> false);
-            return task.isEnded();
+        isImporting = true;
+        JobTask task = begin(command(verb).addTargets(OTHER));
+        assertAfter(5 * SECOND, () -> {
+            task.advance();
+            return task.progress(List.of()).getSilentNodesList().contains("self");
         });
-        assertThat(store.spilled()).isOne();
+        assertThat(finish(task).getChanged()).isEqualTo(changed);
     }
 
     @Test
@@ -366,12 +408,14 @@ class JobTaskTest extends DispatchFixture {
 
     @Test
     void shouldNameItselfIfJobsAreLeaving() {
-        store.send(admit(job()));
-        assertThat(run(command(Verb.DELETE)).getSilentNodesList()).contains("self");
-        admit(job());
-        peers.onDraining(SELF);
-        assertThat(run(command(Verb.DELETE)).getChanged()).isZero();
-        assertThat(store.all()).hasSize(2);
+        Job job = admit(job());
+        spill(1, GROUP, JobStatus.NEW);
+        JobTask task = begin(command(Verb.DELETE));
+        task.advance();
+        disown(job, peer);
+        JobProgress progress = finish(task);
+        assertThat(progress.getSilentNodesList()).contains("self");
+        assertThat(progress.getChanged()).isZero();
         assertThat(run(command(Verb.PAUSE).clearGroups()).getSilentNodesList()).isEmpty();
     }
 }

@@ -3,7 +3,6 @@ package io.nexusd.core.jobs.store;
 import static io.nexusd.model.JobHeaders.DELAY_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
@@ -52,31 +51,29 @@ class ClockStepsTest extends JobFixture {
 
     @Test
     void shouldCorrectAllRowsEvenAfterAFailedRead() {
-        Stream.generate(this::atTimeOfDay).limit(4).forEach(store::admitSpilled);
-        store.admitSpilled(ofEarlierProcess);
-        disk.answer();
+        Stream.generate(this::atTimeOfDay).limit(4).forEach(this::spill);
+        spill(ofEarlierProcess);
+        settle();
         step(MINUTE);
         steps.advance();
         disk.setFailing(true);
-        readPages(false, steps::advance);
+        readPages(steps::advance);
         disk.setFailing(false);
-        readPages(false, steps::advance);
-        assertThat(disk.rows(Table.DELAYED_JOBS))
-                .map(row -> shiftMs(store.rows().job(row).status()))
-                .containsExactly(-MINUTE, -MINUTE, -MINUTE, -MINUTE, 0L);
+        readPages(steps::advance);
+        assertThat(stored(GROUP)).map(job -> shiftMs(job.status())).containsExactly(0L, -MINUTE, -MINUTE, -MINUTE, -MINUTE);
     }
 
     @Test
     void shouldCorrectJobsThatAreLoadedAfterTheStep() {
         JobCopy first = atTimeOfDay();
         JobCopy second = atTimeOfDay();
-        store.admitSpilled(ofEarlierProcess);
+        spill(ofEarlierProcess);
         step(MINUTE);
         Job before = admit(first);
         steps.advance();
         assertThat(shiftMs(before.status())).isEqualTo(-MINUTE);
         Job during = admit(second);
-        readPages(false, steps::advance);
+        readPages(steps::advance);
         assertThat(shiftMs(during.status())).isEqualTo(-MINUTE);
     }
 }

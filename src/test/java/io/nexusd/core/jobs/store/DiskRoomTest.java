@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DiskRoomTest extends JobFixture {
-    private final DiskRoom diskRoom = new DiskRoom(clock, groups, store, effects, disk);
+    private final DiskRoom diskRoom = new DiskRoom(clock, groups, store, disk);
 
     @BeforeEach
     void fillTheShare() {
@@ -48,7 +48,7 @@ class DiskRoomTest extends JobFixture {
         admit(2, GROUP, failed());
         spill(2, GROUP, failed());
         assertThat(List.of(reserve(1), reserve(1), reserve(1))).containsExactly(true, true, false);
-        readPages(false, () -> {});
+        readPages(() -> {});
         assertThat(effects.removed).isEqualTo(Map.of(Removal.FAILED_OVERFLOW, 2L));
         assertThat(disk.reads).isEmpty();
     }
@@ -59,11 +59,11 @@ class DiskRoomTest extends JobFixture {
         spill(10, GROUP, failed());
         assertThat(reserve(3)).isTrue();
         assertThat(reserve(3)).isTrue();
-        readPages(false, () -> {});
+        readPages(() -> {});
         assertThat(store.failed(GROUP)).isEqualTo(5);
         assertThat(disk.reads).hasSize(2);
         assertThat(reserve(1)).isTrue();
-        readPages(false, () -> {});
+        readPages(() -> {});
         assertThat(effects.removed).isEqualTo(Map.of(Removal.FAILED_OVERFLOW, 7L));
     }
 
@@ -82,7 +82,7 @@ class DiskRoomTest extends JobFixture {
         assertThat(reserve(1)).isFalse();
         worker(GROUP);
         assertThat(reserve(3)).isTrue();
-        readPages(false, () -> {});
+        readPages(() -> {});
         assertThat(store.has(OTHER)).isFalse();
         assertThat(List.of(reserve(2), reserve(1))).containsExactly(true, false);
         assertThat(effects.removed).isEqualTo(Map.of(Removal.GROUP_ABANDONED, 4L));
@@ -94,14 +94,14 @@ class DiskRoomTest extends JobFixture {
         abandonOthers();
         assertThat(reserve(2)).isTrue();
         worker(OTHER);
-        readPages(false, () -> {});
+        readPages(() -> {});
         assertThat(store.spilled()).isEqualTo(5);
         assertThat(reserve(1)).isFalse();
     }
 
     @Test
     void shouldNotAcceptAJobForOnesThatMayBeRunning() {
-        store.adopt(job(OTHER, JobStatus.NEW), true, null);
+        store.admit(job(OTHER, JobStatus.NEW), JobStore.Entry.UNCERTAIN, false);
         abandonOthers();
         assertThat(reserve(1)).isFalse();
     }

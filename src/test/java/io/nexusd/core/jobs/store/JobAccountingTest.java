@@ -2,10 +2,9 @@ package io.nexusd.core.jobs.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Row;
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.model.Envelopes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome;
@@ -13,27 +12,47 @@ import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Rank;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the transitions of the store count, write and report. */
 class JobAccountingTest extends JobFixture {
     private static final NodeId PEER = new NodeId("peer");
 
+    @BeforeEach
+    void addStandby() {
+        standby.join(Rank.SERVER_WITH_DISK);
+    }
+
+    /** The statuses that the standby has got apart from their jobs. */
+    private List<JobStatus> changed() {
+        settle();
+        return standby.changed();
+    }
+
+    /** Admits a job, and lets the standby take it. */
+    private Job copied(JobCopy copy) {
+        Job job = admit(copy);
+        settle();
+        return job;
+    }
+
     private Job leased(NodeId node, int holdMs) {
-        Job job = admit(job());
+        Job job = copied(job());
         store.lease(job, node, holdMs);
         return job;
     }
 
     private boolean isLeaseWritten() {
         store.advanceLeases(false);
-        return !standby.changed.isEmpty();
+        return !changed().isEmpty();
     }
 
     private Job followed() {
@@ -57,13 +76,12 @@ class JobAccountingTest extends JobFixture {
         store.complete(leased(SELF, 0), true);
         Job job = leased(SELF, 0);
         assertThat(store.advanceLeases(false)).isTrue();
-        assertThat(job.replica().deliveries()).isZero();
+        assertThat(stored(GROUP)).map(JobCopy::deliveries).containsExactly(0);
         assertAfter(20, this::isLeaseWritten);
         assertThat(store.advanceLeases(false)).isFalse();
-        assertThat(job.replica().deliveries()).isOne();
-        assertThat(store.rows().job(disk.rows(Table.JOBS).get(0)).deliveries()).isOne();
+        assertThat(stored(GROUP)).map(JobCopy::deliveries).containsExactly(1);
         store.retry(job, JobStatus.NEW, false);
-        assertThat(standby.changed).map(JobStatus::deliveries).containsExactly(1, 0);
+        assertThat(changed()).map(JobStatus::deliveries).containsExactly(1, 0);
     }
 
     @Test
@@ -74,46 +92,37 @@ class JobAccountingTest extends JobFixture {
         assertAfter(500, this::isLeaseWritten);
         store.setHold(job, 8000);
         store.setHold(job, 9000);
-        assertThat(standby.changed).map(status -> status.lease().durationMs()).containsExactly(8000, 9000);
+        assertThat(changed()).map(status -> status.lease().durationMs()).containsExactly(8000, 9000);
     }
 
     @Test
     void shouldWriteLeasesAtOnceInADrainOrForASecondAttempt() {
-        store.lease(admit(job(GROUP, JobStatus.NEW.started())), SELF, 0);
-        assertThat(standby.changed).hasSize(1);
+        store.lease(copied(job(GROUP, JobStatus.NEW.started())), SELF, 0);
+        assertThat(changed()).hasSize(1);
         leased(PEER, 7000);
         store.advanceLeases(true);
-        assertThat(standby.changed).hasSize(2);
-    }
-
-    @Test
-    void shouldNeedNoTimerForALeaseWithoutCopies() {
-        disk.isOn = false;
-        standby.kept = Replicator.Kept.NOWHERE;
-        Job job = leased(SELF, 0);
-        assertThat(store.advanceLeases(false)).isFalse();
-        assertThat(job.replica().deliveries()).isOne();
+        assertThat(changed()).hasSize(2);
     }
 
     @Test
     void shouldWriteAJobThatIsClaimedBeforeItsConfirmation() {
-        Job job = store.admit(job(), JobStore.Entry.UNWRITTEN);
-        assertThat(disk.rows(Table.JOBS)).isEmpty();
+        Job job = store.admit(job(), JobStore.Entry.UNWRITTEN, false);
+        assertThat(disk.bodies()).isEmpty();
         store.claim(job, PEER, 1, 7000);
-        assertThat(disk.rows(Table.JOBS)).hasSize(1);
+        assertThat(disk.bodies()).hasSize(1);
     }
 
     @Test
     void shouldWriteAClaimedLeaseLikeAGrantedOne() {
-        Job job = admit(job());
+        Job job = copied(job());
         store.claim(job, PEER, 3, 7000);
         assertThat(effects.balance).isZero();
         assertAfter(500, this::isLeaseWritten);
         store.regrant(job, new NodeId("next"), 3, 7000);
         assertThat(effects.balance).isZero();
-        store.regrant(admit(job()), SELF, 1, 7000);
+        store.regrant(copied(job()), SELF, 1, 7000);
         assertThat(effects.balance).isOne();
-        assertThat(standby.changed).map(JobStatus::deliveries).containsExactly(3, 3, 1);
+        assertThat(changed()).map(JobStatus::deliveries).containsExactly(3, 3, 1);
     }
 
     @Test
@@ -148,7 +157,7 @@ class JobAccountingTest extends JobFixture {
         assertThat(effects.events).containsExactly("peer true");
         store.complete(local, true);
         store.drop(followed(), Removal.DELETED);
-        store.replace(List.of(followed()), true, outcome -> {});
+        store.replace(List.of(followed().place()), outcome -> {});
         assertThat(effects.events).containsExactly("peer true", "self true", "self false", "self false");
     }
 
@@ -197,34 +206,12 @@ class JobAccountingTest extends JobFixture {
         admit(job());
         admit(job(GROUP, delayed(5)));
         admit(ordered("k"));
-        store.adopt(job(), true, null);
-        store.send(admit(job()));
-        store.admit(job(GROUP, delayed(5)), JobStore.Entry.UNCONFIRMED);
-        assertThat(store.queue(GROUP).queued()).isEqualTo(6);
+        store.admit(job(), JobStore.Entry.UNCERTAIN, false);
+        
+        store.admit(job(GROUP, delayed(5)), JobStore.Entry.UNCONFIRMED, false);
+        assertThat(store.queue(GROUP).queued()).isEqualTo(5);
         assertThat(store.queue(GROUP).scheduledBytes()).isEqualTo(bytes(2));
-        store.send(store.queue(GROUP).firstTimed());
-        assertThat(store.queue(GROUP).scheduledBytes()).isEqualTo(bytes(2));
-    }
-
-    @Test
-    void shouldRenewAJobThatIsAdoptedAgain() {
-        JobCopy copy = job();
-        store.adopt(copy, false, PEER);
-        store.adopt(copy, false, PEER);
-        assertThat(store.get(copy.id()).takenFrom()).contains(PEER);
-        store.adopt(copy, false, null);
-        assertThat(store.get(copy.id()).takenFrom()).isEmpty();
-        assertThat(disk.rows(Table.JOBS)).map(Row::number).containsExactly(3L);
-    }
-
-    @Test
-    void shouldAskOnceForTheWorkersOfLoadedLeases() {
-        store.load(job(), 0);
-        store.load(job(GROUP, JobStatus.leased(1, new JobStatus.Lease(5, 10), "", nowNs)), 0);
-        assertThat(store.doubts().takeNeedForInquiry()).isFalse();
-        store.load(job(GROUP, JobStatus.leased(1, new JobStatus.Lease(0, 10), "", nowNs)), 0);
-        assertThat(List.of(store.doubts().takeNeedForInquiry(), store.doubts().takeNeedForInquiry()))
-                .containsExactly(true, false);
+        
     }
 
     @Test
@@ -257,15 +244,16 @@ class JobAccountingTest extends JobFixture {
     }
 
     @Test
-    void shouldWaitForALaggingStandbyExceptInAHandover() {
+    void shouldWaitForALaggingStandbyOnlyWithinTheScope() {
+        Job job = copied(job());
         standby.lags = true;
+        store.complete(job, true);
         List<Durability.Scope> done = new ArrayList<>();
-        Stream.of(Durability.Scope.values())
-                .forEach(scope -> store.durability().await(scope, outcome -> done.add(scope)));
-        disk.answer();
-        assertThat(done).containsExactly(Durability.Scope.HANDOVER);
-        assertThat(standby.added).containsExactly(new Replica.Barrier());
-        standby.catchUp();
-        assertThat(done).hasSize(3);
+        Stream.of(Durability.Scope.values()).forEach(scope -> store.durability().await(scope, outcome -> done.add(scope)));
+        settle();
+        assertThat(done).containsExactly(Durability.Scope.ADDITIONS);
+        standby.lags = false;
+        settle();
+        assertThat(done).containsExactly(Durability.Scope.ADDITIONS, Durability.Scope.CHANGES);
     }
 }

@@ -15,7 +15,7 @@ class JobRetentionTest extends JobFixture {
     private final JobRetention retention = new JobRetention(clock, groups, store, effects);
 
     private boolean hasRemoved(Removal reason) {
-        retention.tick(rules.get());
+        retention.tick(rules.get(), disk.isOn);
         return effects.removed.containsKey(reason);
     }
 
@@ -26,7 +26,7 @@ class JobRetentionTest extends JobFixture {
         assertAfter(4 * DAY, () -> hasRemoved(Removal.GROUP_EXPIRED));
         assertThat(effects.balance).isZero();
         assertThat(groups.all()).isEmpty();
-        assertThat(List.of(Table.JOBS, Table.SPILLED_JOBS, Table.GROUPS))
+        assertThat(List.of(Table.SEGMENT_JOBS, Table.GROUPS))
                 .allMatch(table -> disk.rows(table).isEmpty());
     }
 

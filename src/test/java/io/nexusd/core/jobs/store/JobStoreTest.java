@@ -4,12 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.core.cluster.MeshClock;
-import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.jobs.FakeDisk;
-import io.nexusd.core.jobs.RecordedEffects;
+import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -29,7 +25,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -39,9 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The store against a model that has only a list of jobs. Disk and standby must follow both. */
-class JobStoreTest {
-    private static final String GROUP = "$share/w/j";
+/** The store against a model that has only a list of jobs. The disk must follow both. */
+class JobStoreTest extends JobFixture {
+    
     private static final NodeId WORKER = new NodeId("worker");
 
     /** A job of the model. */
@@ -50,83 +45,11 @@ class JobStoreTest {
         private JobStatus status;
         private boolean isConfirmed;
         private boolean isRunning;
-        private boolean isLeaving;
-    }
-
-    /** A standby that applies each change at once. */
-    private static final class Mirror implements Replicator {
-        private final Map<Long, JobStatus> jobs = new TreeMap<>();
-
-        @Override
-        public void onAdded(Replica added) {
-            if (added instanceof Job job) {
-                jobs.put(job.id.number(), job.status);
-            }
-        }
-
-        @Override
-        public void onChanged(Job job, JobStatus status) {
-            jobs.replace(job.id.number(), status);
-        }
-
-        @Override
-        public void onRemoved(Job job) {
-            jobs.remove(job.id.number());
-        }
-
-        @Override
-        public void whenCopied(Consumer<Kept> proceed) {
-            proceed.accept(Kept.IN_MEMORY);
-        }
-
-        @Override
-        public void whenCopiedOrLagging(Consumer<Kept> proceed) {
-            proceed.accept(Kept.IN_MEMORY);
-        }
-
-        @Override
-        public Optional<NodeId> node() {
-            return Optional.of(WORKER);
-        }
-
-        @Override
-        public boolean keepsOptions() {
-            return true;
-        }
-
-        @Override
-        public void whenReceived(Runnable proceed) {
-            proceed.run();
-        }
-
-        @Override
-        public boolean canStore() {
-            return false;
-        }
-
-        @Override
-        public boolean canCopy() {
-            return true;
-        }
-
-        @Override
-        public int copies() {
-            return 2;
-        }
+        
     }
 
     private final NavigableMap<Long, Expected> model = new TreeMap<>();
-    private long nowNs;
     private long lastNumber;
-    private final MeshClock clock = new MeshClock(() -> nowNs, 1);
-    private final FakeDisk disk = new FakeDisk(() -> 1_000_000 + nowNs / 1_000_000);
-    private final Mirror standby = new Mirror();
-    private final JobStore store = new JobStore(
-            new NotePeers(new NodeId("n"), clock, (to, note) -> {}),
-            new GroupTable(clock, disk),
-            new RecordedEffects(),
-            disk,
-            standby);
 
     @BeforeEach
     void holdTheKeys() {
@@ -149,18 +72,18 @@ class JobStoreTest {
                         false,
                         "",
                         0,
-                        key.isEmpty() ? Map.of() : Map.of(JobHeaders.ORDER_KEY, key),
+                        key.isEmpty() ? Map.of() : Map.of(JobHeaders.ORDER_KEY, key, JobHeaders.ORDER_NUMBER, Long.toString(lastNumber)),
                         Envelope.NEVER)
                 .numbered(lastNumber));
         return store.admit(
-                new JobCopy(GROUP, key.isEmpty() ? message : OrderKey.numbered(message, lastNumber), job.status),
-                isConfirmed ? JobStore.Entry.AT_ONCE : JobStore.Entry.UNCONFIRMED);
+                new JobCopy(GROUP, message, job.status),
+                isConfirmed ? JobStore.Entry.AT_ONCE : JobStore.Entry.UNCONFIRMED, false);
     }
 
-    private void settle() {
+    private void advance() {
         do {
             store.advanceKeys();
-            disk.answer();
+            settle();
         } while (store.keyQueues().hasChanged());
         store.queues().forEach(store::wake);
     }
@@ -169,7 +92,7 @@ class JobStoreTest {
         Expected job = model.get(number);
         return job.isConfirmed
                 && !job.isRunning
-                && !job.isLeaving
+                
                 && !job.status.isFailed()
                 && job.status.delayMs(nowNs) == 0
                 && (job.key.isEmpty()
@@ -188,17 +111,8 @@ class JobStoreTest {
         } else if (!expected.isConfirmed) {
             expected.isConfirmed = true;
             store.confirm(job);
-        } else if (choice == 1) {
-            expected.isLeaving = true;
-            store.send(job);
         } else if (expected.isRunning) {
             endLease(job, expected, choice);
-        } else if (expected.isLeaving && choice < 4) {
-            model.remove(number);
-            store.transfer(job);
-        } else if (expected.isLeaving) {
-            expected.isLeaving = false;
-            store.recall(job);
         } else if (isDue(number)) {
             expected.isRunning = true;
             store.lease(job, WORKER, 0);
@@ -235,7 +149,7 @@ class JobStoreTest {
         SplittableRandom random = new SplittableRandom(seed);
         for (int step = 0; step < 400; step++) {
             nowNs += random.nextInt(10) * 1_000_000L;
-            settle();
+            advance();
             if (random.nextInt(model.size() + 1) < 2) {
                 boolean isOrdered = random.nextBoolean();
                 admit(
@@ -245,39 +159,36 @@ class JobStoreTest {
             } else {
                 change(List.copyOf(model.keySet()).get(random.nextInt(model.size())), random.nextInt(10));
             }
-            settle();
+            advance();
 
             StoreInvariants.checkMemory(store);
             assertThat(store.queue(GROUP).jobs(State.WAITING).stream()
                             .map(job -> job.id.number())
                             .toList())
                     .isEqualTo(model.keySet().stream().filter(this::isDue).toList());
-            assertThat(standby.jobs.keySet()).isEqualTo(model.keySet());
-            assertThat(model.values().stream().map(job -> meaning(job.status)).toList())
-                    .isEqualTo(standby.jobs.values().stream().map(this::meaning).toList())
-                    .isEqualTo(disk.rows(Table.JOBS).stream()
-                            .map(row -> meaning(store.rows().job(row).status()))
-                            .toList());
+            assertThat(stored(GROUP).stream().map(job -> List.of(job.id().number(), meaning(job.status()))).toList())
+                    .isEqualTo(model.entrySet().stream().map(job -> List.of(job.getKey(), meaning(job.getValue().status))).toList());
         }
         store.remove(GROUP, Removal.DELETED);
         assertThat(store.memory()).isZero();
-        assertThat(disk.rows(Table.JOBS)).isEmpty();
+        settle();
+        assertThat(disk.rows(Table.SEGMENT_JOBS)).isEmpty();
     }
 
     @Test
     void shouldKeepAKeyBlockedUntilTheEndOfItsJobIsCommitted() {
         Job first = admit("k", 0, true);
         Job second = admit("k", 0, true);
-        settle();
+        advance();
         store.lease(first, WORKER, 0);
         disk.failure = Optional.of("I/O error");
         store.complete(first, true);
-        settle();
+        advance();
         assertThat(second.state).isEqualTo(State.BLOCKED);
 
         disk.failure = Optional.empty();
-        store.tick();
-        settle();
+        replication.tick(group -> true);
+        advance();
         assertThat(second.state).isEqualTo(State.WAITING);
     }
 

@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.Rank;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,7 +27,7 @@ class KeyQueuesTest extends JobFixture {
 
     private boolean isOffered(Job job) {
         store.tick();
-        readPages(false, store::advanceKeys);
+        readPages(store::advanceKeys);
         StoreInvariants.checkMemory(store);
         return job.state() == State.WAITING;
     }
@@ -49,7 +50,7 @@ class KeyQueuesTest extends JobFixture {
         Job next = admit(ordered("k"));
         if (isPolled) {
             store.detach(running, JobStatus.leased(1, new JobStatus.Lease(1, 700), "", nowNs));
-            store.replace(List.of(running), true, outcome -> {});
+            store.replace(List.of(running.place()), outcome -> {});
         } else {
             store.lease(running, SELF, 700);
             store.drop(running, Removal.DELETED);
@@ -83,6 +84,7 @@ class KeyQueuesTest extends JobFixture {
 
     @Test
     void shouldNotWaitForTheRemovalOfALaterJob() {
+        standby.join(Rank.SERVER);
         Job job = first();
         standby.lags = true;
         store.drop(admit(ordered("k")), Removal.DELETED);
@@ -102,7 +104,7 @@ class KeyQueuesTest extends JobFixture {
         assertThat(store.memory() - store.bytes()).isEqualTo(176 + 2 * (112 + 1));
         store.purge(GROUP, Removal.DELETED);
         assertThat(store.memory()).isZero();
-        assertThat(keys.groups()).isEmpty();
+        
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.nexusd.core.jobs.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
@@ -14,8 +13,9 @@ import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.proto.notes.Wire.GroupState;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,11 @@ class RoomTest extends JobFixture {
     }
 
     private void inherit(int count) {
-        IntStream.range(0, count).forEach(i -> store.adopt(job(), false, null));
+        inherit(Stream.generate(this::job).limit(count).toList());
+    }
+
+    private static List<Job> ended(List<Job> jobs) {
+        return jobs.stream().filter(job -> !job.isOpen()).toList();
     }
 
     @Test
@@ -77,7 +81,7 @@ class RoomTest extends JobFixture {
         inherit(20);
         assertThat(room.capacity()).isEqualTo(bytes(84));
         assertFitsExactly(bytes(64), size -> room.reserve(group, size));
-        assertFitsExactly(bytes(44), size -> room.reserveKeyed(group, size, true));
+        assertFitsExactly(bytes(44), size -> room.reserveKeyed(group, size));
         rules.whenFull = BacklogPolicy.REFUSE;
         assertFitsExactly(bytes(44), size -> room.reserve(group, size));
     }
@@ -89,18 +93,6 @@ class RoomTest extends JobFixture {
         assertFitsExactly(bytes(33), room::maySchedule);
         admit(30, GROUP, failed());
         assertFitsExactly(bytes(11), room::maySchedule);
-    }
-
-    @Test
-    void shouldSpillOnlyIfTheRequiredCopiesCanBeStored() {
-        assertThat(room.spills()).isFalse();
-        disk.isOn = true;
-        rules.minCopies = 2;
-        assertThat(room.spills()).isTrue();
-        standby.kept = Replicator.Kept.IN_MEMORY;
-        assertThat(room.spills()).isFalse();
-        rules.isDiskACopy = true;
-        assertThat(room.spills()).isTrue();
     }
 
     @Test
@@ -141,7 +133,7 @@ class RoomTest extends JobFixture {
         assertThat(room.displace(group, JOB_BYTES)).isEqualTo(Admission.QUEUED);
         admit(10, GROUP);
         assertThat(room.displace(group, JOB_BYTES)).isEqualTo(Admission.DISPLACING);
-        assertThat(standby.removed).containsExactly(jobs.get(0).id);
+        assertThat(ended(jobs)).containsExactly(jobs.get(0));
         rules.whenFull = BacklogPolicy.DROP_NEWEST;
         assertThat(room.displace(group, JOB_BYTES)).isEqualTo(Admission.DROPPED);
         assertThat(effects.removed).isEqualTo(Map.of(Removal.POLICY, 1L));
@@ -156,7 +148,7 @@ class RoomTest extends JobFixture {
         room.tick();
         assertThat(room.reserve(group, JOB_BYTES)).isTrue();
         assertThat(room.displace(group, 2 * JOB_BYTES)).isEqualTo(Admission.QUEUED);
-        assertThat(standby.removed).containsExactly(largest.get(0).id, largest.get(1).id);
+        assertThat(ended(largest)).containsExactly(largest.get(0), largest.get(1));
         rules.whenFull = BacklogPolicy.KEEP;
         assertThat(room.reserve(group, bytes(3))).isFalse();
     }
@@ -191,7 +183,7 @@ class RoomTest extends JobFixture {
         assertThat(room.reserve(group, JOB_BYTES)).isFalse();
         worker(GROUP);
         assertThat(room.reserve(group, JOB_BYTES)).isTrue();
-        assertThat(standby.removed).containsExactly(largest.get(0).id);
+        assertThat(ended(largest)).containsExactly(largest.get(0));
         worker(OTHER, "$share/m/j");
         assertThat(room.reserve(group, bytes(2))).isFalse();
         assertThat(effects.removed).isEqualTo(Map.of(Removal.GROUP_ABANDONED, 1L));
@@ -205,7 +197,7 @@ class RoomTest extends JobFixture {
         assertThat(room.reserve(group, JOB_BYTES)).isFalse();
         worker(GROUP);
         assertFitsExactly(bytes(2), size -> room.reserve(group, size));
-        assertThat(standby.removed).containsExactly(most.get(0).id, most.get(1).id);
+        assertThat(ended(most)).containsExactly(most.get(0), most.get(1));
     }
 
     @Test
@@ -230,43 +222,35 @@ class RoomTest extends JobFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"SPILLED_JOBS, 0, 32", "SPILLED_JOBS, 8, 28", "FAILED_JOBS, 0, 32", "JOBS, 0, 72"})
-    void shouldLoadPagesUpToAThreshold(Table table, int scheduled, int threshold) {
+    @CsvSource({"false, 0, 32", "false, 8, 28", "true, 0, 32"})
+    void shouldLoadPagesUpToAThreshold(boolean areFailed, int scheduled, int threshold) {
         disk.isOn = true;
+        BooleanSupplier hasRoom = areFailed ? room::hasRoomForFailed : () -> room.hasRoomForPage(GROUP);
         admit(scheduled, OTHER, delayed(HOUR));
         admit(threshold - 1, OTHER);
-        assertThat(room.hasRoomForPage(table, GROUP)).isTrue();
+        assertThat(hasRoom.getAsBoolean()).isTrue();
         admit(1, OTHER);
-        assertThat(room.hasRoomForPage(table, GROUP)).isFalse();
+        assertThat(hasRoom.getAsBoolean()).isFalse();
     }
 
     @Test
     void shouldLoadFailedJobsUpToAQuarterOfTheirShare() {
         disk.isOn = true;
         admit(3, GROUP, failed());
-        assertThat(room.hasRoomForPage(Table.FAILED_JOBS, GROUP)).isTrue();
+        assertThat(room.hasRoomForFailed()).isTrue();
         admit(1, GROUP, failed());
-        assertThat(room.hasRoomForPage(Table.FAILED_JOBS, GROUP)).isFalse();
-    }
-
-    @Test
-    void shouldLoadAllFoundJobsThatCannotSpillWhileTwoMarginsRemain() {
-        admit(80, GROUP);
-        effects.memoryBytes = bytes(96);
-        assertThat(room.hasRoomForPage(Table.JOBS, GROUP)).isTrue();
-        effects.memoryBytes--;
-        assertThat(room.hasRoomForPage(Table.JOBS, GROUP)).isFalse();
+        assertThat(room.hasRoomForFailed()).isFalse();
     }
 
     @Test
     void shouldLoadPagesForWorkersThatRunOut() {
         worker(GROUP);
         admit(80, OTHER);
-        assertThat(room.hasRoomForPage(Table.SPILLED_JOBS, GROUP)).isTrue();
+        assertThat(room.hasRoomForPage(GROUP)).isTrue();
         Job job = admit(job());
-        assertThat(room.hasRoomForPage(Table.SPILLED_JOBS, GROUP)).isFalse();
+        assertThat(room.hasRoomForPage(GROUP)).isFalse();
         store.lease(job, SELF, 0);
-        assertThat(room.hasRoomForPage(Table.SPILLED_JOBS, GROUP)).isTrue();
+        assertThat(room.hasRoomForPage(GROUP)).isTrue();
     }
 
     @Test
@@ -285,25 +269,23 @@ class RoomTest extends JobFixture {
     @Test
     void shouldLoadWithoutMemoryOnlyIntoAnEmptyStore() {
         effects.memoryBytes = bytes(2);
-        assertThat(room.hasRoomForPage(Table.JOBS, GROUP)).isTrue();
+        assertThat(room.hasRoomForPage(GROUP)).isTrue();
         assertThat(room.hasRoomForDelayed(GROUP, false)).isTrue();
         admit(1, GROUP);
-        assertThat(room.hasRoomForPage(Table.JOBS, GROUP)).isFalse();
+        assertThat(room.hasRoomForPage(GROUP)).isFalse();
         assertThat(room.hasRoomForDelayed(GROUP, false)).isFalse();
     }
 
     @Test
-    void shouldSpillTheNewestFailedJobsAndReleaseTheirReplicasAfterTheCommit() {
+    void shouldSpillTheNewestFailedJobsUnlessTheDiskFails() {
         disk.isOn = true;
         List<Job> jobs = admit(18, GROUP, failed());
-        room.advance();
-        assertThat(store.spilled()).isEqualTo(2);
         disk.setFailing(true);
-        disk.answer();
-        assertThat(standby.removed).isEmpty();
+        room.advance();
+        assertThat(store.spilled()).isZero();
         disk.setFailing(false);
-        readPages(false, () -> {});
-        assertThat(standby.removed).containsExactly(jobs.get(17).id, jobs.get(16).id);
+        readPages(() -> {});
+        assertThat(store.all()).containsExactlyElementsOf(jobs.subList(0, 16));
         assertThat(store.failed(GROUP)).isEqualTo(18);
     }
 
