@@ -199,8 +199,8 @@ final class Daemon {
                 && started.succeeded()
                 && sim.daemons.values().stream()
                         .filter(other -> other != this && other.endNs >= sim.world.nowNs())
-                        .flatMap(other -> Stores.of(other.host, "JobStore").stream())
-                        .map(store -> (NotePeers) Stores.field(Stores.field(store, "replicator"), "peers"))
+                        .flatMap(other -> Stores.of(other.host, "NoteExchange").stream())
+ .map(notes -> (NotePeers) Stores.field(notes, "peers"))
                         .noneMatch(peers -> peers.isMember(node().id()));
     }
 

@@ -7,7 +7,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.proto.admin.RetireRequest;
@@ -128,7 +127,7 @@ class DiskBacklogSimulationTest {
         sim.node(0).disk().setLatency(ofMillis(300));
 
         assertThat(purge(sim.node(node)).getSilentNodesList()).isEmpty();
-        assertThat(sim.node(0).disk().rows(Table.SPILLED_JOBS)).isZero();
+        assertThat(sim.node(0).storedJobs()).isZero();
 
         sim.node(0).client().publish("idle", JOB);
         sim.node(0).disk().setFailing(true);
@@ -171,8 +170,7 @@ class DiskBacklogSimulationTest {
         assertThat(old.isReady()).isFalse();
         sim.select(0, 1)
                 .forEach(node -> assertThat(
-                                node.disk().rows(Table.JOBS) + node.disk().rows(Table.SPILLED_JOBS))
-                        .isBetween(300L, 500L));
+                                node.storedJobs()).isEqualTo(800));
         // The operator takes a while, and the mesh goes on.
         sim.run(ofMinutes(12));
         sim.node(0).stop().start();

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
-import io.nexusd.bus.Storage;
 import io.nexusd.proto.admin.DeleteGroupRequest;
 import io.nexusd.proto.admin.DeleteGroupResponse;
 import io.nexusd.proto.admin.GetMeshHealthRequest;
@@ -470,7 +469,7 @@ class JobOptionTableSimulationTest {
         a.client().publish(job("j/delay", DELAY_MS, DELAY).putHeaders(DEDUP_ID, "pay"));
         a.publish(job("j/time", DELIVER_AT, due), 200);
         a.publish(job("j/delay", DELAY_MS, DELAY), 199);
-        assertThat(sim.node(0).disk().rows(Storage.Table.DELAYED_JOBS)).isGreaterThan(250);
+        assertThat(sim.node(0).spilledJobs()).isGreaterThan(250);
 
         sim.node(0).stepWallClock(ofSeconds(seconds));
         sim.run(ofMillis(due.toEpochMilli() - wallMs() - 4000));

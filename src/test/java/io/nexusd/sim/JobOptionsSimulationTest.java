@@ -124,7 +124,7 @@ class JobOptionsSimulationTest {
         assertThat(worker.messages()).extracting(Message::getMessageId).containsExactly(id);
         sim.run(ofSeconds(1));
         assertThat(worker.messages()).extracting(Message::getMessageId).containsExactly(id, other);
-        assertThat(sim.node(0).disk().rows(Table.DELAYED_JOBS)).isGreaterThan(250);
+        assertThat(sim.node(0).spilledJobs()).isGreaterThan(250);
     }
 
     @Test
@@ -248,7 +248,7 @@ class JobOptionsSimulationTest {
                             GrpcClient.message("j/a", "x".repeat(64 * 1024)).putHeaders(ORDER_KEY, "k" + key), 100)));
         }
         sim.run(ofSeconds(2));
-        assertThat(sim.node(0).metric("nexusd_jobs_bytes") + sim.node(0).disk().rows(Table.ORDERED_JOBS) * 64.0 * 1024)
+        assertThat(sim.node(0).metric("nexusd_jobs_bytes") + sim.node(0).spilledJobs() * 64.0 * 1024)
                 .isGreaterThan(0.9 * sim.node(0).metric("nexusd_jobs_limit_bytes"));
         for (SimNode node : sim.nodes()) {
             node.stop().start();

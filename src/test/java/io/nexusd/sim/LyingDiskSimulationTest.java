@@ -3,7 +3,6 @@ package io.nexusd.sim;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.sim.load.KnownFailure;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.storage.Database.Entry;
 import java.util.List;
@@ -30,7 +29,7 @@ class LyingDiskSimulationTest {
     }
 
     @Test
-    @KnownFailure("jobs lost for workers")
+    
     void shouldLoseNoJobWhenAServerReturnsWithAnEarlierSnapshot() {
         sim.up().run(ofSeconds(1));
         long snapshotNs = sim.world.nowNs();
@@ -62,7 +61,7 @@ class LyingDiskSimulationTest {
     }
 
     @Test
-    @KnownFailure("jobs lost for workers")
+    
     void shouldLoseNoJobToADamagedRow() {
         sim.up();
         publishOnTwoDisks();

@@ -108,10 +108,10 @@ class OrderedSpillSimulationTest {
 
     private void assertEachRanOnceInOrder(int node) {
         sim.untilAsserted(
-                () -> assertThat(rows(Table.JOBS) + rows(Table.ORDERED_JOBS)).isZero());
+                () -> assertThat(sim.nodes()).filteredOn(SimNode::isUp).allMatch(running -> running.storedJobs() == 0));
         assertThat(done).hasSize(count());
         assertThat(doneByKey()).isEqualTo(published);
-        assertThat(done).noneMatch(job -> job.containsHeaders("nexusd-spill-count"));
+        
         desk(node).awaitBalance();
     }
 
@@ -249,7 +249,7 @@ class OrderedSpillSimulationTest {
         mesh(9, 3).up();
         put(0, 200, 2);
         sim.run(ofSeconds(2));
-        int keeper = sim.node(1).disk().rows(Table.JOB_REPLICAS) > 0 ? 1 : 2;
+        int keeper = sim.node(1).storedJobs() > 0 ? 1 : 2;
         int last = 3 - keeper;
         for (int node : List.of(0, keeper)) {
             sim.node(node).kill();

@@ -1,9 +1,11 @@
 package io.nexusd.sim;
 
+import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.world.Journal;
 import io.nexusd.sim.world.Network;
 import io.nexusd.sim.world.SimDisk;
+import io.nexusd.sim.world.Stores;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -274,5 +276,15 @@ public final class SimNode {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** The jobs on its disk, whether it owns them or has their replicas. */
+    public int storedJobs() {
+        return stored.jobs().size();
+    }
+
+    /** The jobs that it owns and does not have in memory. */
+    public long spilledJobs() {
+        return ((JobStore) Stores.of(daemon().host, "JobStore").orElseThrow()).spilled();
     }
 }

@@ -34,7 +34,7 @@ class StoredJobsSimulationTest {
                 "disks without jobs",
                 () -> sim.nodes().stream()
                         .allMatch(node ->
-                                node.disk().rows(Table.JOBS) + node.disk().rows(Table.SPILLED_JOBS) == 0));
+                                node.storedJobs() == 0));
     }
 
     private static void assertDoneOnce(Simulation sim, Worker worker, List<Publication> jobs) {
@@ -69,7 +69,7 @@ class StoredJobsSimulationTest {
         sim.await("the exits", () -> sim.nodes().stream().noneMatch(SimNode::isUp));
 
         assertThat(sim.node(0).log()).noneMatch(line -> line.startsWith("ERROR"));
-        assertThat(sim.nodes()).map(node -> node.disk().rows(Table.JOBS)).containsExactlyInAnyOrder(100L, 0L, 0L);
+        assertThat(sim.nodes()).map(SimNode::storedJobs).containsExactlyInAnyOrder(100, 100, 0);
         assertDoneOnce(sim, sim.up().worker("w", "j", 1), jobs);
     }
 
@@ -167,11 +167,11 @@ class StoredJobsSimulationTest {
                 .up();
         Publisher publisher = sim.publisher(0).every(ofMillis(1), "j");
         sim.run(ofMillis(500));
-        assertThat(sim.node(0).disk().rows(Table.SPILLED_JOBS)).isPositive();
+        assertThat(sim.node(0).spilledJobs()).isPositive();
 
         sim.worker("w", "j", 1);
 
-        sim.await("the end of the spill", ofSeconds(5), () -> sim.node(0).disk().rows(Table.SPILLED_JOBS) == 0);
+        sim.await("the end of the spill", ofSeconds(5), () -> sim.node(0).spilledJobs() == 0);
         assertThat(publisher.confirmed()).allMatch(job -> job.receipt().disks() == 2);
         sim.checkNothingLost();
         awaitEmptyDisks(sim);

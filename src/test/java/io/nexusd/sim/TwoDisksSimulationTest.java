@@ -8,7 +8,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.admin.GetGroupsRequest;
 import io.nexusd.proto.admin.GetGroupsResponse;
@@ -219,10 +218,8 @@ class TwoDisksSimulationTest {
         assertThat(silent(first)).containsExactly("n" + last.index());
         sim.up(last.index());
         assertThat(desk(first).take("w", "j/#")).isEmpty();
-        for (Table table : List.of(Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.JOB_REPLICAS, Table.HINTS)) {
-            assertThat(sim.nodes()).as("%s", table).allMatch(node -> node.disk().rows(table) == 0);
-        }
-    }
+        assertThat(sim.nodes()).allMatch(node -> node.storedJobs() == 0);
+}
 
     @Test
     void shouldNotRepeatJobsWhenAKilledNodeStartsBeforeThoseThatRanThem() {

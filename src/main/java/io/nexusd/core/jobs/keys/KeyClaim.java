@@ -45,6 +45,9 @@ public final class KeyClaim {
     long nextInquiryNs;
     int inquiries;
 
+ /** For how many ticks its ordered jobs have waited for missing ones. */
+ int stalledTicks;
+
     KeyClaim(String group, long nowNs) {
         this.group = group;
         retryNs = nowNs;

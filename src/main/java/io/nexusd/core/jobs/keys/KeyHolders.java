@@ -49,6 +49,9 @@ public final class KeyHolders {
     private static final long RETRY_NS = 250_000_000L;
     private static final int CLAIM_BYTES = 700;
 
+ /** Longer than a failover. */
+ private static final int TICKS_BETWEEN_WARNINGS = 30;
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobStore store;
@@ -265,9 +268,11 @@ public final class KeyHolders {
         if (!hasKeys(claim)) {
             return true;
         }
-        // Jobs move only from older nodes to newer ones. Without a replica, this node could not confirm new ones.
-        if (!peers.has(claim.node, Capability.SEGMENTS) && hasOrderedJobs(claim) && !peers.isDraining(peers.self())
-                && (replication.canCopy() || !rules.get().needsStandby())) {
+        // Jobs move only from older nodes to newer ones, and not to a node that would keep them without a replica.
+        boolean isBetterHere = peers.has(claim.node, Capability.SEGMENTS)
+                ? replication.isLessSafe(claim.node) && !peers.placement().isAbove(claim.node)
+                : replication.canCopy() || !rules.get().needsStandby();
+        if (isBetterHere && hasOrderedJobs(claim) && !peers.isDraining(peers.self())) {
             appoint(claim, peers.self());
 } else if (hasIds(claim) && !claim.isSendingIds && !hasUnconfirmed.test(claim.group) && peers.isReachable(claim.node)
                 && !peers.isRestricted(claim.node) && claim.retryNs - peers.clock().nowNs() <= 0) {
@@ -433,9 +438,18 @@ public final class KeyHolders {
                 announce(claim);
             }
             claim.isWanted = false;
-        }
+ warnIfStalled(claim);
+ }
         isAnnouncementDue = false;
         attendAll();
+    }
+
+    private void warnIfStalled(KeyClaim claim) {
+        claim.stalledTicks = isOwn(claim) && whereabouts.ordered(claim.group).areIncomplete() ? claim.stalledTicks + 1 : 0;
+        if (claim.stalledTicks > 0 && claim.stalledTicks % TICKS_BETWEEN_WARNINGS == 0) {
+            effects.warn("the ordered jobs of the group '" + claim.group
+                    + "' wait for a server or its disk; start the nodes that GROUPS names, check their disks, or lower jobs.holder-wait-ms");
+        }
     }
 
     public long bytes() {

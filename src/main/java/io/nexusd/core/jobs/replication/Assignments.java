@@ -204,18 +204,15 @@ final class Assignments {
             if (self.equals(holder) || syncs.ownership.isPinned(name)) {
                 return null;
             }
-            if (holder != null && links.keepsSegments(holder) && peers.canStandBy(holder)) {
+            if (holder != null && links.keepsSegments(holder) && (links.to(holder).isResponsive() || (peers.canStandBy(holder) && !peers.isDraining(self)))) {
                 return closed(sync) ? links.to(holder) : null;
             }
         }
         if (choice.mustLeave()) {
             return closed(sync) ? choice.heirOf(sync) : null;
         }
-        // The jobs on a failing disk cannot be read, but those of the replica can.
-        boolean isBetterThere = disk.isFailing() && !segment.isOrdered() && sync.target != null && sync.isCompared && sync.missing().isEmpty()
-                && sync.target.isFit() && sync.target.hasDiskRoom();
-        return isBetterThere && closed(sync) ? sync.target : null;
-    }
+        return choice.isReplicaBetter(sync) && closed(sync) ? sync.target : null;
+}
 
     /** Ends the admission into a segment, and returns whether its last jobs are confirmed. */
     private boolean closed(SegmentSync sync) {

@@ -73,6 +73,7 @@ final class OpenSegments {
         Assignment assignment = new Assignment(1, parts.peers().self(), Optional.ofNullable(partner).map(link -> link.node));
         open.sync = parts.syncs().of(parts.table().begin(new SegmentId(open.series, open.nextIndex++), assignment));
         open.sync.isCleared = true;
+ open.sync.isAdmittedHere = true;
         open.sizeAtTick = -1;
         parts.syncs().begin(open.sync, partner);
         if (partner != null) {

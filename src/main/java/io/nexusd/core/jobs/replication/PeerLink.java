@@ -50,6 +50,9 @@ final class PeerLink {
     /** The size of the older jobs that are being read for it, or are on their way. */
     long repairBytes;
 
+    /** The size of the jobs that it owns, with those that this node has handed to it since its last answer. */
+    long ownedBytes;
+
     private final NotePeers peers;
     private final Deque<Request> requests = new ArrayDeque<>();
     private Stored state;
@@ -109,7 +112,8 @@ final class PeerLink {
         }
         progressNs = peers.clock().nowNs();
         state = answer.getDigestsCount() == 0 ? answer : answer.toBuilder().clearDigests().build();
-        end(requests.remove(), answer);
+        ownedBytes = requests.size() == 1 ? answer.getOwnedBytes() : Math.max(ownedBytes, answer.getOwnedBytes());
+ end(requests.remove(), answer);
         return true;
     }
 
@@ -156,8 +160,12 @@ final class PeerLink {
 
     /** Whether it can keep copies, and answers without delay. */
     boolean isFit() {
-        return peers.canStandBy(node) && silentNs() < LAG_NS && !state.getSlow();
-    }
+        return isResponsive() && !state.getSlow();
+ }
+
+ boolean isResponsive() {
+ return peers.canStandBy(node) && silentNs() < LAG_NS;
+ }
 
     boolean hasDiskRoom() {
         return state.getHasDiskRoom();
@@ -179,5 +187,9 @@ final class PeerLink {
 
     boolean isRetiring() {
         return state.getRetiring();
+    }
+
+    boolean keepsSingleCopies() {
+        return state.getSingleCopies();
     }
 }

@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 
 /** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
 final class Repairs {
+    /** New jobs wait behind the repairs on a link, so these get a larger window only in a drain. */
     private static final long WINDOW_BYTES = 2L * 1024 * 1024;
+
+    private static final int DRAIN_WINDOWS = 3;
 
     /** A node that is about to end offers its only copies again after this time. */
     private static final long RETRY_NS = 250_000_000L;
@@ -66,7 +69,7 @@ final class Repairs {
         }
         link.isRepairDue = false;
         for (SegmentSync sync : List.copyOf(link.behind)) {
-            if (link.repairBytes >= WINDOW_BYTES) {
+            if (link.repairBytes >= (peers.isDraining(peers.self()) ? DRAIN_WINDOWS : 1) * WINDOW_BYTES) {
                 return;
             }
             if (sync.missing().isEmpty()) {

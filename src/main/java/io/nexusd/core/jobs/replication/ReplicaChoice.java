@@ -2,13 +2,17 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
+import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.NodeId;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Chooses the replica of an owned segment, and the node that is to own it next. Does no I/O. Not thread-safe. */
@@ -19,7 +23,9 @@ final class ReplicaChoice {
     private final NotePeers peers;
     private final JobDisk disk;
     private final PeerLinks links;
-    private final Repairs repairs;
+    private final Syncs syncs;
+ private final Repairs repairs;
+ private final Supplier<JobRules> rules;
 
     /** The nodes that can take over from this node; null until they are needed in the present review. */
     private List<PeerLink> heirs;
@@ -29,12 +35,20 @@ final class ReplicaChoice {
 
     private boolean hasFallback;
 
+    /** The size of the jobs that each heir has yet to get, as far as the present review has come. */
+    private final Map<PeerLink, Long> plannedBytes = new HashMap<>();
+
+    /** The size of the jobs that stay with this node, if it has no disk. */
+    private long ownedBytes;
+
     private DrainPhase phase = DrainPhase.PUBLISHES;
 
-    ReplicaChoice(NotePeers peers, JobDisk disk, PeerLinks links, Repairs repairs) {
-        this.peers = peers;
-        this.disk = disk;
-        this.links = links;
+    ReplicaChoice(ReplicationParts parts, Repairs repairs, Supplier<JobRules> rules) {
+        peers = parts.peers();
+        disk = parts.disk();
+        links = parts.links();
+        syncs = parts.syncs();
+        this.rules = rules;
         this.repairs = repairs;
     }
 
@@ -42,7 +56,9 @@ final class ReplicaChoice {
     void begin(DrainPhase present) {
         phase = present;
         heirs = null;
-        hasFallback = false; links.reconsider();
+ plannedBytes.clear();
+ ownedBytes = disk.isOn() ? 0 : syncs.ownedBytes();
+ hasFallback = false; links.reconsider();
     }
 
     /** The replica for a segment that stays with this node; null for none. */
@@ -75,9 +91,11 @@ final class ReplicaChoice {
         return fallback;
     }
 
-    /** A disk first, then the node that needs the least, and among equals the first. */
+    /** A disk first, then another failure domain, then the node that needs the least, and among equals the first. */
     private Comparator<PeerLink> preference(SegmentSync sync) {
-        return Comparator.<PeerLink, Boolean>comparing(link -> !isOnDisk(link, sync)).thenComparingInt(link -> lacking(link, sync));
+        return Comparator.<PeerLink, Boolean>comparing(link -> !isOnDisk(link, sync))
+                .thenComparingInt(link -> -peers.distance(link.node))
+                .thenComparingInt(link -> lacking(link, sync));
     }
 
     private boolean isOnDisk(PeerLink link, SegmentSync sync) {
@@ -103,20 +121,52 @@ final class ReplicaChoice {
         return peers.isDraining(peers.self()) || peers.placement().isOutranked();
     }
 
-    /** The node that is to own a segment of this node that {@link #mustLeave}; null if none can. */
+    /** The node that is to own a segment of this node that {@link #mustLeave}; null if none can. The heirs get their jobs side by side. */
     PeerLink heirOf(SegmentSync sync) {
-        if (sync.isRepairing && sync.target != null && heirs().contains(sync.target)) {
-            return sync.target;
-        }
+        PeerLink target = sync.target;
         // The replica has the room for the jobs in any case.
-        boolean isReplicaFit = sync.target != null
-                && peers.canStandBy(sync.target.node)
-                && lacking(sync.target, sync) == 0
-                && (peers.isDraining(peers.self()) ? !peers.placement().isBelow(sync.target.node) : peers.placement().isAbove(sync.target.node));
-        return Stream.concat(Stream.ofNullable(sync.target).filter(link -> isReplicaFit || heirs().contains(link)), heirs().stream())
-                .filter(link -> canComplete(link, sync))
-                .min(preference(sync))
-                .orElse(null);
+        boolean isReplicaFit = target != null
+                && target.isResponsive()
+                && lacking(target, sync) == 0
+                && (peers.isDraining(peers.self()) ? !peers.placement().isBelow(target.node) : peers.placement().isAbove(target.node));
+        boolean stays = target != null && heirs().contains(target) && (sync.isRepairing || (target.node.equals(sync.heir) && canComplete(target, sync)));
+        PeerLink heir = stays
+                ? target
+                : Stream.concat(Stream.ofNullable(target).filter(link -> isReplicaFit || heirs().contains(link)), heirs().stream())
+                        .filter(link -> canComplete(link, sync))
+                        .min(Comparator.<PeerLink, Boolean>comparing(link -> !isOnDisk(link, sync))
+                                .thenComparingInt(link -> lacking(link, sync))
+                                .thenComparingLong(link -> plannedBytes.getOrDefault(link, 0L)))
+                        .orElse(null);
+        if (heir != null) {
+            plannedBytes.merge(heir, lacking(heir, sync) * sync.segment.jobBytes(), Long::sum);
+        }
+        return heir;
+    }
+
+    /**
+     * Whether the replica is to own a segment instead of this node. It has all jobs already, and is the better owner if the disk of this node
+     * fails, or if this node has no disk and has inherited so much that it would refuse its own publishers.
+     */
+    boolean isReplicaBetter(SegmentSync sync) {
+        PeerLink replica = sync.target;
+        if (replica == null || sync.segment.isOrdered() || !sync.isCompared || !sync.missing().isEmpty() || !replica.isFit()) {
+            return false;
+        }
+        if (disk.isOn()) {
+            return disk.isFailing() && replica.hasDiskRoom();
+        }
+        long bytes = sync.bytes();
+        boolean evensOut = sync.heir == null
+                && !sync.isAdmittedHere
+                && ownedBytes > rules.get().backlogBytes() / 2
+                && ownedBytes - bytes > replica.ownedBytes + bytes / 2
+                && !peers.placement().isBelow(replica.node);
+        if (evensOut) {
+            ownedBytes -= bytes;
+            replica.ownedBytes += bytes;
+        }
+        return evensOut || replica.node.equals(sync.heir);
     }
 
     /** A lower rank keeps no second copy, so it gets jobs only when no equal node has room or may be about to return. */
@@ -124,9 +174,11 @@ final class ReplicaChoice {
         if (heirs == null) {
             boolean staysUp = !repairs.hasOnlyCopies() || (phase.compareTo(DrainPhase.HANDOVER) < 0 && peers.placement().missesEqual());
             Predicate<NodeId> suits = node -> links.keepsSegments(node) && (peers.isDraining(peers.self()) || peers.placement().isAbove(node));
-            List<NodeId> best = phase == DrainPhase.LAST_ATTEMPT && !disk.isOn()
-                    ? peers.placement().heirs(suits.and(node -> links.peek(node).hasRoom()), false)
-                    : List.of();
+            boolean isLastAttempt = phase == DrainPhase.LAST_ATTEMPT && !disk.isOn();
+            List<NodeId> ranked = isLastAttempt
+                    ? peers.placement().heirs(suits.and(node -> links.peek(node).hasRoom() && links.peek(node).isResponsive()), false)
+                    : peers.placement().heirs(suits, staysUp);
+            List<NodeId> best = ranked.stream().filter(node -> links.peek(node).isResponsive()).toList();
             heirs = (best.isEmpty() ? peers.placement().heirs(suits, staysUp) : best).stream()
                     .limit(MAX_HEIRS)
                     .map(links::to)

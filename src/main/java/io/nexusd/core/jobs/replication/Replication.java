@@ -89,7 +89,7 @@ public final class Replication {
         receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
         repairs = new Repairs(peers, disk, effects, reader, syncs, sender);
         ReplicationParts parts = new ReplicationParts(peers, table, disk, effects, freezes, syncs, links, servers);
-        ReplicaChoice choice = new ReplicaChoice(peers, disk, links, repairs);
+        ReplicaChoice choice = new ReplicaChoice(parts, repairs, rules);
         admitting = new OpenSegments(parts);
         assignments = new Assignments(parts, choice, admitting);
         whereabouts = new Whereabouts(parts, choice, rules);
@@ -471,6 +471,11 @@ public final class Replication {
     /** Whether a member has room on a disk that is not slow, and answers without delay. */
     public boolean isFit(NodeId member) {
         return links.isServer(member) && links.peek(member).isFit() && links.peek(member).hasDiskRoom();
+    }
+
+    /** Whether the jobs of this node would lose their second copy at a member. */
+    public boolean isLessSafe(NodeId member) {
+        return links.keepsSegments(member) && links.peek(member).keepsSingleCopies() && links.partner() != null;
     }
 
     /** Whether two other servers are {@linkplain #isFit fit}, so that a job is confirmed sooner without this node. */

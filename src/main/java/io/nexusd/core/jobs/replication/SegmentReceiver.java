@@ -179,7 +179,9 @@ final class SegmentReceiver {
                     .setRoomBytes(roomBytes)
                     .setHasDiskRoom(disk.takesReplicas())
                     .setRetiring(peers.isRetiring())
-                    .setSlow(disk.isSlow());
+                    .setSlow(disk.isSlow())
+ .setSingleCopies(!links.isEnabled())
+ .setOwnedBytes(disk.isOn() ? 0 : syncs.ownedBytes());
             send(to, SegmentNote.newBuilder().setSerial(serial).setStored(answer));
         });
     }

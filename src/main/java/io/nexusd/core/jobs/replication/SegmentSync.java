@@ -73,6 +73,9 @@ final class SegmentSync {
     /** Whether it has handed the segment over, and the new owner has yet to answer. */
     boolean isInTransit;
 
+    /** Whether this process has begun the segment. */
+    boolean isAdmittedHere;
+
     /** Whether the copy is from an earlier process, so that other servers may have gone on since. */
     boolean isRestored;
 
@@ -86,6 +89,11 @@ final class SegmentSync {
         this.segment = segment;
         ownerExpectedUntilNs = nowNs;
         completeNs = nowNs;
+    }
+
+    /** About the size of the jobs of this copy. */
+    long bytes() {
+        return segment.jobs() * segment.jobBytes();
     }
 
     /** The jobs that the target lacks, as far as they have not ended. The caller may change the set. */

@@ -54,6 +54,11 @@ final class Syncs {
         return bySegment.values();
     }
 
+    /** The size of the jobs that this node owns and does not hand over. */
+    long ownedBytes() {
+        return all().stream().filter(sync -> isOwner(sync) && sync.heir == null).mapToLong(SegmentSync::bytes).sum();
+    }
+
     boolean isOwner(SegmentSync sync) {
         return sync.segment.assignment().owner().equals(peers.self());
     }

@@ -64,6 +64,10 @@ public final class Whereabouts {
     private final ReplicaChoice choice;
     private final Supplier<JobRules> rules;
     private final Set<String> moving = new HashSet<>();
+
+    /** By group, the other nodes that own jobs of which this node has copies. */
+    private final Map<String, Set<NodeId>> ownersByGroup = new HashMap<>();
+
     private final Map<String, Ordered> orderedByName = new LinkedHashMap<>();
     private boolean areJobsMissing;
     private boolean isStale;
@@ -88,9 +92,10 @@ public final class Whereabouts {
         }
         isStale = false;
         moving.clear();
+ ownersByGroup.clear();
         orderedByName.clear();
         areJobsMissing = false;
-        syncs.all().stream().filter(sync -> sync.segment.hasOpenJobs() || sync.isCleared || !sync.segment.isRead()).forEach(this::add);
+        syncs.all().stream().forEach(this::add);
     }
 
     private void add(SegmentSync sync) {
@@ -98,13 +103,16 @@ public final class Whereabouts {
         Assignment assignment = segment.assignment();
         boolean isOwner = syncs.isOwner(sync);
         boolean hasPart = segment.hasJobs() || !segment.isRead() || assignment.names(peers.self());
-        boolean isMoving = isOwner ? !sync.isCleared : sync.isInTransit || (hasPart && !peers.isMember(assignment.owner()));
+        boolean isOpen = segment.hasOpenJobs() || !segment.isRead();
+        boolean isMoving = isOpen && (isOwner ? !sync.isCleared : sync.isInTransit || (hasPart && !peers.isMember(assignment.owner())));
         boolean lacksJobs = isOwner && segment.missingJobs() > 0;
         areJobsMissing |= lacksJobs;
         if (isMoving) {
             moving.add(segment.group());
-        }
-        if (segment.isOrdered() && hasPart) {
+ } else if (!isOwner && hasPart && peers.isMember(assignment.owner())) {
+ ownersByGroup.computeIfAbsent(segment.group(), first -> new HashSet<>()).add(assignment.owner());
+ }
+        if (segment.isOrdered() && hasPart && (isOpen || sync.isCleared)) {
             Ordered ordered = orderedByName.computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new Ordered());
             ordered.isMoving |= isMoving;
             ordered.isUnread |= isMoving && !segment.isRead();
@@ -129,7 +137,7 @@ public final class Whereabouts {
     /** Whether jobs of a group are about to come to this node, or are on their way from it. */
     public boolean isMoving(String group) {
         update();
-        return moving.contains(group);
+        return moving.contains(group) || !ownersByGroup.getOrDefault(group, Set.of()).stream().allMatch(peers::isReachable);
     }
 
     public Ordered ordered(String name) {
@@ -196,7 +204,7 @@ public final class Whereabouts {
 
     /** Whether this draining node has passed on all that other nodes can take. */
     public boolean isHandedOver() {
-        long bytes = syncs.all().stream().mapToLong(sync -> sync.segment.jobs() * sync.segment.jobBytes()).sum();
+        long bytes = syncs.all().stream().mapToLong(SegmentSync::bytes).sum();
         // The owners wait for a disk with a large backlog to return, instead of copying that.
         boolean needsSuccessor = !disk.isOn() || disk.isFailing() || peers.isRetiring() || bytes <= rules.get().backlogBytes();
         return syncs.all().stream().allMatch(sync -> isHandedOver(sync, needsSuccessor))
@@ -217,12 +225,15 @@ public final class Whereabouts {
         if (syncs.isOwner(sync) || !peers.isReachable(owner) || report == null) {
             return isStored && !peers.isRetiring() && !syncs.isOwner(sync) && !peers.isReachable(owner);
         }
-        boolean hasOwnerAll = segment.assignment().names(peers.self()) ? sync.isComplete() : sync.isAcknowledgedBy(owner);
+        boolean isReplica = segment.assignment().names(peers.self());
+ boolean hasOwnerAll = isReplica ? sync.isComplete() : sync.isAcknowledgedBy(owner);
         boolean hasThirdServer = links.isEnabled() && links.best(link -> !link.node.equals(owner) && (!isStored || link.hasDiskRoom())).isPresent();
         if (peers.isRetiring()) {
             return hasOwnerAll && sync.isAsSafeAt(owner) && !hasThirdServer;
         }
-        return hasOwnerAll && !(needsSuccessor && hasThirdServer && !report.lacksRoom() && !peers.isDraining(owner));
+        // A replica in memory ends with this node, so it waits for a server that may yet appear.
+        boolean isAwaited = (hasThirdServer && !report.lacksRoom()) || (!isStored && isReplica && !peers.placement().isSidecar(owner));
+        return hasOwnerAll && !(needsSuccessor && isAwaited && !peers.isDraining(owner));
     }
 
     /** Whether this node has copies for other owners. */

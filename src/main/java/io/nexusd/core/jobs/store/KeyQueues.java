@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -165,6 +166,24 @@ public final class KeyQueues {
     void onUnloading(Job job) {
         job.keyQueue.horizon = Math.min(job.keyQueue.horizon, job.order.number() - 1);
         changed.add(job.keyQueue);
+    }
+
+    /** The blocked jobs at the ends of the keys, as far as each key keeps this size without them. */
+    List<Job> beyond(long keyBytes) {
+        List<Job> last = new ArrayList<>();
+        for (OfGroup group : byName.values()) {
+            for (KeyQueue queue : group.queues.values()) {
+                long bytes = queue.bytes;
+                for (Iterator<Job> each = queue.jobs.descendingIterator(); bytes > keyBytes; ) {
+                    Job job = each.next();
+                    bytes -= Job.bytes(job.message);
+                    if (job.state == State.BLOCKED && bytes >= keyBytes) {
+                        last.add(job);
+                    }
+                }
+            }
+        }
+        return last;
     }
 
     /** Makes new order numbers greater than one of a job on the disk. */

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.store;
 import io.nexusd.core.cluster.MeshClock;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -42,7 +43,7 @@ final class OrderedChoice {
             return;
         }
         // With a full memory, only the keys that have nothing to run get a job.
-        long quota = keys.jobBytes() > room.limit() + room.margin() / 2 ? 1 : Math.max(1, room.limit() / KEY_DIVISOR);
+        long quota = keys.jobBytes() > room.limit() + room.margin() / 2 ? 1 : keyBytes();
         Map<Integer, Long> bytes = keys.bytesByKey(group.name, group.group);
         // A key is refilled from half of its part on, so that a read brings several of its jobs.
         bytes.replaceAll((key, size) -> size > quota / 2 ? quota : size);
@@ -62,6 +63,20 @@ final class OrderedChoice {
             }
         }
         pauses.put(group.group, new Pause(clock.nowNs() + looked * PAUSE_NS_PER_JOB, store.backlog().revision(), keys.jobBytes()));
+    }
+
+    private long keyBytes() {
+        return Math.max(1, room.limit() / KEY_DIVISOR);
+    }
+
+    /** Takes the last jobs of long keys out of the memory, while ordered jobs exceed the limit. */
+    void shed() {
+        KeyQueues keys = store.keyQueues();
+        for (Job job : keys.jobBytes() > room.limit() + room.margin() ? keys.beyond(keyBytes()) : List.<Job>of()) {
+            if (keys.jobBytes() > room.limit() && job.owned.segment.isOnDisk(job.slot)) {
+                store.unload(job);
+            }
+        }
     }
 
     /** Whether a group has had to pause since the last call. */

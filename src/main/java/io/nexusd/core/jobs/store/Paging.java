@@ -200,8 +200,15 @@ public final class Paging {
             }
         }
         
-        // After a takeover, a node has two backlogs in memory.
-        while (disk.isOn() && !disk.isFailing() && room.isFarAboveLimit()) {
+        if (disk.isOn() && !disk.isFailing()) {
+            ordered.shed();
+            shedWaiting();
+        }
+    }
+
+    /** After a takeover, a node has two backlogs in memory. */
+    private void shedWaiting() {
+        while (room.isFarAboveLimit()) {
             GroupQueue largest = Collections.max(store.queues(), Comparator.comparingInt(queue -> queue.jobs(Job.State.WAITING).size()));
             Job newest = largest.newest();
             if (newest == null || newest.isInOrder() || !newest.owned.segment.isOnDisk(newest.slot)) {
