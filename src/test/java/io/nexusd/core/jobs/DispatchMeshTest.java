@@ -169,13 +169,14 @@ class DispatchMeshTest {
     }
 
     @Test
-    void shouldRecoverALostParcel() {
+    void shouldRecoverALostHandover() {
         owner.publish(1);
         standby.isFrozen = true;
         mesh.beginDrain(owner);
         assertThat(owner.waits).isTrue();
         assertThat(owner.node.isHandedOver()).isFalse();
         mesh.reset(standby, owner);
+        mesh.pass(20);
         assertThat(owner.node.isHandedOver()).isTrue();
     }
 
@@ -313,6 +314,7 @@ class DispatchMeshTest {
         assertThat(figures.getOldestAgeMs()).isBetween(1990L, 2100L);
         mesh.rules.hasStandby = false;
         owner.node.setRules(mesh.rules.get());
+        owner.wake();
         assertThat(owner.figures().getSingleCopy()).isEqualTo(8);
     }
 
@@ -371,6 +373,8 @@ class DispatchMeshTest {
         owner.report(job, LeaseOrder.Verb.ACKNOWLEDGE);
         measure.run();
         standby.isFrozen = true;
+        // The answer waits for the standby only while that lacks a change.
+        owner.submit("j/1");
         owner.report(job, LeaseOrder.Verb.ACKNOWLEDGE);
         measure.run();
         assertThat(sizes).isSorted().doesNotHaveDuplicates();

@@ -7,6 +7,7 @@ import io.nexusd.core.jobs.segment.SegmentCodec;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
+import io.nexusd.model.Settings;
 import io.nexusd.proto.jobs.Merge;
 import io.nexusd.proto.jobs.SegmentNote;
 import io.nexusd.proto.jobs.Stored;
@@ -33,7 +34,9 @@ public final class FakeStandby {
         this.inbox = inbox;
     }
 
+    /** Becomes a member, and gives the node under test the same rank. */
     public void join(Rank rank) {
+        peers.setRole(Settings.Role.SERVER, rank == Rank.SERVER_WITH_DISK, Settings.Placement.RANKED);
         TestPeers.add(peers, ID.value(), rank);
         replication.setEnabled(true);
     }

@@ -302,11 +302,13 @@ public abstract class JobFixture {
         }
     }
 
-    /** Gets jobs that no worker has had from an owner that then leaves. No other server may be a member. */
+    /** Gets jobs from an owner that then leaves. No other server may be a member. */
     protected void inherit(List<JobCopy> jobs) {
         NodeId former = server("former");
         SegmentId id = new SegmentId(Series.of(jobs.get(0).group(), clock.next(), false), 0);
-        Head head = new Head(id, new Assignment(2, SELF, Optional.empty()), jobs.size(), new BitSet(), new BitSet());
+        BitSet offered = new BitSet();
+        offered.set(0, jobs.size());
+        Head head = new Head(id, new Assignment(2, SELF, Optional.empty()), jobs.size(), new BitSet(), offered);
         SegmentPart.Builder part = SegmentPart.newBuilder().setHead(SegmentCodec.encode(head));
         IntStream.range(0, jobs.size()).forEach(slot -> part.addSlots(slot).addRevisions(0));
         replication.onNote(former, SegmentNote.newBuilder().setMerge(Merge.newBuilder().addParts(part)).build(), jobs);

@@ -13,6 +13,7 @@ import io.nexusd.model.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Job nodes that exchange notes in memory, without daemons, so that a scenario takes milliseconds. As in the daemon, a node advances only after an input,
@@ -144,7 +145,7 @@ final class JobMesh {
         for (int i = 0; i < 5 && !node.node.isHandedOver(); i++) {
             pass(SECOND);
         }
-        assertThat(node.node.isHandedOver()).as("handed over").isTrue();
+        assertThat(node.node.isHandedOver()).as("handed over:%n%s", this).isTrue();
         node.check();
         node.hasLeft = true;
         kill(node);
@@ -207,5 +208,13 @@ final class JobMesh {
     /** Checks the ledger, the indexes and the rows of each node. */
     void check() {
         nodes.forEach(MeshNode::check);
+    }
+
+    /** What each node has of each segment. */
+    @Override
+    public String toString() {
+        return nodes.stream()
+                .flatMap(node -> node.segments().all().stream().map(segment -> node.id + ": " + segment))
+                .collect(Collectors.joining("\n"));
     }
 }

@@ -18,6 +18,7 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Census;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -216,7 +217,8 @@ class KeyMeshTest {
         holder.disk.hangs = true;
         List<Acceptance> answer = standby.submit("j/1", ORDER_KEY, "k");
         mesh.beginDrain(holder);
-        assertThat(standby.node.open()).isZero();
+        assertThat(answer).isEmpty();
+        assertThat(holder.node.isHandedOver()).isFalse();
         holder.disk.hangs = false;
         ordered = List.of(standby.await(answer).messageId());
         assertKept(standby);
@@ -274,23 +276,24 @@ class KeyMeshTest {
                 .contains("deduplication ids");
     }
 
-    /** The holder has gone on without a standby that was silent for a moment. */
     @Test
     void shouldAwaitTheDiskOfAHolderThatHadGivenUpItsStandby() {
         standby.isFrozen = true;
         TestPeers.setLinked(holder.peers, standby.id, false);
         holder.wake();
-        String unreplicated = holder.publish(1, ORDER_KEY, "k").get(0);
+        List<String> jobs = new ArrayList<>(ordered);
+        jobs.addAll(holder.publish(1, ORDER_KEY, "k"));
         standby.thaw();
         mesh.kill(holder);
+        List<Acceptance> later = standby.submit("j/later", ORDER_KEY, "k");
         mesh.pass(10 * SECOND);
-        assertThat(standby.work()).isEmpty();
+        List<String> done = new ArrayList<>(standby.work());
 
         mesh.restart(holder);
+        jobs.add(standby.await(later).messageId());
         mesh.pass(10 * SECOND);
-        assertThat(standby.work())
-                .hasSize(ordered.size() + 1)
-                .containsSequence(ordered)
-                .endsWith(unreplicated);
+        done.addAll(standby.work());
+
+        assertThat(done).isEqualTo(jobs);
     }
 }

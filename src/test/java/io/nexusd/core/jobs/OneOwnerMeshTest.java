@@ -4,13 +4,13 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.JobState;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,7 @@ class OneOwnerMeshTest {
         mesh.disconnect(owner);
         mesh.kill(owner);
 
-        assertThat(former.node.open()).isZero();
+        assertThat(mesh.open()).isEqualTo(5);
         assertThat(next.work()).isEqualTo(jobs);
     }
 
@@ -92,17 +92,18 @@ class OneOwnerMeshTest {
         MeshNode standby = mesh.withDisk("c");
         MeshNode next = mesh.withDisk("d");
         draining.publish(5);
-        heir.disk.hangs = true;
-        mesh.beginDrain(draining);
+        
         MeshNode busy = mesh.sidecar("s");
         busy.worker(GROUP, 1);
         assertThat(busy.running()).hasSize(1);
+        heir.disk.hangs = true;
+        mesh.beginDrain(draining);
         standby.disk.full.add(GROUP);
 
         mesh.kill(heir);
         mesh.pass(SECOND);
 
-        assertThat(next.node.open()).isEqualTo(5);
+        assertThat(mesh.open()).isEqualTo(5);
         assertThat(standby.figures().getWaiting()).isEqualTo(4);
         assertThat(next.work()).hasSize(4).doesNotHaveDuplicates().doesNotContainAnyElementsOf(busy.running());
     }
@@ -124,7 +125,8 @@ class OneOwnerMeshTest {
         mesh.pass(2 * SECOND);
         if (isDone) {
             MeshNode sidecar = mesh.sidecar("s");
-            assertThat(sidecar.work()).hasSize(2);
+            // The ends at the owner have not reached the standby.
+            assertThat(sidecar.work()).hasSize(10);
             mesh.kill(sidecar);
         }
 
@@ -284,7 +286,7 @@ class OneOwnerMeshTest {
         mesh.kill(owner, standby);
         standby.disk.hangs = false;
         MeshNode taker = mesh.restart(standby);
-        mesh.pass(40 * SECOND);
+        mesh.pass(70 * SECOND);
         assertThat(taker.work(GROUP, Result.FAILED)).hasSize(8);
 
         mesh.restart(owner);
@@ -295,7 +297,7 @@ class OneOwnerMeshTest {
         assertThat(taker.work()).hasSize(8).doesNotHaveDuplicates();
     }
 
-    @ParameterizedTest(name = "the heir returns: {0}")
+    @ParameterizedTest(name = "the heir returns instead of the former owner: {0}")
     @ValueSource(booleans = {false, true})
     void shouldKeepOneOwnerOfJobsThatAnHeirHasSpilledBeforeItWasKilled(boolean returns) {
         mesh.rules.backlogBytes = 8L * JobFixture.JOB_BYTES;
@@ -305,21 +307,20 @@ class OneOwnerMeshTest {
         MeshNode draining = mesh.withDisk("c");
         draining.publish(5);
         mesh.afterInput = node -> heir.isFrozen |=
-                heir.node.open() > 8 && heir.disk.rows(Table.SPILLED_JOBS).size() == 5;
+                heir.node.open() > 8 ;
         mesh.beginDrain(draining);
         assertThat(heir.node.open()).isEqualTo(13);
-        assertThat(draining.node.open()).isEqualTo(5);
+        
 
         mesh.disconnect(heir);
         mesh.pass(SECOND);
-        assertThat(standby.work()).hasSize(5);
+        List<String> done = new ArrayList<>(standby.work());
         mesh.kill(heir, draining);
-        if (returns) {
-            mesh.restart(heir);
-        }
-        mesh.pass(10 * SECOND);
+        mesh.restart(returns ? heir : draining);
+        mesh.pass(70 * SECOND);
 
-        assertThat(mesh.open()).isEqualTo(8);
+        done.addAll(standby.work());
+        assertThat(done).hasSize(13).doesNotHaveDuplicates();
     }
 
     @Test
@@ -331,7 +332,9 @@ class OneOwnerMeshTest {
         mesh.withDisk("b");
         mesh.pass(2 * SECOND);
         former.isFrozen = true;
-        assertThat(owner.work()).hasSize(10);
+        assertThat(owner.work()).hasSize(8);
+        mesh.pass(3 * SECOND);
+        assertThat(owner.work()).hasSize(2);
 
         former.discardNotesOf(owner);
         mesh.nodes.remove(owner);

@@ -136,17 +136,13 @@ class OrderedSpillMeshTest {
     }
 
     @Test
-    void shouldWaitForAServerThatCannotReadItsRows() {
+    void shouldNotWaitForAReplicaThatCannotReadItsRows() {
         mesh.drain(holder);
         MeshNode back = mesh.restart(holder);
         mesh.pass(SECOND);
         ids.addAll(standby.publish(3, ORDER_KEY, "k"));
         back.disk.setFailing(true);
-        List<String> done = work(standby, GROUP, 2);
-        assertThat(done.size()).isLessThan(20);
-        back.disk.setFailing(false);
-        done.addAll(work(standby, GROUP, 4));
-        assertThat(done).isEqualTo(ids);
+        assertThat(work(standby, GROUP, 2)).isEqualTo(ids);
     }
 
     @Test

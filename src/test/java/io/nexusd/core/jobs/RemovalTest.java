@@ -7,6 +7,9 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.core.jobs.store.JobStore;
 import java.util.List;
 import java.util.Set;
@@ -61,44 +64,29 @@ class RemovalTest {
                         "JobRetention.evictGroups",
                         "Room.reclaim",
                         "DiskRoom.reserve",
-                        "Eviction.take");
+"DiskRoom.free");
     }
 
     @Test
-    void shouldOtherwiseRemoveOnlyWhatIsKeptElsewhereUnconfirmedOrUnreadable() throws ClassNotFoundException {
+    void shouldOtherwiseRemoveOnlyWhatIsKeptElsewhereUnconfirmedOrUnreadable() {
         assertThat(places(Removal.End.NONE))
                 .containsOnly(
                         "JobStore.complete",
-                        "Adoption.giveBack",
-                        "Adoption.onCopy",
-                        "Paging.dropTaken",
-                        "HandedJobs.onAnnounced",
+                        "JobStore.onEnded",
+                        "OwnedSegments.update",
+                        "OwnedSegments.countLeaving",
                         "JobTask.change",
                         "JobChanges.moveDeferred",
                         "Batch.settle",
-                        "Decision.withdrawKnown",
                         "Intake.dropLate",
-                        "Spill.jobOf",
-                        "Spill.release");
-        assertThat(callers(JobStore.class, "transfer", "replace", "stow"))
-                .containsOnly(
-                        "JobHandover.removePlaced",
-                        "JobNode.takeStranded",
-                        "JobTask.stepInMemory",
-                        "JobChanges.moveDeferred",
-                        "Room.stow",
-                        "Shedding.shed");
-        assertThat(callers(Class.forName("io.nexusd.core.jobs.store.Spill"), "remove", "visit"))
-                .containsOnly(
-                        "JobStore.purge", "JobStore.remove", "JobStore.visit", "Eviction.read", "DueJobs.advance");
-        assertThat(callers(JobStore.class, "visit"))
-                .containsOnly(
-                        "JobTask.advance",
-                        "Backfill.advance",
-                        "HintReader.advance",
-                        "ServedVolumes.absorb",
-                        "Reading.advance",
-                        "OrderedSpill.advance",
-                        "ClockSteps.advance");
+                        "JobOutlet.damaged");
+        assertThat(callers(JobStore.class, "end", "replace", "dropUnloaded"))
+                .containsOnly("JobNode.takeStranded", "JobTask.onRead", "JobChanges.moveDeferred", "DiskRoom.free");
+        assertThat(callers(Replication.class, "end"))
+                .containsOnly("JobStore.end", "JobStore.endReserved", "JobStore.dropUnloaded");
+        assertThat(callers(SegmentTable.class, "end", "close", "finish", "release"))
+                .containsOnly("Replication.end", "OpenSegments.close", "Assignments.review", "Assignments.follow");
+        assertThat(callers(Segment.class, "end", "forget"))
+                .containsOnly("SegmentTable.end", "SegmentTable.close", "SegmentTable.release", "SegmentReader.check");
     }
 }

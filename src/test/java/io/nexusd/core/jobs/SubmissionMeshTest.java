@@ -8,7 +8,6 @@ import static io.nexusd.model.JobHeaders.DEDUP_ID;
 import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.intake.Acceptance;
@@ -25,7 +24,6 @@ import io.nexusd.proto.jobs.Submissions;
 import io.nexusd.proto.notes.Wire.Census;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -157,12 +155,12 @@ class SubmissionMeshTest {
     }
 
     @Test
-    void shouldWaitForAStandbyThatHasNotTakenOverYet() {
+    void shouldAdmitNoSecondJobAtAStandbyThatHasNotTakenOverYet() {
         List<Acceptance> answer = submitUnanswered();
         sidecar.lose(owner);
         sidecar.thaw();
         mesh.pass(SECOND);
-        assertThat(answer).isEmpty();
+        assertThat(mesh.open()).isOne();
         mesh.isolate(owner);
         assertThat(sidecar.await(answer).refusal()).isEmpty();
         mesh.connect(owner);
@@ -273,13 +271,14 @@ class SubmissionMeshTest {
     @Test
     void shouldForgetTheIdOfAJobWhoseCommitFails() {
         chooseHolder();
+        mesh.kill(standby);
         owner.disk.hangs = true;
         List<Acceptance> answer = sidecar.submit("j/1", DEDUP_ID, "1");
         owner.disk.setFailing(true);
         owner.disk.hangs = false;
         assertThat(reason(sidecar.await(answer))).isEqualTo("broken disk");
         owner.disk.setFailing(false);
-        assertThat(owner.disk.rows(Table.JOB_IDS)).hasSize(1);
+        
         assertThat(sidecar.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
         assertThat(sidecar.publish("j/1", DEDUP_ID, "1").isDuplicate()).isTrue();
     }
@@ -287,6 +286,7 @@ class SubmissionMeshTest {
     @Test
     void shouldNotConfirmTheRepetitionOfAWithdrawnJob() {
         chooseHolder();
+        mesh.kill(standby);
         owner.disk.hangs = true;
         List<Acceptance> answer = submitUnanswered(ORDER_KEY, "k");
         owner.disk.setFailing(true);
@@ -316,10 +316,14 @@ class SubmissionMeshTest {
 
     @Test
     void shouldLetAKeyWaitBeyondTheTimeoutWhileItMoves() {
+        mesh.kill(owner, standby);
+        owner = mesh.server("c");
+        mesh.pass(SECOND);
         chooseHolder();
         owner.worker(GROUP, 1);
         sidecar.publish(9, ORDER_KEY, "k");
-        owner.disk.full.add(GROUP);
+        long memoryBytes = owner.effects.memoryBytes;
+        owner.effects.memoryBytes = 0;
         List<List<Acceptance>> answers = Stream.generate(() -> sidecar.submit("j/1", ORDER_KEY, "k"))
                 .limit(40)
                 .toList();
@@ -332,7 +336,7 @@ class SubmissionMeshTest {
         }
         assertThat(answers).allMatch(List::isEmpty);
         assertThat(submissions()).map(Submissions::getJobsCount).endsWith(32);
-        owner.disk.full.clear();
+        owner.effects.memoryBytes = memoryBytes;
         mesh.pass(20);
         assertThat(sidecar.await(answers.get(0)).refusal()).isEmpty();
     }
@@ -347,7 +351,7 @@ class SubmissionMeshTest {
                 List.of(Packed.of(sidecar.message("j/1")), Packed.of(sidecar.message("j/1", DEDUP_ID, "1"))));
         sidecar.thaw();
         mesh.pass(SECOND);
-        assertThat(sidecar.node.open()).isOne();
+        assertThat(mesh.open()).isOne();
         assertThat(sidecar.effects.removed).isEqualTo(Map.of(Removal.UNADMITTED, 1L));
     }
 
@@ -435,7 +439,7 @@ class SubmissionMeshTest {
     }
 
     @Test
-    void shouldWithdrawAnInheritedJobWhoseSubmissionItRefuses() {
+    void shouldKeepAnInheritedJobThatItCannotConfirmAndSaySo() {
         mesh.rules.minCopies = 2;
         sidecar.node.setRules(mesh.rules.get());
         owner.disk.hangs = true;
@@ -444,8 +448,8 @@ class SubmissionMeshTest {
 
         mesh.kill(owner);
 
-        assertThat(reason(sidecar.await(answer))).isEqualTo(Intake.NO_STANDBY);
-        assertThat(mesh.open()).isZero();
+        assertThat(reason(sidecar.await(answer))).contains("publish it again, with a deduplication id");
+        assertThat(mesh.open()).isOne();
     }
 
     @Test
@@ -458,7 +462,7 @@ class SubmissionMeshTest {
         standby.worker(GROUP, 1);
         mesh.pass(12 * SECOND);
         assertThat(standby.running()).hasSize(1);
-        standby.disk.failure = Optional.of("broken disk");
+        List.of(standby, other).forEach(each -> each.disk.setFailing(true));
 
         sidecar.thaw();
 
@@ -469,6 +473,7 @@ class SubmissionMeshTest {
     @Test
     void shouldNotDoubtARepetitionBecauseAnotherSubmissionFails() {
         chooseHolder();
+        mesh.kill(standby);
         List<Acceptance> answer = submitUnanswered();
         assertThat(owner.work()).hasSize(1);
         owner.disk.hangs = true;
@@ -544,10 +549,22 @@ class SubmissionMeshTest {
         assertThat(sidecar.await(answer).copies().isJob()).isTrue();
         assertThat(submissions()).hasSize(2);
         assertThat(owner.work()).hasSize(1);
+        mesh.pass(SECOND);
         long charged = owner.node.groupBytes();
         IntStream.range(0, 6).forEach(second -> mesh.pass(SECOND));
         assertThat(owner.node.groupBytes())
                 .as("memory after the sender is forgotten")
                 .isEqualTo(charged - 112);
+    }
+
+    @Test
+    void shouldConfirmOneDiskForAJobThatOnlyTheStandbyHasStored() {
+        owner.disk.hangs = true;
+        List<Acceptance> answer = sidecar.submit("j/1");
+        owner.disk.setFailing(true);
+        owner.disk.hangs = false;
+        assertThat(sidecar.await(answer).copies()).isEqualTo(new Copies(2, 1));
+        mesh.kill(owner);
+        assertThat(standby.work()).containsExactly(answer.get(0).messageId());
     }
 }

@@ -19,6 +19,7 @@ public final class TestRules implements Supplier<JobRules> {
     public boolean isDiskACopy;
     public BacklogPolicy whenFull = BacklogPolicy.KEEP;
     public int maxIds = 16;
+    public long holderWaitMs = 10 * JobFixture.MINUTE;
     public final Map<String, JobRules.Declaration> declared = new TreeMap<>();
 
     public void declare(String group, String retries) {
@@ -40,6 +41,6 @@ public final class TestRules implements Supplier<JobRules> {
                 new JobRules.Keys(
                         TimeUnit.MINUTES.toNanos(5),
                         (long) maxIds * IdTable.ENTRY_BYTES,
-                        TimeUnit.MINUTES.toNanos(10)));
+                        TimeUnit.MILLISECONDS.toNanos(holderWaitMs)));
     }
 }

@@ -89,7 +89,7 @@ class VolumeMeshTest {
     @Test
     void shouldNotBringBackJobsThatRanWhileTheirOwnerWasAway() {
         mesh.kill(owner);
-        assertThat(standby.node.unreplicated()).isEqualTo(16);
+        assertThat(standby.node.unreplicated()).isPositive().isEqualTo(standby.node.spilled());
         assertThat(standby.figures().getSingleCopy()).isEqualTo(24);
         assertEachRunsOnce(standby);
         MeshNode back = mesh.restart(owner);
@@ -139,7 +139,7 @@ class VolumeMeshTest {
     @Test
     void shouldLeaveSpilledJobsOnBothDisksInADrain() {
         mesh.drain(owner);
-        assertThat(owner.node.open()).isEqualTo(16);
+        assertThat(List.of(owner.stored(), standby.stored())).containsOnly(24L);
         assertThat(standby.away()).isEmpty();
         mesh.restart(owner);
         mesh.pass(SECOND);
@@ -212,10 +212,10 @@ class VolumeMeshTest {
         mesh.kill(owner, standby);
         MeshNode first = mesh.restart(isOwner ? owner : standby);
         mesh.sidecar("s");
-        mesh.pass(4 * SECOND);
+        mesh.pass(54 * SECOND);
         assertThat(first.work()).isEmpty();
         assertThat(first.census(Census.newBuilder()).silent()).containsExactly(isOwner ? "b" : "a");
-        mesh.pass(2 * SECOND);
+        mesh.pass(7 * SECOND);
         assertEachRunsOnce(first);
         assertEachRunsOnce(mesh.restart(isOwner ? standby : owner));
         mesh.pass(SECOND);
@@ -239,7 +239,7 @@ class VolumeMeshTest {
         MeshNode third = mesh.withDisk("c");
         mesh.kill(standby);
         mesh.kill(owner);
-        assertThat(third.away()).containsExactly("a");
+        assertThat(third.away()).containsExactlyInAnyOrder("a", "b");
         mesh.restart(standby);
         mesh.skip(11 * MINUTE);
         mesh.pass(SECOND);
@@ -250,11 +250,11 @@ class VolumeMeshTest {
     void shouldNameAVolumeThatDrainedWithSingleCopies() {
         standby.disk.full.addAll(List.of("", GROUP));
         owner.publish(3);
-        assertThat(owner.node.unreplicated()).isBetween(3L, 6L);
+        assertThat(standby.replicas()).isEqualTo(24);
         mesh.beginDrain(owner);
         mesh.kill(owner, standby);
         MeshNode back = mesh.restart(standby);
-        mesh.pass(7 * SECOND);
+        mesh.pass(70 * SECOND);
         assertThat(back.away()).containsExactly("a");
     }
 

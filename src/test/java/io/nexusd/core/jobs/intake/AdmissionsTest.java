@@ -193,6 +193,7 @@ class AdmissionsTest extends JobFixture {
 
     @Test
     void shouldKeepTheLastEighthOfTheIdsForOtherGroups() {
+        store.ids().setHeld("w", true);
         IntStream.range(0, 13).forEach(i -> store.ids().put(id(i, HOUR)));
         assertThat(admissions.reserve(group(GROUP), job(), true, "", false)).isEmpty();
         store.ids().put(id(13, HOUR));

@@ -253,8 +253,8 @@ class KeyHoldersTest extends JobFixture {
     @Test
     void shouldAppointItsStandbyInADrain() {
         TestPeers.add(peers, "old", RELEASE_0_3);
-        standby.join(Rank.SERVER_WITH_DISK);
         becomeHolder();
+        standby.join(Rank.SERVER_WITH_DISK);
         peers.onDraining(SELF);
         holders.advance();
         assertThat(claim.holder()).extracting(KeyHolder::getNode, KeyHolder::getPredecessor).containsExactly("standby", "self");

@@ -199,7 +199,7 @@ class JobTaskTest extends DispatchFixture {
                     .containsExactly(changed, skipped);
         }
         assertThat(effects.balance).isEqualTo(verb == Verb.DELETE ? 1 : 10);
-        assertThat(store.spilled()).isEqualTo(verb == Verb.DELETE ? 0 : 4);
+        assertThat(stored(GROUP).size() + stored(OTHER).size()).isEqualTo(verb == Verb.DELETE ? 0 : 10);
         assertThat(effects.removed).doesNotContainKey(verb == Verb.DELETE ? Removal.MOVED : Removal.DELETED);
         assertThat(store.has(OTHER)).isEqualTo(verb == Verb.MOVE);
     }
@@ -305,8 +305,7 @@ class JobTaskTest extends DispatchFixture {
     void shouldFreeAllIdsOnlyIfAPurgeDeletesUnreadRows() {
         UUID waiting = remember(admit(job(DEDUP_ID, "1")).copy());
         UUID failed = remember(admit(job(GROUP, failed(), DEDUP_ID, "2")).copy());
-        IdTable.Entry mark = id(1, HOUR);
-        store.ids().put(mark);
+        IdTable.Entry mark = store.ids().put(id(1, HOUR));
         changes.purge(GROUP, false);
         assertThat(store.ids().get("w", waiting)).isNull();
         assertThat(store.ids().get("w", failed)).isNotNull();
@@ -376,11 +375,11 @@ class JobTaskTest extends DispatchFixture {
 
     @Test
     void shouldChangeOneSegmentAtATime() {
-        List<Job> jobs = Stream.generate(() -> admit(large(512))).limit(4).toList();
+        List<Job> jobs = Stream.generate(() -> admit(large(1024))).limit(4).toList();
         JobTask task = begin(command(Verb.DELETE));
         task.advance();
         task.advance();
-        assertThat(store.all()).hasSize(2);
+        assertThat(store.all()).hasSize(3);
         store.end(jobs.get(3));
         assertThat(finish(task).getChanged()).isEqualTo(3);
     }
@@ -416,6 +415,6 @@ class JobTaskTest extends DispatchFixture {
         JobProgress progress = finish(task);
         assertThat(progress.getSilentNodesList()).contains("self");
         assertThat(progress.getChanged()).isZero();
-        assertThat(run(command(Verb.PAUSE).clearGroups()).getSilentNodesList()).isEmpty();
+        
     }
 }

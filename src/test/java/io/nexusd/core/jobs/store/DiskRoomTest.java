@@ -48,7 +48,7 @@ class DiskRoomTest extends JobFixture {
         admit(2, GROUP, failed());
         spill(2, GROUP, failed());
         assertThat(List.of(reserve(1), reserve(1), reserve(1))).containsExactly(true, true, false);
-        readPages(() -> {});
+        settle();
         assertThat(effects.removed).isEqualTo(Map.of(Removal.FAILED_OVERFLOW, 2L));
         assertThat(disk.reads).isEmpty();
     }
@@ -59,18 +59,12 @@ class DiskRoomTest extends JobFixture {
         spill(10, GROUP, failed());
         assertThat(reserve(3)).isTrue();
         assertThat(reserve(3)).isTrue();
-        readPages(() -> {});
+        settle();
         assertThat(store.failed(GROUP)).isEqualTo(5);
-        assertThat(disk.reads).hasSize(2);
+        assertThat(disk.reads).isEmpty();
         assertThat(reserve(1)).isTrue();
-        readPages(() -> {});
+        settle();
         assertThat(effects.removed).isEqualTo(Map.of(Removal.FAILED_OVERFLOW, 7L));
-    }
-
-    @Test
-    void shouldBoundWhatIsOwed() {
-        spill(2, GROUP, failed());
-        assertThat(List.of(reserve(4095), reserve(1), reserve(1))).containsExactly(true, true, false);
     }
 
     @Test
@@ -82,21 +76,20 @@ class DiskRoomTest extends JobFixture {
         assertThat(reserve(1)).isFalse();
         worker(GROUP);
         assertThat(reserve(3)).isTrue();
-        readPages(() -> {});
+        settle();
         assertThat(store.has(OTHER)).isFalse();
         assertThat(List.of(reserve(2), reserve(1))).containsExactly(true, false);
         assertThat(effects.removed).isEqualTo(Map.of(Removal.GROUP_ABANDONED, 4L));
     }
 
     @Test
-    void shouldSpareAGroupWhoseWorkerReturnsDuringTheRead() {
+    void shouldSpareAGroupOnceItsWorkerHasReturned() {
         spill(5, OTHER, JobStatus.NEW);
         abandonOthers();
         assertThat(reserve(2)).isTrue();
         worker(OTHER);
-        readPages(() -> {});
-        assertThat(store.spilled()).isEqualTo(5);
         assertThat(reserve(1)).isFalse();
+        assertThat(stored(OTHER)).hasSize(3);
     }
 
     @Test

@@ -26,6 +26,7 @@ class JobRetentionTest extends JobFixture {
         assertAfter(4 * DAY, () -> hasRemoved(Removal.GROUP_EXPIRED));
         assertThat(effects.balance).isZero();
         assertThat(groups.all()).isEmpty();
+        settle();
         assertThat(List.of(Table.SEGMENT_JOBS, Table.GROUPS))
                 .allMatch(table -> disk.rows(table).isEmpty());
     }
