@@ -66,9 +66,9 @@ class SegmentRulesTest {
                         "group: '$share/w/j' series: 'p 1' owner: 'a'",
                         SERIES,
                         SERIES + "owner: 'a' replica: 'a'",
-                        SERIES + "owner: 'a' index: 4294967295",
+                        SERIES + "owner: 'a' index: -1",
                         SERIES + "owner: 'a' size: 1025",
-                        SERIES + "owner: 'a' size: 4294967295",
+                        SERIES + "owner: 'a' size: -1",
                         SERIES + "owner: 'a' ended: " + LONG_SET,
                         SERIES + "owner: 'a' offered: " + LONG_SET)
                 .flatMap(SegmentRulesTest::everywhere);
@@ -76,7 +76,7 @@ class SegmentRulesTest {
                 heads,
                 Stream.of(
                         part(HEAD + " statuses { slot: 1024 }"),
-                        part(HEAD + " statuses { slot: 4294967295 }"),
+                        part(HEAD + " statuses { slot: -1 }"),
                         part(HEAD + " predecessors { " + HEAD + " slot: 1024 }"),
                         part(HEAD + " revisions: 0"),
                         part(HEAD + " slots: 0 revisions: 0"),

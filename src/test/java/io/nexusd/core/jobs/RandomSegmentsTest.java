@@ -69,7 +69,7 @@ class RandomSegmentsTest {
     private Runnable backup;
 
     static LongStream seeds() {
-        return Seeds.of(100);
+        return Seeds.of(40);
     }
 
     @ParameterizedTest

@@ -34,8 +34,10 @@ class PagingTest extends JobFixture {
     }
 
     private List<Job> offered() {
-        pass(1);
-        readPages(store::advanceKeys);
+        readPages(() -> {
+            pass(1);
+            store.advanceKeys();
+        });
         store.queues().forEach(store::wake);
         StoreInvariants.checkMemory(store);
         return store.select(job -> job.state == State.WAITING);
