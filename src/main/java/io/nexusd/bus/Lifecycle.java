@@ -47,6 +47,10 @@ public final class Lifecycle {
             to = {CORE_ROUTING, FRONTEND_ADMIN, MESH_DIALER})
     public static final Address<Void> STARTED = new Address<>("lifecycle.started");
 
+    /** Whether the readiness waits for the stored jobs to be counted. A node with a disk sends true before STARTED, and false after it. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_ADMIN)
+    public static final Address<Boolean> READS_JOBS = new Address<>("lifecycle.reads-jobs");
+
     /** The node has become ready, or is no longer ready. Sent at each change. */
     @Flow(
             from = FRONTEND_ADMIN,

@@ -13,7 +13,7 @@ public final class Notes {
     @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<Encoded> SEND = new Address<>("notes.send");
 
-    /** Queues waiting jobs for an heir. On a slow link they give way to replicas, and precede bulk notes. */
+    /** Queues a note about the jobs of a draining node. On a slow link it gives way to other notes, and precedes bulk notes. */
     @Flow(from = CORE_ROUTING, to = MESH_DIALER)
     public static final Address<Encoded> SEND_HANDOVER = new Address<>("notes.send-handover");
 

@@ -5,7 +5,6 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.proto.admin.RetireRequest;
@@ -85,10 +84,6 @@ class OrderedSpillSimulationTest {
 
     private static String keyOf(Message job) {
         return job.getHeadersOrThrow(ORDER_KEY);
-    }
-
-    private long rows(Table table) {
-        return sim.nodes().stream().mapToLong(node -> node.disk().rows(table)).sum();
     }
 
     private void work(int node, String group) {

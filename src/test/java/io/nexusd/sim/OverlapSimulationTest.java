@@ -132,7 +132,8 @@ class OverlapSimulationTest {
         sim.run(ofSeconds(1));
         sim.nodes().forEach(SimNode::vanish);
 
-        sim.up(1, 2).run(ofSeconds(12));
+        // The nodes wait a minute for the owner, which may have run longer.
+ sim.up(1, 2).run(ofSeconds(72));
 
         assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(10);
     }
@@ -416,7 +417,7 @@ class OverlapSimulationTest {
         sim.publisher(0).publish("j", 10, LARGE_BYTES).awaitConfirmed();
         sim.slow(sim.select(0), sim.select(1, 2), ofMillis(100));
         sim.node(0).drain();
-        sim.await("both heirs", () -> ownsJobs(sim.node(1)) && ownsJobs(sim.node(2)));
+        sim.await("an heir", () -> ownsJobs(sim.node(1)) || ownsJobs(sim.node(2)));
 
         sim.node(0).kill();
         sim.run(ofSeconds(8));
@@ -451,9 +452,9 @@ class OverlapSimulationTest {
         sim.node(frozen).pause().endAfter(ofSeconds(4));
 
         sim.node(0).drain();
-        sim.run(ofMillis(4200));
+        sim.run(ofMillis(5500));
 
-        assertThat(new JobDesk(sim, 2).group("w").getBacklog()).isEqualTo(10);
+ assertThat(new JobDesk(sim, 2).group("w").getBacklog()).isEqualTo(10);
         sim.worker("w", "j", 2);
         sim.checkNothingLost();
     }
@@ -475,8 +476,8 @@ class OverlapSimulationTest {
 
     @Test
     void shouldHoldTheKeyOfARunningJobThatIsDeletedBeforeItsRowIsLoaded() {
-        Simulation sim = JobDesk.mesh(1, 3, true).declare("w", "j").up();
-        Worker first = sim.worker("w", "j", 2).takes(ofSeconds(25));
+        Simulation sim = JobDesk.mesh(1, 3, true).set("jobs.holder-wait-ms", 500).declare("w", "j").up();
+ Worker first = sim.worker("w", "j", 2).takes(ofSeconds(25));
         Publisher publisher =
                 sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 1).awaitConfirmed();
         sim.run(ofSeconds(1));

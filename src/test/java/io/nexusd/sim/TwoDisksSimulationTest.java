@@ -87,16 +87,17 @@ class TwoDisksSimulationTest {
         List<String> due = Stream.of(ordered, put(0, 1, 2, DEDUP_ID, "d"), put(0, 100, 2))
                 .flatMap(List::stream)
                 .toList();
-        List<String> delayed = put(0, 50, 2, DELAY_MS, 40_000);
+        List<String> delayed = put(0, 50, 2, DELAY_MS, 100_000);
 
         lose(lost);
         if (isPowerLoss) {
             sim.nodes().forEach(SimNode::vanish);
             sim.up((lost + 1) % 3, (lost + 2) % 3);
         }
-        sim.run(ofSeconds(10));
+        // After a power loss, the nodes wait a minute for one that may have run longer.
+ sim.run(ofSeconds(70));
 
-        JobDesk other = desk((lost + 1) % 3);
+ JobDesk other = desk((lost + 1) % 3);
         assertThat(other.take("w", "j/#"))
                 .containsExactlyInAnyOrderElementsOf(due)
                 .containsSubsequence(ordered);
@@ -389,9 +390,10 @@ class TwoDisksSimulationTest {
 
         sim.node(first).start();
         sim.run(ofSeconds(3));
-        sim.up(3 - first);
+        // The two wait a minute for the third node, which may have run longer.
+ sim.up(3 - first).run(ofSeconds(60));
 
-        assertThat(desk(first)
+ assertThat(desk(first)
                         .client()
                         .publish(GrpcClient.message("j/a", "").putHeaders(DEDUP_ID, "d"))
                         .getDuplicate())

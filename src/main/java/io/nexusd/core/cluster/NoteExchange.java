@@ -209,6 +209,8 @@ public final class NoteExchange {
         // Most messages of a log have arrived already, whereas jobs and sessions without a disk may have no other copy.
         if (note.hasBequest() && peers.rank(peers.self()) != Rank.SERVER_WITH_DISK) {
             bus.publish(Notes.SEND_BULK, encoded);
+        } else if (note.hasSegments() && peers.isDraining(peers.self())) {
+            bus.publish(Notes.SEND_HANDOVER, encoded);
         } else {
             bus.publish(Notes.SEND, encoded);
         }

@@ -114,6 +114,10 @@ public final class AdminVerticle extends VerticleBase {
             readiness.started();
             publishReadiness();
         });
+        bus.on(Lifecycle.READS_JOBS, reads -> {
+            readiness.readsJobs(reads);
+            publishReadiness();
+        });
         bus.on(Lifecycle.DRAINING, draining -> {
             readiness.draining();
             console.endStreams(StatusTexts.DRAINING);

@@ -15,6 +15,7 @@ final class Readiness {
     private boolean firstRoundDone;
     private boolean draining;
     private boolean awaitsRules;
+    private boolean readsJobs;
     private Isolation isolation = Isolation.NONE;
     private List<String> stuckLoops = List.of();
 
@@ -34,7 +35,11 @@ final class Readiness {
         awaitsRules = awaits;
     }
 
-    void isolated(Isolation now) {
+    void readsJobs(boolean reads) {
+ readsJobs = reads;
+ }
+
+ void isolated(Isolation now) {
         isolation = now;
     }
 
@@ -60,7 +65,10 @@ final class Readiness {
         if (!firstRoundDone) {
             reasons.add("first discovery round is not complete");
         }
-        if (awaitsRules) {
+        if (readsJobs) {
+ reasons.add("stored jobs are being read");
+ }
+ if (awaitsRules) {
             reasons.add("no server has sent the access rules");
         }
         // A sidecar that its servers refuse stays ready, so that its application starts and reports the reason.

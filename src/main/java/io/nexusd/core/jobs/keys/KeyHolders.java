@@ -240,7 +240,7 @@ public final class KeyHolders {
 
     /** Takes the next step, and returns whether none remains. */
     private boolean settle(KeyClaim claim) {
-        if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || isSlowerThanOthers())) {
+        if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || hasWorseDisk())) {
  successor(claim).ifPresent(node -> appoint(claim, node));
         }
         if (claim.node != null && peers.isMember(claim.node)) {
@@ -299,8 +299,9 @@ public final class KeyHolders {
         }
     }
 
-    private boolean isSlowerThanOthers() {
-        return disk.isSlow() && replication.hasTwoFitServers();
+    /** Whether other servers would confirm jobs with keys sooner, or at all. */
+    private boolean hasWorseDisk() {
+        return disk.isFailing() || (disk.isSlow() && replication.hasTwoFitServers());
     }
 
     private Optional<NodeId> successor(KeyClaim claim) {
@@ -308,7 +309,7 @@ public final class KeyHolders {
         List<NodeId> heirs = peers.placement()
                 .heirs(
                         node -> peers.has(node, Capability.JOB_STATUS)
-                                && (isDraining || peers.placement().isAbove(node) || (isSlowerThanOthers() && replication.isFit(node))),
+                                && (isDraining || peers.placement().isAbove(node) || (hasWorseDisk() && replication.isFit(node))),
                         disk.isOn() || !hasKeys(claim));
         return whereabouts.bestHolder(claim.group, heirs).or(() -> heirs.stream().findFirst().filter(any -> !hasKeys(claim)));
     }

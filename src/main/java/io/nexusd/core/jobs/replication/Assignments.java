@@ -170,7 +170,7 @@ final class Assignments {
         Segment segment = sync.segment;
         PeerLink heir = heirOf(sync);
         sync.heir = heir == null ? null : heir.node;
-        sync.isLeaving &= heir != null && heir.equals(sync.target) && sync.missing().isEmpty();
+        sync.isLeaving &= heir != null && heir.equals(sync.target) && hasSentAll(sync);
         PeerLink replica = heir == null ? choice.replicaOf(sync) : heir;
         if (!segment.assignment().replica().equals(Optional.ofNullable(replica).map(link -> link.node))) {
             assign(sync, self, replica == null ? null : replica.node);
@@ -221,9 +221,15 @@ final class Assignments {
         return sync.unconfirmed.isEmpty();
     }
 
+    /** Jobs that only a failing disk has follow when it works again. */
+    private boolean hasSentAll(SegmentSync sync) {
+        return sync.missing().isEmpty()
+                || (disk.isFailing() && sync.missing().stream().allMatch(slot -> sync.segment.inMemory(slot) == null));
+    }
+
     /** Makes the heirs the owners, once they have all jobs of all the segments. */
     private void handOver(List<SegmentSync> segments) {
-        if (!segments.stream().allMatch(sync -> sync.isCompared && sync.missing().isEmpty())) {
+        if (!segments.stream().allMatch(sync -> sync.isCompared && hasSentAll(sync))) {
             return;
         }
         boolean isReady = true;

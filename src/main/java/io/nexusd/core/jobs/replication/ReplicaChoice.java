@@ -20,6 +20,9 @@ final class ReplicaChoice {
     /** Each heir that is no neighbour needs a link. */
     private static final int MAX_HEIRS = 8;
 
+    /** What can be sent in half the time of a handover. */
+    private static final long QUICK_BYTES = 16L * 1024 * 1024;
+
     private final NotePeers peers;
     private final JobDisk disk;
     private final PeerLinks links;
@@ -172,7 +175,7 @@ final class ReplicaChoice {
     /** A lower rank keeps no second copy, so it gets jobs only when no equal node has room or may be about to return. */
     private List<PeerLink> heirs() {
         if (heirs == null) {
-            boolean staysUp = !repairs.hasOnlyCopies() || (phase.compareTo(DrainPhase.HANDOVER) < 0 && peers.placement().missesEqual());
+            boolean staysUp = !repairs.hasOnlyCopies() || (mayWait() && peers.placement().missesEqual());
             Predicate<NodeId> suits = node -> links.keepsSegments(node) && (peers.isDraining(peers.self()) || peers.placement().isAbove(node));
             boolean isLastAttempt = phase == DrainPhase.LAST_ATTEMPT && !disk.isOn();
             List<NodeId> ranked = isLastAttempt
@@ -185,6 +188,11 @@ final class ReplicaChoice {
                     .toList();
         }
         return heirs;
+    }
+
+    /** Whether the rest of the drain is long enough for all jobs, even if they begin to move later. */
+    private boolean mayWait() {
+        return phase.compareTo(ownedBytes <= QUICK_BYTES ? DrainPhase.TAKEOVER : DrainPhase.HANDOVER) < 0;
     }
 
     /** The node that has the most of some segments, among those that meet a condition. */

@@ -159,7 +159,8 @@ public final class Whereabouts {
     /** The names of the servers that are away, and may have jobs that no running node counts. */
     public List<String> away() {
         update();
-        return servers.away(areJobsMissing);
+        // Without replicas, no other node knows of the jobs of a server.
+ return servers.away(areJobsMissing || !links.isEnabled());
     }
 
     /** By group, the number of the owned jobs that no other running node is known to have. */
@@ -189,7 +190,7 @@ public final class Whereabouts {
     /** The number of jobs that would end with this node or stay on its disk alone, as far as it knows. */
     public long onlyHere() {
         return syncs.all().stream()
-                .filter(sync -> syncs.isOwner(sync) || sync.isInTransit)
+                .filter(sync -> syncs.isOwner(sync) || (sync.isInTransit && !peers.isReachable(sync.segment.assignment().owner())))
                 .mapToLong(this::singleCopies)
                 .sum();
     }

@@ -57,6 +57,8 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     /** The part of the budget that the only copies of a draining node may take beyond the room for replicas. */
     private static final int RESERVE_DIVISOR = 10;
 
+    private static final long READ_WAIT_NS = 2_000_000_000L;
+
     private static final String NOT_JOINED =
             "this node has not joined its mesh, and jobs.min-copies is 2; publish again later, or check its peers and the network";
 
@@ -172,9 +174,15 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                 Jobs.LOAD,
                 totals -> Future.succeededFuture(
                         GroupViews.load(totals, node.members().mayMissNodes())));
+        if (disk.isOn()) {
+            bus.publish(Lifecycle.READS_JOBS, true);
+        }
         bus.on(Lifecycle.STARTED, () -> {
             node.onStarted();
             notes.wake();
+            if (disk.isOn()) {
+                whenRead().onSuccess(v -> bus.publish(Lifecycle.READS_JOBS, false));
+            }
         });
         bus.on(Storage.REPAIRED, repaired -> {
  node.replication().onDiskRepaired();
@@ -203,6 +211,13 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                                         || peers.joining().hasMet()
                                         || node.replication().servers().isRestart())
                                 && node.members().predate(resumed.handle(), this::isPulled)));
+    }
+
+    /** Completes when the stored jobs are counted, or when a backlog is too large to keep the node unready for that. */
+    private Future<Void> whenRead() {
+        long untilNs = peers.clock().nowNs() + READ_WAIT_NS;
+        return notes.when(() -> !node.replication().reader().isScanning() || peers.clock().nowNs() - untilNs >= 0)
+                .onSuccess(v -> meters.update(node, rules.backlogBytes()));
     }
 
     /** Adds a member of the groups with these shared filters. */
