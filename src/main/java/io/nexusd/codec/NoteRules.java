@@ -81,7 +81,7 @@ public final class NoteRules {
             case HOLDING -> outcomes(note.getHolding().getOutcomesList());
             case SUCCEEDED -> outcomes(note.getSucceeded().getInheritedList());
             case SEGMENTS -> SegmentRules.check(note.getSegments());
- case COPY -> copy(note.getCopy());
+            case COPY -> copy(note.getCopy());
             case VOLUMES -> volumes(note.getVolumes());
             case KEYS -> keys(note.getKeys().getNote(), note.getKeys().getJobs());
             case LEASES -> leases(note.getLeases().getNote());

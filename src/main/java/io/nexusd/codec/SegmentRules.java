@@ -21,7 +21,10 @@ final class SegmentRules {
         SegmentNote note = segments.getNote();
         note.getMerge().getPartsList().forEach(SegmentRules::part);
         NoteRules.require(
-                note.getMerge().getPartsList().stream().mapToInt(SegmentPart::getSlotsCount).sum() == segments.getJobs().getMessagesCount(),
+                note.getMerge().getPartsList().stream()
+                                .mapToInt(SegmentPart::getSlotsCount)
+                                .sum()
+                        == segments.getJobs().getMessagesCount(),
                 "slots and jobs differ in number");
         note.getCompare().getDigestsList().forEach(SegmentRules::digest);
         note.getStored().getDigestsList().forEach(SegmentRules::digest);
@@ -55,9 +58,13 @@ final class SegmentRules {
         series(head.getGroup(), head.getSeries());
         NoteRules.node(head.getOwner());
         if (!head.getReplica().isEmpty()) {
-            NoteRules.require(!NoteRules.node(head.getReplica()).equals(head.getOwner()), "the owner of a segment is also its replica");
+            NoteRules.require(
+                    !NoteRules.node(head.getReplica()).equals(head.getOwner()),
+                    "the owner of a segment is also its replica");
         }
-        NoteRules.require(head.getIndex() >= 0 && head.getSize() >= 0 && head.getSize() <= JOBS, "the index or size of a segment is out of range");
+        NoteRules.require(
+                head.getIndex() >= 0 && head.getSize() >= 0 && head.getSize() <= JOBS,
+                "the index or size of a segment is out of range");
         slots(head.getEnded());
         slots(head.getOffered());
     }

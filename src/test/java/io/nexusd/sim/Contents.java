@@ -49,7 +49,10 @@ record Contents(Set<Publication> messages, Set<Daemon> logs, Set<Object> session
 
     /** Whether a daemon has a job in memory. Unlike {@link #jobs}, this takes no time in proportion to the backlog. */
     static boolean hasJob(Daemon daemon, SegmentId segment, int slot) {
-        return table(daemon).map(table -> table.get(segment)).map(copy -> copy.inMemory(slot)).isPresent();
+        return table(daemon)
+                .map(table -> table.get(segment))
+                .map(copy -> copy.inMemory(slot))
+                .isPresent();
     }
 
     private static Optional<SegmentTable> table(Daemon daemon) {

@@ -200,7 +200,7 @@ final class Daemon {
                 && sim.daemons.values().stream()
                         .filter(other -> other != this && other.endNs >= sim.world.nowNs())
                         .flatMap(other -> Stores.of(other.host, "NoteExchange").stream())
- .map(notes -> (NotePeers) Stores.field(notes, "peers"))
+                        .map(notes -> (NotePeers) Stores.field(notes, "peers"))
                         .noneMatch(peers -> peers.isMember(node().id()));
     }
 

@@ -168,9 +168,7 @@ class DiskBacklogSimulationTest {
         sim.await("the end", () -> retire(old, "n2").getDone());
 
         assertThat(old.isReady()).isFalse();
-        sim.select(0, 1)
-                .forEach(node -> assertThat(
-                                node.storedJobs()).isEqualTo(800));
+        sim.select(0, 1).forEach(node -> assertThat(node.storedJobs()).isEqualTo(800));
         // The operator takes a while, and the mesh goes on.
         sim.run(ofMinutes(12));
         sim.node(0).stop().start();

@@ -29,7 +29,6 @@ class LyingDiskSimulationTest {
     }
 
     @Test
-    
     void shouldLoseNoJobWhenAServerReturnsWithAnEarlierSnapshot() {
         sim.up().run(ofSeconds(1));
         long snapshotNs = sim.world.nowNs();
@@ -61,7 +60,6 @@ class LyingDiskSimulationTest {
     }
 
     @Test
-    
     void shouldLoseNoJobToADamagedRow() {
         sim.up();
         publishOnTwoDisks();

@@ -106,7 +106,7 @@ class OrderedSpillSimulationTest {
                 () -> assertThat(sim.nodes()).filteredOn(SimNode::isUp).allMatch(running -> running.storedJobs() == 0));
         assertThat(done).hasSize(count());
         assertThat(doneByKey()).isEqualTo(published);
-        
+
         desk(node).awaitBalance();
     }
 

@@ -133,7 +133,7 @@ class OverlapSimulationTest {
         sim.nodes().forEach(SimNode::vanish);
 
         // The nodes wait a minute for the owner, which may have run longer.
- sim.up(1, 2).run(ofSeconds(72));
+        sim.up(1, 2).run(ofSeconds(72));
 
         assertThat(new JobDesk(sim, 1).group("w").getBacklog()).isEqualTo(10);
     }
@@ -454,7 +454,7 @@ class OverlapSimulationTest {
         sim.node(0).drain();
         sim.run(ofMillis(5500));
 
- assertThat(new JobDesk(sim, 2).group("w").getBacklog()).isEqualTo(10);
+        assertThat(new JobDesk(sim, 2).group("w").getBacklog()).isEqualTo(10);
         sim.worker("w", "j", 2);
         sim.checkNothingLost();
     }
@@ -476,8 +476,11 @@ class OverlapSimulationTest {
 
     @Test
     void shouldHoldTheKeyOfARunningJobThatIsDeletedBeforeItsRowIsLoaded() {
-        Simulation sim = JobDesk.mesh(1, 3, true).set("jobs.holder-wait-ms", 500).declare("w", "j").up();
- Worker first = sim.worker("w", "j", 2).takes(ofSeconds(25));
+        Simulation sim = JobDesk.mesh(1, 3, true)
+                .set("jobs.holder-wait-ms", 500)
+                .declare("w", "j")
+                .up();
+        Worker first = sim.worker("w", "j", 2).takes(ofSeconds(25));
         Publisher publisher =
                 sim.publisher(0).with(job -> job.orderKey("k")).publish("j", 1).awaitConfirmed();
         sim.run(ofSeconds(1));

@@ -40,13 +40,16 @@ final class StoreWatch {
         credit = 0;
         StoreInvariants.checkMemory(store);
         if (daemon.hasDisk) {
-            SegmentTable table = (SegmentTable) Stores.of(daemon.host, "SegmentTable").orElseThrow();
+            SegmentTable table =
+                    (SegmentTable) Stores.of(daemon.host, "SegmentTable").orElseThrow();
             if ((boolean) field(field(field(table, "disk"), "disk"), "isBusy")) {
                 return;
             }
             // A copy finds damage only when it reads the rows.
             if (!sim.timeline.any(span -> span.kind == Timeline.Kind.DAMAGE, 0, sim.world.nowNs())) {
-                StoreInvariants.checkRows(table, sim.world.disk(daemon.ip).select(StoredJobs::isJob).size());
+                StoreInvariants.checkRows(
+                        table,
+                        sim.world.disk(daemon.ip).select(StoredJobs::isJob).size());
             }
         }
         checkedVersion = version;

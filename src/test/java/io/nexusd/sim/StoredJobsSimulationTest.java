@@ -30,11 +30,7 @@ class StoredJobsSimulationTest {
     }
 
     private static void awaitEmptyDisks(Simulation sim) {
-        sim.await(
-                "disks without jobs",
-                () -> sim.nodes().stream()
-                        .allMatch(node ->
-                                node.storedJobs() == 0));
+        sim.await("disks without jobs", () -> sim.nodes().stream().allMatch(node -> node.storedJobs() == 0));
     }
 
     private static void assertDoneOnce(Simulation sim, Worker worker, List<Publication> jobs) {

@@ -95,9 +95,9 @@ class TwoDisksSimulationTest {
             sim.up((lost + 1) % 3, (lost + 2) % 3);
         }
         // After a power loss, the nodes wait a minute for one that may have run longer.
- sim.run(ofSeconds(70));
+        sim.run(ofSeconds(70));
 
- JobDesk other = desk((lost + 1) % 3);
+        JobDesk other = desk((lost + 1) % 3);
         assertThat(other.take("w", "j/#"))
                 .containsExactlyInAnyOrderElementsOf(due)
                 .containsSubsequence(ordered);
@@ -220,7 +220,7 @@ class TwoDisksSimulationTest {
         sim.up(last.index());
         assertThat(desk(first).take("w", "j/#")).isEmpty();
         assertThat(sim.nodes()).allMatch(node -> node.storedJobs() == 0);
-}
+    }
 
     @Test
     void shouldNotRepeatJobsWhenAKilledNodeStartsBeforeThoseThatRanThem() {
@@ -391,9 +391,9 @@ class TwoDisksSimulationTest {
         sim.node(first).start();
         sim.run(ofSeconds(3));
         // The two wait a minute for the third node, which may have run longer.
- sim.up(3 - first).run(ofSeconds(60));
+        sim.up(3 - first).run(ofSeconds(60));
 
- assertThat(desk(first)
+        assertThat(desk(first)
                         .client()
                         .publish(GrpcClient.message("j/a", "").putHeaders(DEDUP_ID, "d"))
                         .getDuplicate())

@@ -43,14 +43,17 @@ public final class Placement {
             superiors.add(member);
             hasMetSuperior = true;
         }
-        if (statesRank(member) && ownRank() == peers.rank(member) && !isSidecar(member) && !peers.has(member, Capability.SEGMENTS)) {
+        if (statesRank(member)
+                && ownRank() == peers.rank(member)
+                && !isSidecar(member)
+                && !peers.has(member, Capability.SEGMENTS)) {
             olderEquals.add(member);
         }
     }
 
     void onDown(NodeId member) {
         superiors.remove(member);
- olderEquals.remove(member);
+        olderEquals.remove(member);
         if (peers.isMember(member) && isStayingEqual(member)) {
             lostEquals.add(peers.name(member));
         }
@@ -104,12 +107,14 @@ public final class Placement {
     /** The members of the highest rank above that of this node that can take state now, the nearest first. A key spreads the load. */
     public List<NodeId> owners(String key) {
         int seed = 31 * peers.self().value().hashCode() + key.hashCode();
-        return ofFirstRank((isOnlyNewServer() ? olderEquals : superiors).stream()
- .filter(peers::canStandBy)
-                .sorted(byRank().thenComparing(member -> !peers.isInOwnZone(member))
-                        .thenComparingLong(member ->
-                                new SplittableRandom(31L * seed + member.value().hashCode()).nextLong()))
-                .toList());
+        return ofFirstRank((isOnlyNewServer() ? olderEquals : superiors)
+                .stream()
+                        .filter(peers::canStandBy)
+                        .sorted(byRank().thenComparing(member -> !peers.isInOwnZone(member))
+                                .thenComparingLong(member -> new SplittableRandom(
+                                                31L * seed + member.value().hashCode())
+                                        .nextLong()))
+                        .toList());
     }
 
     /** Whether a member can store the sessions and retained publishes of this node. */

@@ -102,7 +102,7 @@ public final class JobNode {
     private final GroupMembers members;
     private final GroupCensus census;
     private final KeyHolders holders;
- private final OlderReleases older;
+    private final OlderReleases older;
     private final Resends resends;
     private final Paging paging;
     private final ClockSteps clockSteps;
@@ -116,8 +116,9 @@ public final class JobNode {
     private JobRules rules;
     private boolean mayWorkersDiffer;
 
- /** The workers that may have jobs from the last process. */
- private int formerWorkers;
+    /** The workers that may have jobs from the last process. */
+    private int formerWorkers;
+
     public JobNode(NotePeers peers, JobRules rules, JobEffects effects, JobDisk disk) {
         this.peers = peers;
         post = new JobPost(peers);
@@ -143,7 +144,7 @@ public final class JobNode {
 
         JobChanges changes = new JobChanges(parts, room, () -> this.rules);
         older = new OlderReleases(parts, room, attempts, this::holders, () -> this.rules);
- operations = new JobOperations(parts, pauses, changes, this::away, older::isMigrating);
+        operations = new JobOperations(parts, pauses, changes, this::away, older::isMigrating);
         clockSteps = new ClockSteps(parts);
 
         intake = new Intake(parts, room, () -> this.rules);
@@ -170,10 +171,19 @@ public final class JobNode {
         });
         grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
         leaseOwner = new LeaseOwner(parts, attempts, grants, post);
-leaseCalls = new LeaseCalls(peers, workers, leases, post);
+        leaseCalls = new LeaseCalls(peers, workers, leases, post);
         pollers = new Pollers(peers, members, leaseCalls, post);
         paging = new Paging(parts, room);
-        census = new GroupCensus(peers, groups, store, pauses, disk, changes, replication.whereabouts(), this::away, () -> this.rules.isDiskACopy());
+        census = new GroupCensus(
+                peers,
+                groups,
+                store,
+                pauses,
+                disk,
+                changes,
+                replication.whereabouts(),
+                this::away,
+                () -> this.rules.isDiskACopy());
         submitted = new Submitted(parts, admissions, intake, older::hasMark, post, () -> this.rules);
         holders = new KeyHolders(parts, () -> this.rules, submitted::isBusy, older);
         submitter = new Submitter(parts, holders, post, () -> this.rules);
@@ -254,7 +264,9 @@ leaseCalls = new LeaseCalls(peers, workers, leases, post);
 
     /** The names of the nodes that may have jobs which no running node counts. */
     private List<String> away() {
-        return Stream.concat(replication.whereabouts().away().stream(), older.away()).distinct().toList();
+        return Stream.concat(replication.whereabouts().away().stream(), older.away())
+                .distinct()
+                .toList();
     }
 
     public void onReported(Jobs.Reported reported) {
@@ -284,16 +296,20 @@ leaseCalls = new LeaseCalls(peers, workers, leases, post);
                 workers.onGrant(from, note.getGrant());
                 jobs.forEach(job -> leases.accept(from, job));
             }
-            case REPORT -> JobCodec.decodeOutcomes(note.getReport().getOutcomesList(), peers.clock().nowNs())
-                    .forEach(outcome -> attempts.onOutcome(from, outcome));
+            case REPORT ->
+                JobCodec.decodeOutcomes(
+                                note.getReport().getOutcomesList(),
+                                peers.clock().nowNs())
+                        .forEach(outcome -> attempts.onOutcome(from, outcome));
             case SEGMENTS -> replication.onNote(from, note.getSegments().getNote(), jobs);
             case KEYS -> onKeys(from, note, jobs);
             case GROUPS -> members.onGroups(from, note);
             case CONFUSED -> members.greet(from, true);
             case INQUIRE -> onInquiry(from, note);
             case HOLDING -> grants.onHolding(from, note.getHolding());
-            case COPY, DISCARD, TAKE_OVER, HANDED, TAKEOVERS, RETURNED, SUCCEEDED, VOLUMES -> older.onNote(from, note, jobs);
-case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
+            case COPY, DISCARD, TAKE_OVER, HANDED, TAKEOVERS, RETURNED, SUCCEEDED, VOLUMES ->
+                older.onNote(from, note, jobs);
+            case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
             case CENSUS -> census.onCensus(from, note);
             case COUNTED -> census.onCounted(from, note.getCounted());
             default -> {}
@@ -307,7 +323,7 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
             case SEARCH -> submitted.onSearch(from, note);
             case VERDICTS, FOUND, SETTLED -> submitter.onNote(from, note);
             case INQUIRY, STATE, KIND_NOT_SET -> holders.onNote(from, received);
- default -> older.onNote(from, received, jobs);
+            default -> older.onNote(from, received, jobs);
         }
     }
 
@@ -361,8 +377,8 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
     /** Restarts the timeouts for claims and for other servers. The node was unreachable while it read its data directory. */
     public void onStarted() {
         grants.claims().onRestart(formerWorkers);
- replication.onStarted();
- older.onStarted();
+        replication.onStarted();
+        older.onStarted();
     }
 
     /** The wall clock was set forward by this time, which may be negative. */
@@ -374,16 +390,15 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
     public void onUp(NodeId peer) {
         members.onUp(peer);
         replication.onUp(peer);
- older.onReset(peer);
+        older.onReset(peer);
         holders.onChanged(peer, true);
-        
     }
 
     /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
         pauses.greet(peer);
         older.onReset(peer);
- members.onReset(peer);
+        members.onReset(peer);
         workers.onReset(peer);
         pollers.onReset(peer);
         leaseCalls.onReset(peer);
@@ -391,7 +406,6 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
         replication.onReset(peer);
         holders.onChanged(peer, true);
         submitter.onReset(peer);
-        
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
@@ -402,7 +416,7 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
         pollers.onReset(peer);
         leaseCalls.onReset(peer);
         replication.onDown(peer);
- older.onDown(peer);
+        older.onDown(peer);
         grants.onDown(peer);
         holders.onChanged(peer, false);
         submitter.onReset(peer);
@@ -451,7 +465,10 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
         boolean waits;
         do {
             waits = step();
-        } while (replication.release() || post.hasLocal() || store.keyQueues().hasChanged() || store.segments().needsInquiry());
+        } while (replication.release()
+                || post.hasLocal()
+                || store.keyQueues().hasChanged()
+                || store.segments().needsInquiry());
         return waits || !store.changed().isEmpty();
     }
 
@@ -465,7 +482,7 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
     }
 
     private boolean step() {
-        
+
         members.relay();
         if (mayWorkersDiffer) {
             mayWorkersDiffer = false;
@@ -475,7 +492,7 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
         // Jobs that have got their second copy are offered in the same turn.
         replication.release();
         boolean isMigrating = older.advance();
- boolean isOperating = operations.advance();
+        boolean isOperating = operations.advance();
         boolean waits;
         do {
             while (post.hasLocal()) {
@@ -507,8 +524,8 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
         members.tick();
         store.tick();
         replication.tick(group -> groups.get(group) != null);
- paging.tick();
- older.tick();
+        paging.tick();
+        older.tick();
         pauses.tick();
         retention.tick(rules, disk.isOn());
         room.tick();
@@ -519,7 +536,6 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
         resends.trim();
         submitter.fences().tick();
         submitted.expire();
-        
     }
 
     /** Removes up to this many jobs of groups that have no worker, but members on nodes of release 0.1. They stay in the ledger. */
@@ -574,7 +590,7 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
     /** The number of ids that this node remembers. */
     public long ids() {
         return store.ids().heldCount();
-}
+    }
 
     /** The memory of the table of groups. */
     public long groupBytes() {
@@ -586,8 +602,7 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
                 + leaseOwner.bytes()
                 + holders.bytes()
                 + submitter.fences().bytes()
-                + submitted.bytes()
-                ;
+                + submitted.bytes();
     }
 
     /** The memory of the copies that this node keeps for others. */
@@ -613,6 +628,10 @@ case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
     public long unreplicated() {
         return rules.isDiskACopy() || store.spilled() == 0
                 ? 0
-                : Math.min(store.spilled(), replication.whereabouts().singleCopies().values().stream().mapToLong(Long::longValue).sum());
+                : Math.min(
+                        store.spilled(),
+                        replication.whereabouts().singleCopies().values().stream()
+                                .mapToLong(Long::longValue)
+                                .sum());
     }
 }

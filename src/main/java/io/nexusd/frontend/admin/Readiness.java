@@ -36,10 +36,10 @@ final class Readiness {
     }
 
     void readsJobs(boolean reads) {
- readsJobs = reads;
- }
+        readsJobs = reads;
+    }
 
- void isolated(Isolation now) {
+    void isolated(Isolation now) {
         isolation = now;
     }
 
@@ -66,9 +66,9 @@ final class Readiness {
             reasons.add("first discovery round is not complete");
         }
         if (readsJobs) {
- reasons.add("stored jobs are being read");
- }
- if (awaitsRules) {
+            reasons.add("stored jobs are being read");
+        }
+        if (awaitsRules) {
             reasons.add("no server has sent the access rules");
         }
         // A sidecar that its servers refuse stays ready, so that its application starts and reports the reason.

@@ -56,7 +56,7 @@ final class NoteRights {
         rule(KindCase.INQUIRE, REFUSE, PASS);
         rule(KindCase.HOLDING, JobNotes::holdingFrom, REFUSE);
         rule(KindCase.SEGMENTS, REFUSE, REFUSE);
- rule(KindCase.COPY, REFUSE, REFUSE);
+        rule(KindCase.COPY, REFUSE, REFUSE);
         rule(KindCase.COPIED, REFUSE, REFUSE);
         rule(KindCase.DISCARD, REFUSE, REFUSE);
         rule(KindCase.HANDED, REFUSE, REFUSE);

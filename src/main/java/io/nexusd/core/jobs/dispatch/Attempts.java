@@ -31,7 +31,6 @@ public final class Attempts {
         this.groups = groups;
         this.store = store;
         claims = new ClaimWaits(peers, groups);
-        
     }
 
     /** How long a job stays with a worker whose node has ended: until that could have claimed it, and with a key for a whole lease. */

@@ -116,7 +116,8 @@ public final class LeaseOwner {
             ids.forEach(id -> store.keyQueues().endHold(id, null, order.getAttempt()));
         }
         boolean mayAppear = ids.stream()
-                .anyMatch(id -> whereabouts.isMoving(id.group()) || store.backlog().of(id.group()).doubtful() > 0);
+                .anyMatch(id -> whereabouts.isMoving(id.group())
+                        || store.backlog().of(id.group()).doubtful() > 0);
         return mayAppear ? LeaseVerdict.LEASE_IN_DOUBT : LeaseVerdict.LEASE_UNKNOWN;
     }
 

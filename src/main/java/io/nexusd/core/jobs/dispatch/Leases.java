@@ -84,7 +84,7 @@ public final class Leases {
     private void accept(NodeId owner, JobCopy job, boolean isClaimed, long claimant) {
         JobId id = job.id();
         if (!owner.equals(peers.self())) {
- effects.entered(1);
+            effects.entered(1);
         }
         Lease known = byJob.get(id);
         if (known != null || completed.contains(id)) {

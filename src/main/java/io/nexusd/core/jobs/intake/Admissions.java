@@ -238,8 +238,8 @@ public final class Admissions {
 
     private boolean hasRoom(Group group, long bytes, boolean isRequired) {
         if (room.spills()) {
- return room.hasRoomForIndex(bytes);
- }
+            return room.hasRoomForIndex(bytes);
+        }
         BacklogPolicy policy = room.policy(group);
         if (!policy.dropsJobs()
                 || (isRequired && (policy == BacklogPolicy.DROP_NEWEST || !hasOlderJobs(group, bytes)))) {

@@ -62,7 +62,7 @@ public final class Intake {
     private final Room room;
     private final JobEffects effects;
     private final JobDisk disk;
- private final Replication replication;
+    private final Replication replication;
     private final Supplier<JobRules> rules;
     /** Bounded by the windows of the publishing calls. */
     private final List<Slowed> slowed = new ArrayList<>();
@@ -73,7 +73,7 @@ public final class Intake {
         store = parts.store();
         effects = parts.effects();
         disk = parts.disk();
- replication = parts.replication();
+        replication = parts.replication();
         this.room = room;
         this.rules = rules;
     }
@@ -130,6 +130,7 @@ public final class Intake {
         private final List<Job> unconfirmed = new ArrayList<>();
         private final Set<Group> slowing = new HashSet<>();
         private boolean hasJobs;
+
         private Batch(JobStore.Entry entry, boolean needsStandby) {
             this.entry = entry;
             this.needsStandby = needsStandby;
@@ -187,7 +188,8 @@ public final class Intake {
         private Confirmation settle(Durability.Outcome outcome) {
             boolean isStoredThere = outcome.replica() == Kept.ON_DISK;
             int nodes = outcome.replica() == Kept.NOWHERE ? 1 : 2;
-            // A replica confirms a submission that is repeated there, so an end that it learns later would lose the job.
+            // A replica confirms a submission that is repeated there, so an end that it learns later would lose the
+            // job.
             boolean mustStay = entry == JobStore.Entry.UNWRITTEN && outcome.mayBeCopied();
             Optional<String> failure = outcome.isCommitted() && nodes == 1 && needsStandby && hasJobs
                     ? Optional.of(NO_STANDBY)

@@ -69,14 +69,14 @@ public final class Submitted {
     private final GroupTable groups;
     private final JobStore store;
     private final IdStore ids;
- private final Whereabouts whereabouts;
+    private final Whereabouts whereabouts;
     private final Admissions admissions;
     private final Intake intake;
     private final BiPredicate<UUID, Long> isMarkOfOlderOwner;
     private final JobPost post;
- private final JobDisk disk;
- private final Replication replication;
- 
+    private final JobDisk disk;
+    private final Replication replication;
+
     private final Supplier<JobRules> rules;
     private final Digests digests = new Digests();
     /** By the group of their ids, the notes whose jobs may still be withdrawn. */
@@ -92,7 +92,8 @@ public final class Submitted {
             JobParts parts,
             Admissions admissions,
             Intake intake,
-            BiPredicate<UUID, Long> isMarkOfOlderOwner, JobPost post,
+            BiPredicate<UUID, Long> isMarkOfOlderOwner,
+            JobPost post,
             Supplier<JobRules> rules) {
         peers = parts.peers();
         freezes = parts.freezes();
@@ -102,10 +103,10 @@ public final class Submitted {
         this.admissions = admissions;
         this.intake = intake;
         this.isMarkOfOlderOwner = isMarkOfOlderOwner;
- whereabouts = parts.replication().whereabouts();
- disk = parts.disk();
- replication = parts.replication();
- 
+        whereabouts = parts.replication().whereabouts();
+        disk = parts.disk();
+        replication = parts.replication();
+
         this.post = post;
         this.rules = rules;
     }
@@ -128,7 +129,8 @@ public final class Submitted {
         KeyClaim claim = holders.learn(note.getHolder());
         // A sidecar may have inherited the keys from the last server, but a new job would end with it.
         // During an update, the publishers wait for the second new server instead of being refused.
-        boolean lacksReplica = peers.placement().isOnlyNewServer() && intake.needsReplica(note.getSubmissions().getMinCopies());
+        boolean lacksReplica = peers.placement().isOnlyNewServer()
+                && intake.needsReplica(note.getSubmissions().getMinCopies());
         if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer() && !lacksReplica) {
             decideOrDecline(new Decision(origin, note, claim.group), jobs);
         } else {
@@ -149,7 +151,10 @@ public final class Submitted {
         boolean isUnfit = !decision.isKeyed && (peers.isDraining(peers.self()) || freezes.isThawing());
         // The jobs of a repeated note get their second copy when this node owns them.
         boolean isEarly = decision.wasBegun() && jobs.stream().anyMatch(job -> whereabouts.isMoving(job.group()));
-        if (isEarly || (!decision.origin.equals(peers.self()) && !decision.wasBegun() && (isUnfit || mayBeStale(decision, jobs)))) {
+        if (isEarly
+                || (!decision.origin.equals(peers.self())
+                        && !decision.wasBegun()
+                        && (isUnfit || mayBeStale(decision, jobs)))) {
             decision.answer();
         } else {
             decision.decide(jobs);
@@ -245,7 +250,7 @@ public final class Submitted {
             this.origin = origin;
             this.note = note;
             this.idGroup = idGroup;
-            
+
             submissions = note.getSubmissions().getJobsList();
             isKeyed = !note.getSubmissions().getKeyless();
             markId = isKeyed
@@ -260,7 +265,7 @@ public final class Submitted {
         }
 
         void decide(List<JobCopy> jobs) {
- begunThrough = mark().high();
+            begunThrough = mark().high();
             for (int i = 0; isKeyed && i < jobs.size() && submissions.get(i).getRepeated(); i++) {
                 if (wasTaken(submissions.get(i), jobs.get(i))) {
                     lastTaken.put(
@@ -366,9 +371,8 @@ public final class Submitted {
 
         private Verdict add(Submission submission, JobCopy job) {
             String key = isKeyed ? OrderKey.statedIn(job.message()) : "";
-            Verdict verdict = stopped.containsKey(key)
-                    ? stopped.get(key)
-                    : keep(job) ? TAKEN : admit(submission, job, key);
+            Verdict verdict =
+                    stopped.containsKey(key) ? stopped.get(key) : keep(job) ? TAKEN : admit(submission, job, key);
             if (verdict.getKind() != Verdict.Kind.TAKEN && !key.isEmpty()) {
                 stopped.put(key, verdict);
             }
@@ -379,10 +383,13 @@ public final class Submitted {
             if (!submission.getDenial().isEmpty()) {
                 return verdict(Verdict.Kind.DENIED, submission.getDenial());
             }
-            if (!isKeyed && !origin.equals(peers.self()) && (peers.placement().isOnlyNewServer() || (disk.isSlow() && replication.hasTwoFitServers()))) {
+            if (!isKeyed
+                    && !origin.equals(peers.self())
+                    && (peers.placement().isOnlyNewServer() || (disk.isSlow() && replication.hasTwoFitServers()))) {
                 return verdict(
                         Verdict.Kind.UNAVAILABLE,
-                        "the node " + peers.name(peers.self()) + " leaves new jobs to other servers, because it has a slow disk or they are of an older release; publish again");
+                        "the node " + peers.name(peers.self())
+                                + " leaves new jobs to other servers, because it has a slow disk or they are of an older release; publish again");
             }
             Group group = groups.obtain(stated.group(), peers.clock().next(), 0);
             if (group == null) {
@@ -407,7 +414,8 @@ public final class Submitted {
             if (refusal.isPresent()) {
                 boolean waits = note.getSubmissions().getMinCopies() > 0
                         && !key.isEmpty()
-                        && !disk.isOn() && store.keyQueues().isMoving(group, key, peers.clock().nowNs());
+                        && !disk.isOn()
+                        && store.keyQueues().isMoving(group, key, peers.clock().nowNs());
                 return verdict(
                         waits
                                 ? Verdict.Kind.LATER
@@ -431,7 +439,9 @@ public final class Submitted {
             if (outcome.failure().isPresent() && !outcome.areKept()) {
                 ids.remove(idGroup, entries);
                 submissions.forEach(submission -> raiseMark(submission.getSequence(), false));
-                ids.store(idGroup, Stream.of(mark()).filter(mark -> mark.low() > 0).toList());
+                ids.store(
+                        idGroup,
+                        Stream.of(mark()).filter(mark -> mark.low() > 0).toList());
                 others.forEach(other -> other.followsFailure |= isKeyed || other.markId.equals(markId));
             }
             for (int i = 0; i < submissions.size(); i++) {
@@ -440,7 +450,8 @@ public final class Submitted {
                 if (outcome.failure().isPresent()) {
                     verdicts.setJobs(
                             i,
-                            outcome.areKept() || (!isKeyed && submissions.get(i).getSequence() <= begunThrough) ? IN_DOUBT.toBuilder().setStays(true).build()
+                            outcome.areKept() || (!isKeyed && submissions.get(i).getSequence() <= begunThrough)
+                                    ? IN_DOUBT.toBuilder().setStays(true).build()
                                     : verdict(
                                             Verdict.Kind.UNAVAILABLE,
                                             outcome.failure().get()));

@@ -45,8 +45,8 @@ public final class KeyClaim {
     long nextInquiryNs;
     int inquiries;
 
- /** For how many ticks its ordered jobs have waited for missing ones. */
- int stalledTicks;
+    /** For how many ticks its ordered jobs have waited for missing ones. */
+    int stalledTicks;
 
     KeyClaim(String group, long nowNs) {
         this.group = group;
@@ -62,7 +62,7 @@ public final class KeyClaim {
             node = new NodeId(stated.getNode());
             isReady = false;
             isComplete = false;
- unsentIds = null;
+            unsentIds = null;
             awaited = List.of();
             inquiries = 0;
             nextInquiryNs = nowNs;
@@ -78,11 +78,7 @@ public final class KeyClaim {
     }
 
     Bytes row() {
-        return Bytes.wrap(StoredKeyHolder.newBuilder()
-                .setHolder(holder)
-                
-                .build()
-                .toByteArray());
+        return Bytes.wrap(StoredKeyHolder.newBuilder().setHolder(holder).build().toByteArray());
     }
 
     public KeyHolder holder() {
@@ -92,5 +88,4 @@ public final class KeyClaim {
     public boolean isReady() {
         return isReady;
     }
-
 }

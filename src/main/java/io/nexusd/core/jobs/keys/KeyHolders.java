@@ -49,8 +49,8 @@ public final class KeyHolders {
     private static final long RETRY_NS = 250_000_000L;
     private static final int CLAIM_BYTES = 700;
 
- /** Longer than a failover. */
- private static final int TICKS_BETWEEN_WARNINGS = 30;
+    /** Longer than a failover. */
+    private static final int TICKS_BETWEEN_WARNINGS = 30;
 
     private final NotePeers peers;
     private final GroupTable groups;
@@ -63,7 +63,7 @@ public final class KeyHolders {
     private final JobEffects effects;
     private final Predicate<String> hasUnconfirmed;
     private final OlderKeys older;
- private final Supplier<JobRules> rules;
+    private final Supplier<JobRules> rules;
     private final Polls<KeyState> polls;
     private final Map<String, KeyClaim> claims = new LinkedHashMap<>();
 
@@ -85,10 +85,13 @@ public final class KeyHolders {
         ids = replication.ids();
         this.hasUnconfirmed = hasUnconfirmed;
         this.older = older;
- this.rules = rules;
+        this.rules = rules;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
         store.segments().onOrderedJobs(this::attend);
-        store.keyQueues().setIncomplete(name -> whereabouts.ordered(name).areIncomplete() || older.hasOrderedRows(name) || older.isFetching(name));
+        store.keyQueues()
+                .setIncomplete(name -> whereabouts.ordered(name).areIncomplete()
+                        || older.hasOrderedRows(name)
+                        || older.isFetching(name));
         replication.setHolders(name -> Optional.ofNullable(claims.get(name)).map(claim -> claim.node));
         ids.onStray(this::onStray);
     }
@@ -96,12 +99,16 @@ public final class KeyHolders {
     /** Takes a row of {@link Table#KEY_HOLDERS}. */
     public void restore(Row row) {
         if (!row.key().isEmpty()) {
-            claim(row.key()).restore(RowStates.parse(row, StoredKeyHolder.parser()), peers.clock().nowNs());
+            claim(row.key())
+                    .restore(
+                            RowStates.parse(row, StoredKeyHolder.parser()),
+                            peers.clock().nowNs());
         }
     }
 
     public KeyClaim claim(String group) {
-        return claims.computeIfAbsent(group, name -> new KeyClaim(name, peers.clock().nowNs()));
+        return claims.computeIfAbsent(
+                group, name -> new KeyClaim(name, peers.clock().nowNs()));
     }
 
     /** Has the holder of a group found, because this node has got keys for it. */
@@ -160,8 +167,17 @@ public final class KeyHolders {
         if (note.hasInquiry()) {
             KeyState.Builder state = state(claim);
             // A node of an older release would otherwise begin without the ordered jobs.
-            state.setHasKeys(state.getHasKeys() || (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)));
-            peers.waves().answer(from, received, note(claim, KeyNote.newBuilder().setSerial(note.getSerial()).setState(state)));
+            state.setHasKeys(
+                    state.getHasKeys() || (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)));
+            peers.waves()
+                    .answer(
+                            from,
+                            received,
+                            note(
+                                    claim,
+                                    KeyNote.newBuilder()
+                                            .setSerial(note.getSerial())
+                                            .setState(state)));
         } else if (note.hasState()) {
             polls.onAnswer(from, note.getSerial(), note.getState());
         }
@@ -176,7 +192,10 @@ public final class KeyHolders {
         if (ordered.lastNumber() > 0) {
             state.addLastNumbers(ordered.lastNumber());
         }
-        Stream.of(Stream.ofNullable(claim.node).filter(peers::isMember), ordered.owners().stream(), older.replicatedOwners().stream())
+        Stream.of(
+                        Stream.ofNullable(claim.node).filter(peers::isMember),
+                        ordered.owners().stream(),
+                        older.replicatedOwners().stream())
                 .flatMap(sources -> sources)
                 .forEach(source -> state.addSources(source.value()));
         return state;
@@ -184,8 +203,13 @@ public final class KeyHolders {
 
     /** Whether this node has ids that no running holder is known to have. */
     private boolean hasIds(KeyClaim claim) {
-        boolean areSent = claim.node != null && peers.isMember(claim.node) && claim.unsentIds != null && claim.unsentIds.isEmpty() && !claim.isSendingIds;
-        return hasUnconfirmed.test(claim.group) || (!areSent && !ids.table().of(claim.group).isEmpty());
+        boolean areSent = claim.node != null
+                && peers.isMember(claim.node)
+                && claim.unsentIds != null
+                && claim.unsentIds.isEmpty()
+                && !claim.isSendingIds;
+        return hasUnconfirmed.test(claim.group)
+                || (!areSent && !ids.table().of(claim.group).isEmpty());
     }
 
     public boolean hasOrderedJobs(KeyClaim claim) {
@@ -199,7 +223,10 @@ public final class KeyHolders {
     /** Whether a draining node has ids that no other node is known to have. */
     public boolean hasIdsToHandOver() {
         return claims.values().stream()
-                .anyMatch(claim -> hasIds(claim) && (isOwn(claim) ? !disk.isOn() || peers.isRetiring() : claim.node != null && peers.isReachable(claim.node)));
+                .anyMatch(claim -> hasIds(claim)
+                        && (isOwn(claim)
+                                ? !disk.isOn() || peers.isRetiring()
+                                : claim.node != null && peers.isReachable(claim.node)));
     }
 
     /** A member has come or gone, or notes to or from it may have been lost. */
@@ -207,7 +234,13 @@ public final class KeyHolders {
         isAnnouncementDue |= mayBeUninformed;
         for (KeyClaim claim : claims.values()) {
             // Its answer may never come, so the inquiry ends without a result.
-            polls.onAnswer(member, claim.poll, KeyState.newBuilder().setHasKeys(true).setHasOrderedJobs(true).build());
+            polls.onAnswer(
+                    member,
+                    claim.poll,
+                    KeyState.newBuilder()
+                            .setHasKeys(true)
+                            .setHasOrderedJobs(true)
+                            .build());
             if (mayBeUninformed && (member.equals(claim.node) || (isOwn(claim) && peers.isLinked(member)))) {
                 peers.send(member, note(claim, KeyNote.newBuilder()));
             }
@@ -241,7 +274,7 @@ public final class KeyHolders {
     /** Takes the next step, and returns whether none remains. */
     private boolean settle(KeyClaim claim) {
         if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || hasWorseDisk())) {
- successor(claim).ifPresent(node -> appoint(claim, node));
+            successor(claim).ifPresent(node -> appoint(claim, node));
         }
         if (claim.node != null && peers.isMember(claim.node)) {
             claim.awaited = List.of();
@@ -274,15 +307,20 @@ public final class KeyHolders {
                 : replication.canCopy() || !rules.get().needsStandby();
         if (isBetterHere && hasOrderedJobs(claim) && !peers.isDraining(peers.self())) {
             appoint(claim, peers.self());
-} else if (hasIds(claim) && !claim.isSendingIds && !hasUnconfirmed.test(claim.group) && peers.isReachable(claim.node)
-                && !peers.isRestricted(claim.node) && claim.retryNs - peers.clock().nowNs() <= 0) {
+        } else if (hasIds(claim)
+                && !claim.isSendingIds
+                && !hasUnconfirmed.test(claim.group)
+                && peers.isReachable(claim.node)
+                && !peers.isRestricted(claim.node)
+                && claim.retryNs - peers.clock().nowNs() <= 0) {
             sendIds(claim);
         }
         return false;
     }
 
     private void sendIds(KeyClaim claim) {
-        List<IdTable.Entry> entries = claim.unsentIds == null ? List.copyOf(ids.table().of(claim.group)) : claim.unsentIds;
+        List<IdTable.Entry> entries =
+                claim.unsentIds == null ? List.copyOf(ids.table().of(claim.group)) : claim.unsentIds;
         claim.unsentIds = new ArrayList<>();
         claim.isSendingIds = true;
         Consumer<Boolean> reply = isTaken -> {
@@ -309,16 +347,21 @@ public final class KeyHolders {
         List<NodeId> heirs = peers.placement()
                 .heirs(
                         node -> peers.has(node, Capability.JOB_STATUS)
-                                && (isDraining || peers.placement().isAbove(node) || (hasWorseDisk() && replication.isFit(node))),
+                                && (isDraining
+                                        || peers.placement().isAbove(node)
+                                        || (hasWorseDisk() && replication.isFit(node))),
                         disk.isOn() || !hasKeys(claim));
-        return whereabouts.bestHolder(claim.group, heirs).or(() -> heirs.stream().findFirst().filter(any -> !hasKeys(claim)));
+        return whereabouts
+                .bestHolder(claim.group, heirs)
+                .or(() -> heirs.stream().findFirst().filter(any -> !hasKeys(claim)));
     }
 
     /** The members that may have keys. A sidecar has some only as the last holder before a server. */
     private List<NodeId> electorate(KeyClaim claim) {
         return Stream.concat(
                         peers.placement().jobOwners(Capability.JOB_STATUS).stream(),
-                        peers.members(Capability.JOB_STATUS).stream().filter(member -> member.value().equals(claim.holder.getPredecessor())))
+                        peers.members(Capability.JOB_STATUS).stream()
+                                .filter(member -> member.value().equals(claim.holder.getPredecessor())))
                 .distinct()
                 .toList();
     }
@@ -392,7 +435,7 @@ public final class KeyHolders {
         store.keyQueues().onNumber(ordered.lastNumber());
         claim.isReady |= !others.getHasKeys() && !ordered.isUnread();
         claim.isComplete = claim.isReady && !haveOthersKeys;
- others.getSpilledList().forEach(older::fetch);
+        others.getSpilledList().forEach(older::fetch);
         apply(claim);
         if (claim.isReady && !wasReady) {
             effects.holding(claim.group);
@@ -406,7 +449,9 @@ public final class KeyHolders {
     private boolean awaitsDirectories(KeyClaim claim, boolean haveOthersKeys) {
         List<String> awaited = claim.node == null
                 ? List.of()
-                : haveOthersKeys || hasKeys(claim) || !servers.awaited().isEmpty() ? servers.awaited() : servers.stranded();
+                : haveOthersKeys || hasKeys(claim) || !servers.awaited().isEmpty()
+                        ? servers.awaited()
+                        : servers.stranded();
         boolean isNew = claim.awaited.isEmpty() && !awaited.isEmpty();
         claim.awaited = awaited;
         if (isNew) {
@@ -430,7 +475,11 @@ public final class KeyHolders {
     /** To be called about once a second. */
     public void tick() {
         for (KeyClaim claim : List.copyOf(claims.values())) {
-            if (groups.named(claim.group).isEmpty() && ids.table().of(claim.group).isEmpty() && !hasKeys(claim) && !claim.isWanted && claim.poll == 0) {
+            if (groups.named(claim.group).isEmpty()
+                    && ids.table().of(claim.group).isEmpty()
+                    && !hasKeys(claim)
+                    && !claim.isWanted
+                    && claim.poll == 0) {
                 unsettled.remove(claims.remove(claim.group));
                 ids.setHeld(claim.group, false);
                 store.keyQueues().setHeld(claim.group, false);
@@ -439,17 +488,19 @@ public final class KeyHolders {
                 announce(claim);
             }
             claim.isWanted = false;
- warnIfStalled(claim);
- }
+            warnIfStalled(claim);
+        }
         isAnnouncementDue = false;
         attendAll();
     }
 
     private void warnIfStalled(KeyClaim claim) {
-        claim.stalledTicks = isOwn(claim) && whereabouts.ordered(claim.group).areIncomplete() ? claim.stalledTicks + 1 : 0;
+        claim.stalledTicks =
+                isOwn(claim) && whereabouts.ordered(claim.group).areIncomplete() ? claim.stalledTicks + 1 : 0;
         if (claim.stalledTicks > 0 && claim.stalledTicks % TICKS_BETWEEN_WARNINGS == 0) {
-            effects.warn("the ordered jobs of the group '" + claim.group
-                    + "' wait for a server or its disk; start the nodes that GROUPS names, check their disks, or lower jobs.holder-wait-ms");
+            effects.warn(
+                    "the ordered jobs of the group '" + claim.group
+                            + "' wait for a server or its disk; start the nodes that GROUPS names, check their disks, or lower jobs.holder-wait-ms");
         }
     }
 

@@ -46,7 +46,7 @@ public final class GroupCensus {
     private final Pauses pauses;
     private final JobChanges changes;
     private final Whereabouts whereabouts;
- private final Supplier<List<String>> away;
+    private final Supplier<List<String>> away;
     private final JobDisk disk;
     private final BooleanSupplier isDiskACopy;
     private final Polls<List<Figures>> polls;
@@ -58,10 +58,12 @@ public final class GroupCensus {
             Pauses pauses,
             JobDisk disk,
             JobChanges changes,
-            Whereabouts whereabouts, Supplier<List<String>> away, BooleanSupplier isDiskACopy) {
+            Whereabouts whereabouts,
+            Supplier<List<String>> away,
+            BooleanSupplier isDiskACopy) {
         this.changes = changes;
         this.whereabouts = whereabouts;
- this.away = away;
+        this.away = away;
         this.disk = disk;
         this.isDiskACopy = isDiskACopy;
         this.peers = peers;
@@ -126,10 +128,10 @@ public final class GroupCensus {
             answer.run();
         } else {
             store.durability().await(Durability.Scope.CHANGES, outcome -> {
- if (outcome.isCommitted()) {
- answer.run();
- }
- });
+                if (outcome.isCommitted()) {
+                    answer.run();
+                }
+            });
         }
     }
 
@@ -217,7 +219,9 @@ public final class GroupCensus {
             GroupQueue queue = Objects.requireNonNullElse(store.queue(group.key), none);
             DiskBacklog.OfGroup onDisk = store.backlog().of(group.key);
             GroupState own = group.nodes().get(peers.self());
-            long running = queue.jobs(Job.State.LEASED).stream().filter(job -> !job.isLeaving()).count()
+            long running = queue.jobs(Job.State.LEASED).stream()
+                            .filter(job -> !job.isLeaving())
+                            .count()
                     + queue.jobs(Job.State.DETACHED).size();
             long ageMs =
                     queue.oldest() == null ? 0 : ageMs(queue.oldest().message().unpack());
@@ -231,7 +235,7 @@ public final class GroupCensus {
                     .setDeadLetters(queue.deadLetters())
                     .setWorkers(group.workersOn(peers.self()))
                     .setSingleCopy(singleCopies.getOrDefault(group.key, 0L))
-.addAllAway(absent)
+                    .addAllAway(absent)
                     .setOnNoDisk(disk.isOn() ? 0 : queue.queued() + running + store.failed(group.key))
                     .setDeclared(group.isDeclared())
                     .setDelayed(queue.delayed() + onDisk.delayed())

@@ -46,7 +46,7 @@ public final class JobChanges {
     private final JobParts parts;
     private final NotePeers peers;
     private final JobStore store;
- private final Room room;
+    private final Room room;
     private final Supplier<JobRules> rules;
     private final Digests digests = new Digests();
 
@@ -61,7 +61,7 @@ public final class JobChanges {
         peers = parts.peers();
         store = parts.store();
         store.keyQueues().beforeUnblocking(this::moveDeferred);
- this.room = room;
+        this.room = room;
     }
 
     /** Adds the job that takes the place of another one. */
@@ -106,7 +106,8 @@ public final class JobChanges {
     }
 
     static Optional<String> targetOf(Packed message) {
-        return SharedFilter.of(message.header(MOVES_TO)).filter(target -> Topic.matches(target.filter(), message.topic()))
+        return SharedFilter.of(message.header(MOVES_TO))
+                .filter(target -> Topic.matches(target.filter(), message.topic()))
                 .map(SharedFilter::interest);
     }
 

@@ -76,8 +76,13 @@ public final class JobOperations {
     private final Map<String, Operation> operations = new LinkedHashMap<>();
     private final Map<String, Part> tasks = new LinkedHashMap<>();
 
-    public JobOperations(JobParts parts, Pauses pauses, JobChanges changes, Supplier<List<String>> away, Predicate<String> isImporting) {
- this.isImporting = isImporting;
+    public JobOperations(
+            JobParts parts,
+            Pauses pauses,
+            JobChanges changes,
+            Supplier<List<String>> away,
+            Predicate<String> isImporting) {
+        this.isImporting = isImporting;
         this.away = away;
         this.changes = changes;
         this.parts = parts;
@@ -229,7 +234,7 @@ public final class JobOperations {
         Part part = entry.getValue();
         // After a freeze, a replica may own the jobs. One that moved on one side only would stay doubled.
         if (!parts.freezes().isThawing() && !parts.replication().isRecovering()) {
- part.task().advance();
+            part.task().advance();
         }
         long waitedNs = peers.clock().nowNs() - part.askedNs();
         if (part.question() == null || (!part.task().isEnded() && waitedNs < REPORT_NS)) {

@@ -94,14 +94,19 @@ final class JobTask {
 
     /** A worker could not claim the successor of an uncertain job. */
     private boolean awaitsClaims(String group) {
-        return moves() && store.queue(group) != null && !store.queue(group).jobs(State.UNCERTAIN).isEmpty();
+        return moves()
+                && store.queue(group) != null
+                && !store.queue(group).jobs(State.UNCERTAIN).isEmpty();
     }
 
     /** Decides which jobs to visit, unless it is too early for that. */
     private void select() {
         boolean isUnsettled = command.getGroupsList().stream().anyMatch(this::isUnsettled);
         boolean mayWait = !peers.isDraining(peers.self());
-        if (mayWait && (isUnsettled ? peers.clock().nowNs() - begunNs < NotePeers.PATIENCE_NS : command.getGroupsList().stream().anyMatch(this::awaitsClaims))) {
+        if (mayWait
+                && (isUnsettled
+                        ? peers.clock().nowNs() - begunNs < NotePeers.PATIENCE_NS
+                        : command.getGroupsList().stream().anyMatch(this::awaitsClaims))) {
             return;
         }
         hasSelected = true;
@@ -112,9 +117,11 @@ final class JobTask {
         }
         command.getGroupsList().stream()
                 .flatMap(group -> store.segments().ofGroup(group).stream())
-                .filter(segment -> !isQuery() || segment.index().lastNumber() >= command.getAfter().getNumber())
-                .sorted(Comparator.comparingLong(
-                        segment -> segment.isOrdered() && !isQuery() ? segment.index().firstOrder() : segment.index().firstNumber()))
+                .filter(segment -> !isQuery()
+                        || segment.index().lastNumber() >= command.getAfter().getNumber())
+                .sorted(Comparator.comparingLong(segment -> segment.isOrdered() && !isQuery()
+                        ? segment.index().firstOrder()
+                        : segment.index().firstNumber()))
                 .map(segment -> new Step(segment, candidates(segment)))
                 .filter(step -> !step.slots().isEmpty())
                 .forEach(steps::add);
@@ -144,7 +151,12 @@ final class JobTask {
                         case STATE_WAITING -> !index.isFailed(slot);
                         default -> true;
                     };
-            slots.set(slot, mayMatch && (command.getOrderKey().isEmpty() || !segment.isOrdered() || index.keyHash(slot) == keyHash));
+            slots.set(
+                    slot,
+                    mayMatch
+                            && (command.getOrderKey().isEmpty()
+                                    || !segment.isOrdered()
+                                    || index.keyHash(slot) == keyHash));
         }
         return slots;
     }
@@ -153,8 +165,10 @@ final class JobTask {
         if ((command.getState() != JobState.STATE_ANY && command.getState() != state)
                 || (isQuery() && !JobListing.follows(job.id(), command.getAfter()))
                 || (!command.getOrderKey().isEmpty() && !command.getOrderKey().equals(OrderKey.statedIn(job.message())))
-                || (!command.getDedupId().isEmpty() && !command.getDedupId().equals(job.message().header(JobChanges.DEDUP_ID)))
-                || (!command.getTopic().isEmpty() && !Topic.matches(command.getTopic(), job.message().topic()))) {
+                || (!command.getDedupId().isEmpty()
+                        && !command.getDedupId().equals(job.message().header(JobChanges.DEDUP_ID)))
+                || (!command.getTopic().isEmpty()
+                        && !Topic.matches(command.getTopic(), job.message().topic()))) {
             return false;
         }
         return ids.isEmpty()
@@ -211,7 +225,10 @@ final class JobTask {
         }
         JobListing.trim(progress, command.getLimit());
         int listed = progress.getListedCount();
-        return listed == 0 || listed < command.getLimit() || segment.index().firstNumber() <= progress.getListed(listed - 1).getNumber();
+        return listed == 0
+                || listed < command.getLimit()
+                || segment.index().firstNumber()
+                        <= progress.getListed(listed - 1).getNumber();
     }
 
     private void onRead(Step step, Optional<List<Item>> items) {
@@ -270,12 +287,21 @@ final class JobTask {
         if (!isQuery()) {
             return change(job, state, new Place(segment, item.slot()));
         }
-        JobView.Builder view = JobListing.view(job, command.getVerb() == Verb.SHOW, parts.disk().wallMs(), peers.clock().nowNs())
+        JobView.Builder view = JobListing.view(
+                        job,
+                        command.getVerb() == Verb.SHOW,
+                        parts.disk().wallMs(),
+                        peers.clock().nowNs())
                 .setState(state)
                 .setWorker(isLeased ? peers.name(loaded.node()) : "")
                 .setNode(peers.name(peers.self()));
-        Optional.ofNullable(loaded).flatMap(store.keyQueues()::blocker).ifPresent(first -> view.setBlockedBy(first.message().messageId()));
-        progress.addListed(ListedJob.newBuilder().setNumber(job.id().number()).setKey(JobListing.key(job.id())).setView(view));
+        Optional.ofNullable(loaded)
+                .flatMap(store.keyQueues()::blocker)
+                .ifPresent(first -> view.setBlockedBy(first.message().messageId()));
+        progress.addListed(ListedJob.newBuilder()
+                .setNumber(job.id().number())
+                .setKey(JobListing.key(job.id()))
+                .setView(view));
         return false;
     }
 
@@ -311,7 +337,8 @@ final class JobTask {
             return false;
         }
         Group group = parts.groups().get(job.group());
-        if (JobChanges.targetOf(job.message()).isPresent() || (group != null && store.keyQueues().isBusy(group, order.key()))) {
+        if (JobChanges.targetOf(job.message()).isPresent()
+                || (group != null && store.keyQueues().isBusy(group, order.key()))) {
             busyKeys.add(order.key());
         }
         return busyKeys.contains(order.key());

@@ -103,7 +103,9 @@ final class Assignments {
             }
             if (!syncs.isOwner(sync) && isOrphaned(sync)) {
                 isBusy = true;
-                if (segment.isRead() && (mayClaimRestored || !sync.isRestored) && sync.ownerExpectedUntilNs - peers.clock().nowNs() <= 0) {
+                if (segment.isRead()
+                        && (mayClaimRestored || !sync.isRestored)
+                        && sync.ownerExpectedUntilNs - peers.clock().nowNs() <= 0) {
                     claim(sync);
                 }
             }
@@ -112,7 +114,9 @@ final class Assignments {
             } else if (segment.hasOpenJobs() || sync.progress.isOpen()) {
                 keep(sync, polls);
                 if (sync.heir != null && segment.isOrdered()) {
-                    orderedByName.computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new ArrayList<>()).add(sync);
+                    orderedByName
+                            .computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new ArrayList<>())
+                            .add(sync);
                 } else if (sync.heir != null) {
                     handOver(List.of(sync));
                 }
@@ -128,7 +132,9 @@ final class Assignments {
     /** A draining node will not be there when a silent member counts as dead. */
     private boolean isGone(NodeId node) {
         return !peers.isMember(node)
-                || (peers.isDraining(self) && !peers.isReachable(node) && (peers.isRefused(node) || phase.compareTo(DrainPhase.TAKEOVER) >= 0));
+                || (peers.isDraining(self)
+                        && !peers.isReachable(node)
+                        && (peers.isRefused(node) || phase.compareTo(DrainPhase.TAKEOVER) >= 0));
     }
 
     /** Whether this node is the next that could own a segment. A replica also takes over jobs that it lacks, so that others know of them. */
@@ -138,7 +144,9 @@ final class Assignments {
         if (!segment.hasOpenJobs() || !isGone(assignment.owner())) {
             return false;
         }
-        return assignment.names(self) || ((segment.hasJobs() || !segment.isRead()) && assignment.replica().map(this::isGone).orElse(true));
+        return assignment.names(self)
+                || ((segment.hasJobs() || !segment.isRead())
+                        && assignment.replica().map(this::isGone).orElse(true));
     }
 
     private void claim(SegmentSync sync) {
@@ -159,7 +167,9 @@ final class Assignments {
         if (sync.target != null && sync.isCompared) {
             // The former target may be the best choice again later.
             int lacking = sync.missing().cardinality();
-            sync.reports.put(sync.target.node, new SegmentSync.Report(Assignment.UNKNOWN, lacking, false, sync.isTargetOnDisk, false, false));
+            sync.reports.put(
+                    sync.target.node,
+                    new SegmentSync.Report(Assignment.UNKNOWN, lacking, false, sync.isTargetOnDisk, false, false));
         }
         NodeId target = owner.equals(self) ? replica : owner;
         syncs.retarget(sync, target == null ? null : links.to(target));
@@ -204,7 +214,9 @@ final class Assignments {
             if (self.equals(holder) || syncs.ownership.isPinned(name)) {
                 return null;
             }
-            if (holder != null && links.keepsSegments(holder) && (links.to(holder).isResponsive() || (peers.canStandBy(holder) && !peers.isDraining(self)))) {
+            if (holder != null
+                    && links.keepsSegments(holder)
+                    && (links.to(holder).isResponsive() || (peers.canStandBy(holder) && !peers.isDraining(self)))) {
                 return closed(sync) ? links.to(holder) : null;
             }
         }
@@ -212,7 +224,7 @@ final class Assignments {
             return closed(sync) ? choice.heirOf(sync) : null;
         }
         return choice.isReplicaBetter(sync) && closed(sync) ? sync.target : null;
-}
+    }
 
     /** Ends the admission into a segment, and returns whether its last jobs are confirmed. */
     private boolean closed(SegmentSync sync) {
@@ -255,7 +267,11 @@ final class Assignments {
         Segment segment = sync.segment;
         Assignment assignment = segment.assignment();
         sync.heir = null;
-        boolean hasPart = segment.hasJobs() || !segment.isRead() || sync.progress.isOpen() || sync.isInTransit || assignment.names(self);
+        boolean hasPart = segment.hasJobs()
+                || !segment.isRead()
+                || sync.progress.isOpen()
+                || sync.isInTransit
+                || assignment.names(self);
         PeerLink owner = hasPart ? links.to(assignment.owner()) : null;
         if (!Objects.equals(owner, sync.target)) {
             syncs.retarget(sync, owner);

@@ -144,7 +144,8 @@ public final class Durability {
 
     private void begin(Scope scope, Order order, Runnable write, Consumer<Outcome> proceed) {
         List<Span> spans = open.get()
-                .map(progress -> new Span(progress, progress.answered, scope == Scope.CHANGES ? progress.changed : progress.added))
+                .map(progress -> new Span(
+                        progress, progress.answered, scope == Scope.CHANGES ? progress.changed : progress.added))
                 .filter(span -> span.through() > span.after())
                 .toList();
         Wait wait = new Wait(spans, order, write, proceed);

@@ -77,7 +77,9 @@ final class IdSender {
     /** Adds the next page to a merge for the partner. */
     void addTo(MergeDraft draft, long nowNs) {
         List<IdTable.Entry> page = new ArrayList<>();
-        for (Iterator<IdTable.Entry> all = unsent.values().iterator(); all.hasNext() && page.size() < IdStore.PAGE; all.remove()) {
+        for (Iterator<IdTable.Entry> all = unsent.values().iterator();
+                all.hasNext() && page.size() < IdStore.PAGE;
+                all.remove()) {
             page.add(all.next());
         }
         long through = unsent.isEmpty() ? progress.changed : 0;
@@ -86,7 +88,8 @@ final class IdSender {
         isExposed = true;
         unanswered.add(page);
         draft.addIds(page, nowNs);
-        draft.onReceived(() -> progress.received = sent == generation ? Math.max(progress.received, through) : progress.received);
+        draft.onReceived(() ->
+                progress.received = sent == generation ? Math.max(progress.received, through) : progress.received);
         draft.onAnswer(answer -> {
             if (sent == generation && MergeDraft.isTaken(answer)) {
                 unanswered.remove();

@@ -98,7 +98,8 @@ public final class IdStore {
     public IdTable.Entry put(IdTable.Entry entry) {
         IdTable.Entry known = table.get(entry.group(), entry.digest(), clock.nowNs());
         long version = Math.max(clock.next(), known == null ? 0 : known.version() + 1);
-        IdTable.Entry written = new IdTable.Entry(entry.group(), entry.digest(), entry.high(), entry.low(), entry.untilNs(), version);
+        IdTable.Entry written =
+                new IdTable.Entry(entry.group(), entry.digest(), entry.high(), entry.low(), entry.untilNs(), version);
         table.put(written, clock.nowNs());
         replicate.accept(written);
         if (!held.contains(entry.group()) && !entry.group().equals(IdTable.MARKS)) {
@@ -117,7 +118,8 @@ public final class IdStore {
         putAll(
                 group,
                 entries.stream()
-                        .map(entry -> new IdTable.Entry(entry.group(), entry.digest(), 0, 0, entry.untilNs() + TOMBSTONE_LEAD_NS))
+                        .map(entry -> new IdTable.Entry(
+                                entry.group(), entry.digest(), 0, 0, entry.untilNs() + TOMBSTONE_LEAD_NS))
                         .toList());
     }
 
@@ -137,9 +139,17 @@ public final class IdStore {
         }
         for (List<IdTable.Entry> page : Parts.of(entries, entry -> 1, PAGE)) {
             long nowNs = clock.nowNs();
-            long leftNs = page.stream().mapToLong(entry -> entry.untilNs() - nowNs).max().orElseThrow();
+            long leftNs = page.stream()
+                    .mapToLong(entry -> entry.untilNs() - nowNs)
+                    .max()
+                    .orElseThrow();
             long row = ((disk.rowMs() + leftNs / 1_000_000 + 1) << COUNTER_BITS) + ++counter % (1 << COUNTER_BITS);
-            disk.put(Table.JOB_IDS, group, row, Bytes.wrap(IdTable.encode(group, page, disk.rowMs(), nowNs).toByteArray()), null);
+            disk.put(
+                    Table.JOB_IDS,
+                    group,
+                    row,
+                    Bytes.wrap(IdTable.encode(group, page, disk.rowMs(), nowNs).toByteArray()),
+                    null);
             stored.add(group);
         }
     }
@@ -167,7 +177,7 @@ public final class IdStore {
     }
 
     /** Whether an entry of another node is later than the known one. */
- public boolean isNew(IdTable.Entry entry) {
+    public boolean isNew(IdTable.Entry entry) {
         IdTable.Entry known = table.get(entry.group(), entry.digest(), clock.nowNs());
         return entry.untilNs() - clock.nowNs() > 0 && (known == null || entry.follows(known));
     }
@@ -175,7 +185,8 @@ public final class IdStore {
     /** Takes a row of {@link Table#JOB_IDS}. */
     public void restore(Row row) {
         stored.add(row.key());
-        IdTable.decode(RowStates.parse(row, RememberedIds.parser()), disk.rowMs(), clock.nowNs()).forEach(this::add);
+        IdTable.decode(RowStates.parse(row, RememberedIds.parser()), disk.rowMs(), clock.nowNs())
+                .forEach(this::add);
     }
 
     /** To be called about once a second. */

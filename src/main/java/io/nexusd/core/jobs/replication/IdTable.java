@@ -103,8 +103,8 @@ public final class IdTable {
                     .addEntries(entry.high())
                     .addEntries(entry.low())
                     .addEntries(nowMs + Math.max(0, (entry.untilNs() - nowNs + 999_999) / 1_000_000))
-.addVersions(entry.version());
-}
+                    .addVersions(entry.version());
+        }
         return out.build();
     }
 
@@ -118,7 +118,7 @@ public final class IdTable {
                     in.getEntries(at + 2),
                     in.getEntries(at + 3),
                     nowNs + (in.getEntries(at + 4) - nowMs) * 1_000_000,
- at / NUMBERS < in.getVersionsCount() ? in.getVersions(at / NUMBERS) : 0));
+                    at / NUMBERS < in.getVersionsCount() ? in.getVersions(at / NUMBERS) : 0));
         }
         return entries;
     }

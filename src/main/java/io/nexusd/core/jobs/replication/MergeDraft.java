@@ -82,7 +82,10 @@ final class MergeDraft {
         boolean needsDisk = merge.getNeedsDisk();
         link.send(merge, jobs, () -> receipts.forEach(Runnable::run), answer -> {
             // With digests, the receiver has declined because of the assignment.
-            if (answer != null && offeredBytes > 0 && answer.getDigestsCount() == 0 && !(needsDisk && !answer.getHasDiskRoom() && answer.getRoomBytes() >= offeredBytes)) {
+            if (answer != null
+                    && offeredBytes > 0
+                    && answer.getDigestsCount() == 0
+                    && !(needsDisk && !answer.getHasDiskRoom() && answer.getRoomBytes() >= offeredBytes)) {
                 to.onOffered(offeredBytes, isTaken(answer));
             }
             first.accept(answer);

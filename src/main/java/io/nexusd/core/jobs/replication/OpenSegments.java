@@ -70,10 +70,11 @@ final class OpenSegments {
     }
 
     private void begin(Open open, PeerLink partner) {
-        Assignment assignment = new Assignment(1, parts.peers().self(), Optional.ofNullable(partner).map(link -> link.node));
+        Assignment assignment = new Assignment(
+                1, parts.peers().self(), Optional.ofNullable(partner).map(link -> link.node));
         open.sync = parts.syncs().of(parts.table().begin(new SegmentId(open.series, open.nextIndex++), assignment));
         open.sync.isCleared = true;
- open.sync.isAdmittedHere = true;
+        open.sync.isAdmittedHere = true;
         open.sizeAtTick = -1;
         parts.syncs().begin(open.sync, partner);
         if (partner != null) {

@@ -95,11 +95,16 @@ final class PeerLink {
         peers.send(
                 node,
                 Note.newBuilder()
-                        .setSegments(Wire.Segments.newBuilder().setNote(note.setSerial(request.serial())).setJobs(jobs)));
+                        .setSegments(Wire.Segments.newBuilder()
+                                .setNote(note.setSerial(request.serial()))
+                                .setJobs(jobs)));
     }
 
     void onReceived(long ofRequest) {
-        requests.stream().filter(request -> request.serial() == ofRequest).findFirst().ifPresent(request -> request.onReceived().run());
+        requests.stream()
+                .filter(request -> request.serial() == ofRequest)
+                .findFirst()
+                .ifPresent(request -> request.onReceived().run());
     }
 
     /** Takes an answer. Returns false if it shows that an earlier request or answer was lost. */
@@ -111,9 +116,11 @@ final class PeerLink {
             return false;
         }
         progressNs = peers.clock().nowNs();
-        state = answer.getDigestsCount() == 0 ? answer : answer.toBuilder().clearDigests().build();
+        state = answer.getDigestsCount() == 0
+                ? answer
+                : answer.toBuilder().clearDigests().build();
         ownedBytes = requests.size() == 1 ? answer.getOwnedBytes() : Math.max(ownedBytes, answer.getOwnedBytes());
- end(requests.remove(), answer);
+        end(requests.remove(), answer);
         return true;
     }
 
@@ -161,11 +168,11 @@ final class PeerLink {
     /** Whether it can keep copies, and answers without delay. */
     boolean isFit() {
         return isResponsive() && !state.getSlow();
- }
+    }
 
- boolean isResponsive() {
- return peers.canStandBy(node) && silentNs() < LAG_NS;
- }
+    boolean isResponsive() {
+        return peers.canStandBy(node) && silentNs() < LAG_NS;
+    }
 
     boolean hasDiskRoom() {
         return state.getHasDiskRoom();
@@ -173,12 +180,15 @@ final class PeerLink {
 
     /** Whether it can be expected to take further jobs, on its disk or in memory. */
     boolean hasRoom() {
-        return declinedBytes == 0 || (sinceDeclinedNs() > LAG_NS / 2 && (hasDiskRoom() || state.getRoomBytes() >= declinedBytes));
+        return declinedBytes == 0
+                || (sinceDeclinedNs() > LAG_NS / 2 && (hasDiskRoom() || state.getRoomBytes() >= declinedBytes));
     }
 
     /** Whether its last answer may be outdated in a way that matters. */
     boolean needsProbe() {
-        return !hasRoom() || state.getSlow() || hasDiskRoom() != peers.placement().hasDisk(node);
+        return !hasRoom()
+                || state.getSlow()
+                || hasDiskRoom() != peers.placement().hasDisk(node);
     }
 
     long sinceDeclinedNs() {

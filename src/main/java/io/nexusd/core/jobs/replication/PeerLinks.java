@@ -30,7 +30,7 @@ final class PeerLinks {
     /** Sets whether jobs get a second copy. */
     void setEnabled(boolean enabled) {
         isEnabled = enabled;
- isChoiceDue = true;
+        isChoiceDue = true;
     }
 
     boolean isEnabled() {
@@ -67,7 +67,10 @@ final class PeerLinks {
     /** The servers that may know of an end or a later assignment. In a sparse mesh, these are the neighbours and the servers with disks. */
     List<PeerLink> witnesses() {
         return peers.members(Capability.SEGMENTS).stream()
-                .filter(node -> isServer(node) && (!peers.isOnDemand(node) || byNode.containsKey(node) || peers.placement().hasDisk(node)))
+                .filter(node -> isServer(node)
+                        && (!peers.isOnDemand(node)
+                                || byNode.containsKey(node)
+                                || peers.placement().hasDisk(node)))
                 .map(this::to)
                 .toList();
     }
@@ -75,7 +78,8 @@ final class PeerLinks {
     /** Whether a node that can be expected to answer has yet to do so. */
     boolean isComparing() {
         for (PeerLink link : byNode.values()) {
-            if (link.isComparing() && (peers.isArriving(link.node) || (link.answers() && link.silentNs() < NotePeers.PATIENCE_NS))) {
+            if (link.isComparing()
+                    && (peers.isArriving(link.node) || (link.answers() && link.silentNs() < NotePeers.PATIENCE_NS))) {
                 return true;
             }
         }
@@ -110,7 +114,8 @@ final class PeerLinks {
 
     /** The best server that stays, is in reach and meets a condition. */
     Optional<PeerLink> best(Predicate<PeerLink> condition) {
-        return peers.standby(node -> isServer(node) && condition.test(peek(node))).map(this::to);
+        return peers.standby(node -> isServer(node) && condition.test(peek(node)))
+                .map(this::to);
     }
 
     /** The link to a member, which is not kept unless it exists. */

@@ -56,6 +56,8 @@ final class Progress {
 
     /** Whether another node may have the changes after one. */
     boolean mayBeCopiedAfter(long change) {
-        return unseen <= change || lastKept[Kept.IN_MEMORY.ordinal()] > change || lastKept[Kept.ON_DISK.ordinal()] > change;
+        return unseen <= change
+                || lastKept[Kept.IN_MEMORY.ordinal()] > change
+                || lastKept[Kept.ON_DISK.ordinal()] > change;
     }
 }

@@ -32,7 +32,13 @@ final class Repairs {
     /** Whether the jobs that are only on the disk wait for a server that is about to return with their copies. */
     private boolean isDeferred;
 
-    Repairs(NotePeers peers, JobDisk disk, JobEffects effects, SegmentReader reader, Syncs syncs, SegmentSender sender) {
+    Repairs(
+            NotePeers peers,
+            JobDisk disk,
+            JobEffects effects,
+            SegmentReader reader,
+            Syncs syncs,
+            SegmentSender sender) {
         this.peers = peers;
         this.disk = disk;
         this.effects = effects;
@@ -55,7 +61,10 @@ final class Repairs {
         if (hasOnlyCopies()) {
             return link.hasRoom() || link.sinceDeclinedNs() >= RETRY_NS;
         }
-        return link.hasRoom() && (link.hasDiskRoom() || !needsDisk(segment) || !peers.placement().hasDisk(link.node));
+        return link.hasRoom()
+                && (link.hasDiskRoom()
+                        || !needsDisk(segment)
+                        || !peers.placement().hasDisk(link.node));
     }
 
     private boolean needsDisk(Segment segment) {
@@ -74,7 +83,10 @@ final class Repairs {
             }
             if (sync.missing().isEmpty()) {
                 link.behind.remove(sync);
-            } else if (sync.isCompared && !sync.isRepairing && takes(link, sync.segment) && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
+            } else if (sync.isCompared
+                    && !sync.isRepairing
+                    && takes(link, sync.segment)
+                    && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
                 begin(link, sync);
             }
         }
@@ -85,7 +97,9 @@ final class Repairs {
         BitSet slots = (BitSet) sync.missing().clone();
         slots.andNot(sync.unconfirmed);
         if ((isDeferred && syncs.isOwner(sync) && !link.node.equals(sync.heir)) || disk.isFailing()) {
-            sync.missing().stream().filter(slot -> segment.inMemory(slot) == null).forEach(slots::clear);
+            sync.missing().stream()
+                    .filter(slot -> segment.inMemory(slot) == null)
+                    .forEach(slots::clear);
         }
         if (slots.isEmpty()) {
             return;

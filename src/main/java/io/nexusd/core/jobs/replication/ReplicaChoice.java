@@ -27,8 +27,8 @@ final class ReplicaChoice {
     private final JobDisk disk;
     private final PeerLinks links;
     private final Syncs syncs;
- private final Repairs repairs;
- private final Supplier<JobRules> rules;
+    private final Repairs repairs;
+    private final Supplier<JobRules> rules;
 
     /** The nodes that can take over from this node; null until they are needed in the present review. */
     private List<PeerLink> heirs;
@@ -59,9 +59,10 @@ final class ReplicaChoice {
     void begin(DrainPhase present) {
         phase = present;
         heirs = null;
- plannedBytes.clear();
- ownedBytes = disk.isOn() ? 0 : syncs.ownedBytes();
- hasFallback = false; links.reconsider();
+        plannedBytes.clear();
+        ownedBytes = disk.isOn() ? 0 : syncs.ownedBytes();
+        hasFallback = false;
+        links.reconsider();
     }
 
     /** The replica for a segment that stays with this node; null for none. */
@@ -70,16 +71,24 @@ final class ReplicaChoice {
             return null;
         }
         PeerLink partner = links.partner();
-        PeerLink current = sync.segment.assignment().replica().filter(links::isServer).map(links::to).orElse(null);
+        PeerLink current = sync.segment
+                .assignment()
+                .replica()
+                .filter(links::isServer)
+                .map(links::to)
+                .orElse(null);
         // New jobs go where their ids and marks go.
         if (partner != null && !sync.unconfirmed.isEmpty()) {
             return partner;
         }
         // A short silence is no reason to copy jobs for which nobody waits.
-        if (current != null && !peers.isDraining(current.node) && (current.isFit() ? !sync.isCompared : !sync.progress.isOpen())) {
+        if (current != null
+                && !peers.isDraining(current.node)
+                && (current.isFit() ? !sync.isCompared : !sync.progress.isOpen())) {
             return current;
         }
-        Stream<PeerLink> known = sync.reports.keySet().stream().filter(links::isServer).map(links::to);
+        Stream<PeerLink> known =
+                sync.reports.keySet().stream().filter(links::isServer).map(links::to);
         return Stream.concat(Stream.of(current, partner), known)
                 .filter(link -> link != null && (link.isFit() || link.equals(partner)) && canComplete(link, sync))
                 .min(preference(sync))
@@ -90,7 +99,7 @@ final class ReplicaChoice {
 
     private Optional<PeerLink> fallback() {
         fallback = hasFallback ? fallback : links.best(PeerLink::answers);
- hasFallback = true;
+        hasFallback = true;
         return fallback;
     }
 
@@ -103,7 +112,9 @@ final class ReplicaChoice {
 
     private boolean isOnDisk(PeerLink link, SegmentSync sync) {
         SegmentSync.Report report = sync.reports.get(link.node);
-        boolean hasRows = link.equals(sync.target) ? sync.isTargetOnDisk && peers.placement().hasDisk(link.node) : report != null && report.isOnDisk();
+        boolean hasRows = link.equals(sync.target)
+                ? sync.isTargetOnDisk && peers.placement().hasDisk(link.node)
+                : report != null && report.isOnDisk();
         return link.hasDiskRoom() || (hasRows && lacking(link, sync) == 0);
     }
 
@@ -131,11 +142,17 @@ final class ReplicaChoice {
         boolean isReplicaFit = target != null
                 && target.isResponsive()
                 && lacking(target, sync) == 0
-                && (peers.isDraining(peers.self()) ? !peers.placement().isBelow(target.node) : peers.placement().isAbove(target.node));
-        boolean stays = target != null && heirs().contains(target) && (sync.isRepairing || (target.node.equals(sync.heir) && canComplete(target, sync)));
+                && (peers.isDraining(peers.self())
+                        ? !peers.placement().isBelow(target.node)
+                        : peers.placement().isAbove(target.node));
+        boolean stays = target != null
+                && heirs().contains(target)
+                && (sync.isRepairing || (target.node.equals(sync.heir) && canComplete(target, sync)));
         PeerLink heir = stays
                 ? target
-                : Stream.concat(Stream.ofNullable(target).filter(link -> isReplicaFit || heirs().contains(link)), heirs().stream())
+                : Stream.concat(
+                                Stream.ofNullable(target).filter(link -> isReplicaFit || heirs().contains(link)),
+                                heirs().stream())
                         .filter(link -> canComplete(link, sync))
                         .min(Comparator.<PeerLink, Boolean>comparing(link -> !isOnDisk(link, sync))
                                 .thenComparingInt(link -> lacking(link, sync))
@@ -153,7 +170,11 @@ final class ReplicaChoice {
      */
     boolean isReplicaBetter(SegmentSync sync) {
         PeerLink replica = sync.target;
-        if (replica == null || sync.segment.isOrdered() || !sync.isCompared || !sync.missing().isEmpty() || !replica.isFit()) {
+        if (replica == null
+                || sync.segment.isOrdered()
+                || !sync.isCompared
+                || !sync.missing().isEmpty()
+                || !replica.isFit()) {
             return false;
         }
         if (disk.isOn()) {
@@ -175,17 +196,23 @@ final class ReplicaChoice {
     /** A lower rank keeps no second copy, so it gets jobs only when no equal node has room or may be about to return. */
     private List<PeerLink> heirs() {
         if (heirs == null) {
-            boolean staysUp = !repairs.hasOnlyCopies() || (mayWait() && peers.placement().missesEqual());
-            Predicate<NodeId> suits = node -> links.keepsSegments(node) && (peers.isDraining(peers.self()) || peers.placement().isAbove(node));
+            boolean staysUp =
+                    !repairs.hasOnlyCopies() || (mayWait() && peers.placement().missesEqual());
+            Predicate<NodeId> suits = node -> links.keepsSegments(node)
+                    && (peers.isDraining(peers.self()) || peers.placement().isAbove(node));
             boolean isLastAttempt = phase == DrainPhase.LAST_ATTEMPT && !disk.isOn();
             List<NodeId> ranked = isLastAttempt
-                    ? peers.placement().heirs(suits.and(node -> links.peek(node).hasRoom() && links.peek(node).isResponsive()), false)
+                    ? peers.placement()
+                            .heirs(
+                                    suits.and(node -> links.peek(node).hasRoom()
+                                            && links.peek(node).isResponsive()),
+                                    false)
                     : peers.placement().heirs(suits, staysUp);
-            List<NodeId> best = ranked.stream().filter(node -> links.peek(node).isResponsive()).toList();
-            heirs = (best.isEmpty() ? peers.placement().heirs(suits, staysUp) : best).stream()
-                    .limit(MAX_HEIRS)
-                    .map(links::to)
+            List<NodeId> best = ranked.stream()
+                    .filter(node -> links.peek(node).isResponsive())
                     .toList();
+            heirs = (best.isEmpty() ? peers.placement().heirs(suits, staysUp) : best)
+                    .stream().limit(MAX_HEIRS).map(links::to).toList();
         }
         return heirs;
     }
@@ -201,7 +228,9 @@ final class ReplicaChoice {
         return candidates.stream()
                 .filter(links::keepsSegments)
                 .map(links::peek)
-                .min(Comparator.<PeerLink>comparingLong(link -> segments.stream().mapToLong(sync -> lacking(link, sync)).sum())
+                .min(Comparator.<PeerLink>comparingLong(link -> segments.stream()
+                                .mapToLong(sync -> lacking(link, sync))
+                                .sum())
                         .thenComparing(link -> !link.equals(partner)))
                 .map(link -> link.node);
     }

@@ -290,7 +290,9 @@ public final class Replication {
     /** A member is a new neighbour, or notes to or from it may have been lost. The two nodes then compare all their copies. */
     public void onReset(NodeId member) {
         boolean areBothStored = disk.isOn() && peers.placement().hasDisk(member);
-        PeerLink link = links.isServer(member) && (areBothStored || !syncs.all().isEmpty()) ? links.to(member) : links.find(member);
+        PeerLink link = links.isServer(member) && (areBothStored || !syncs.all().isEmpty())
+                ? links.to(member)
+                : links.find(member);
         review();
         if (link == null) {
             return;
@@ -319,7 +321,8 @@ public final class Replication {
         assignments.onDown(member);
         review();
         if (servers.onDown(member, link != null && link.isRetiring())) {
-            links.all().forEach(other -> other.isGreetingDue |= peers.placement().hasDisk(other.node));
+            links.all()
+                    .forEach(other -> other.isGreetingDue |= peers.placement().hasDisk(other.node));
         }
         if (link != null) {
             links.remove(link);
@@ -352,7 +355,8 @@ public final class Replication {
     public void proceed(DrainPhase phase) {
         if (assignments.setPhase(phase)) {
             review();
-            if (phase == DrainPhase.HANDOVER && !(syncs.all().isEmpty() && table.finished().isEmpty())) {
+            if (phase == DrainPhase.HANDOVER
+                    && !(syncs.all().isEmpty() && table.finished().isEmpty())) {
                 links.best(link -> true).ifPresent(link -> link.areEndsDue = true);
             }
         }
@@ -369,7 +373,9 @@ public final class Replication {
         long nowNs = peers.clock().nowNs();
         boolean isDraining = peers.isDraining(peers.self()) && !syncs.all().isEmpty();
         boolean waits = isDraining || assignments.isBusy() || isAnyTargetUnfit();
-        if (isDraining && nowNs - polledNs >= Math.max(REVIEW_NS, POLL_NS_PER_SEGMENT * syncs.all().size())) {
+        if (isDraining
+                && nowNs - polledNs
+                        >= Math.max(REVIEW_NS, POLL_NS_PER_SEGMENT * syncs.all().size())) {
             isPollDue = true;
         }
         if (syncs.isReviewDue || isPollDue || (waits && nowNs - reviewedNs >= REVIEW_NS)) {
@@ -395,7 +401,9 @@ public final class Replication {
                 return true;
             }
         }
-        return idSender.progress.isOpen() && links.partner() != null && !links.partner().isFit();
+        return idSender.progress.isOpen()
+                && links.partner() != null
+                && !links.partner().isFit();
     }
 
     private void reviewAssignments() {
@@ -425,7 +433,11 @@ public final class Replication {
             return;
         }
         for (SegmentSync sync : List.copyOf(syncs.open)) {
-            if (sync.target == null ? !expectsPartner() : sync.isDeclined ? links.partner() == null || !syncs.isOwner(sync) : !sync.target.answers() && !expectsPartner()) {
+            if (sync.target == null
+                    ? !expectsPartner()
+                    : sync.isDeclined
+                            ? links.partner() == null || !syncs.isOwner(sync)
+                            : !sync.target.answers() && !expectsPartner()) {
                 sender.giveUp(sync);
             } else if (sync.isDeclined) {
                 // The next review chooses the partner. If that is the same node, it has room again.
@@ -459,7 +471,8 @@ public final class Replication {
             endsSentNs = peers.clock().nowNs();
         }
         for (PeerLink link : links.all()) {
-            if (peers.isReachable(link.node) && (link.openRequests() == 0 ? link.needsProbe() : link.silentNs() >= Freezes.THAW_NS)) {
+            if (peers.isReachable(link.node)
+                    && (link.openRequests() == 0 ? link.needsProbe() : link.silentNs() >= Freezes.THAW_NS)) {
                 sender.probe(link);
             }
             if (peers.isReachable(link.node) && peers.placement().hasDisk(link.node)) {
@@ -470,7 +483,9 @@ public final class Replication {
 
     /** Whether a member has room on a disk that is not slow, and answers without delay. */
     public boolean isFit(NodeId member) {
-        return links.isServer(member) && links.peek(member).isFit() && links.peek(member).hasDiskRoom();
+        return links.isServer(member)
+                && links.peek(member).isFit()
+                && links.peek(member).hasDiskRoom();
     }
 
     /** Whether the jobs of this node would lose their second copy at a member. */
@@ -485,7 +500,7 @@ public final class Replication {
 
     /** Whether a new job can be expected to get a second copy. */
     public boolean canCopy() {
-        
+
         return links.partner() != null || expectsPartner();
     }
 
@@ -498,7 +513,10 @@ public final class Replication {
     public boolean isOnTwoDisks() {
         return syncs.all().stream()
                 .filter(sync -> syncs.isOwner(sync) && sync.segment.hasJobs())
-                .allMatch(sync -> sync.isCompared && sync.missing().isEmpty() && sync.isTargetOnDisk && sync.unconfirmed.isEmpty());
+                .allMatch(sync -> sync.isCompared
+                        && sync.missing().isEmpty()
+                        && sync.isTargetOnDisk
+                        && sync.unconfirmed.isEmpty());
     }
 
     /** Whether this node has no copy of a job, and no id. */

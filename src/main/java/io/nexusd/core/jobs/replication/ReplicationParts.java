@@ -8,4 +8,11 @@ import io.nexusd.core.jobs.segment.SegmentTable;
 
 /** What most classes of this package work on. */
 record ReplicationParts(
-        NotePeers peers, SegmentTable table, JobDisk disk, JobEffects effects, Freezes freezes, Syncs syncs, PeerLinks links, Servers servers) {}
+        NotePeers peers,
+        SegmentTable table,
+        JobDisk disk,
+        JobEffects effects,
+        Freezes freezes,
+        Syncs syncs,
+        PeerLinks links,
+        Servers servers) {}

@@ -37,7 +37,14 @@ final class SegmentReceiver {
     private long roomBytes = Long.MAX_VALUE;
     private long reserveBytes;
 
-    SegmentReceiver(NotePeers peers, SegmentTable table, JobDisk disk, Syncs syncs, PeerLinks links, Servers servers, IdStore ids) {
+    SegmentReceiver(
+            NotePeers peers,
+            SegmentTable table,
+            JobDisk disk,
+            Syncs syncs,
+            PeerLinks links,
+            Servers servers,
+            IdStore ids) {
         this.peers = peers;
         this.table = table;
         this.disk = disk;
@@ -76,7 +83,8 @@ final class SegmentReceiver {
 
     private void addDigest(Stored.Builder answer, SegmentId id, SegmentSync sync) {
         if (sync != null) {
-            answer.addDigests(SegmentSender.digestOf(sync.segment, disk).setLacksRoom(syncs.isOwner(sync) && lacksPartner()));
+            answer.addDigests(
+                    SegmentSender.digestOf(sync.segment, disk).setLacksRoom(syncs.isOwner(sync) && lacksPartner()));
         } else if (table.finished().contains(id)) {
             answer.addDigestsBuilder().setHead(SegmentCodec.encode(Head.finished(id)));
         }
@@ -94,18 +102,29 @@ final class SegmentReceiver {
             Head head = SegmentCodec.decode(part.getHead());
             SegmentSync sync = syncs.merge(from, head, true);
             copies.add(sync);
-            if (sync == null || !sync.segment.isRead() || !sync.segment.assignment().equals(head.assignment())) {
+            if (sync == null
+                    || !sync.segment.isRead()
+                    || !sync.segment.assignment().equals(head.assignment())) {
                 addDigest(answer, head.id(), sync);
             }
-            isAssigned &= part.getSlotsCount() == 0 || sync == null || (sync.segment.isRead() && sync.segment.assignment().names(peers.self()));
+            isAssigned &= part.getSlotsCount() == 0
+                    || sync == null
+                    || (sync.segment.isRead() && sync.segment.assignment().names(peers.self()));
         }
         List<List<IdTable.Entry>> entries = merge.getIdsList().stream()
                 .map(group -> IdTable.decode(group, 0, peers.clock().nowNs()))
                 .toList();
         // An owner has its jobs in any case, so only a full or failing disk keeps them out.
         boolean toDisk = disk.takesReplicas()
-                || (disk.isOn() && !disk.isRefusing() && !copies.isEmpty() && copies.stream().allMatch(sync -> sync == null || syncs.isOwner(sync)));
-        long bytes = IdTable.ENTRY_BYTES * entries.stream().flatMap(List::stream).filter(this::isUnknown).count()
+                || (disk.isOn()
+                        && !disk.isRefusing()
+                        && !copies.isEmpty()
+                        && copies.stream().allMatch(sync -> sync == null || syncs.isOwner(sync)));
+        long bytes = IdTable.ENTRY_BYTES
+                        * entries.stream()
+                                .flatMap(List::stream)
+                                .filter(this::isUnknown)
+                                .count()
                 + (toDisk ? 0 : newBytes(merge, copies, jobs));
         boolean isTaken = isAssigned
                 && (toDisk || !disk.isOn() || !merge.getNeedsDisk())
@@ -114,12 +133,19 @@ final class SegmentReceiver {
         for (int i = 0; i < copies.size(); i++) {
             SegmentPart part = merge.getParts(i);
             if (copies.get(i) != null && copies.get(i).segment.isRead()) {
-                apply(from, copies.get(i), part, isTaken ? jobs.subList(first, first + part.getSlotsCount()) : List.of(), toDisk);
+                apply(
+                        from,
+                        copies.get(i),
+                        part,
+                        isTaken ? jobs.subList(first, first + part.getSlotsCount()) : List.of(),
+                        toDisk);
             }
             first += part.getSlotsCount();
         }
         if (isTaken) {
-            entries.stream().filter(group -> !group.isEmpty()).forEach(group -> ids.merge(group.get(0).group(), group));
+            entries.stream()
+                    .filter(group -> !group.isEmpty())
+                    .forEach(group -> ids.merge(group.get(0).group(), group));
         }
         if (isTaken && merge.getWantsReceipt() && disk.isOn()) {
             send(from, SegmentNote.newBuilder().setSerial(serial).setReceived(true));
@@ -148,10 +174,16 @@ final class SegmentReceiver {
         Segment segment = sync.segment;
         BitSet news = new BitSet();
         for (int i = 0; i < jobs.size(); i++) {
-            news.set(part.getSlots(i), table.merge(segment, new Item(part.getSlots(i), part.getRevisions(i), jobs.get(i)), toDisk));
+            news.set(
+                    part.getSlots(i),
+                    table.merge(segment, new Item(part.getSlots(i), part.getRevisions(i), jobs.get(i)), toDisk));
         }
         for (RevisedStatus status : part.getStatusesList()) {
-            if (table.update(segment, status.getSlot(), status.getRevision(), SegmentCodec.decode(status, 0, peers.clock().nowNs()))) {
+            if (table.update(
+                    segment,
+                    status.getSlot(),
+                    status.getRevision(),
+                    SegmentCodec.decode(status, 0, peers.clock().nowNs()))) {
                 news.set(status.getSlot());
             }
         }
@@ -180,13 +212,15 @@ final class SegmentReceiver {
                     .setHasDiskRoom(disk.takesReplicas())
                     .setRetiring(peers.isRetiring())
                     .setSlow(disk.isSlow())
- .setSingleCopies(!links.isEnabled())
- .setOwnedBytes(disk.isOn() ? 0 : syncs.ownedBytes());
+                    .setSingleCopies(!links.isEnabled())
+                    .setOwnedBytes(disk.isOn() ? 0 : syncs.ownedBytes());
             send(to, SegmentNote.newBuilder().setSerial(serial).setStored(answer));
         });
     }
 
     private void send(PeerLink to, SegmentNote.Builder note) {
-        peers.send(to.node, Note.newBuilder().setSegments(Wire.Segments.newBuilder().setNote(note)));
+        peers.send(
+                to.node,
+                Note.newBuilder().setSegments(Wire.Segments.newBuilder().setNote(note)));
     }
 }

@@ -36,7 +36,14 @@ final class SegmentSender {
     private final IdSender ids;
     private final Durability durability;
 
-    SegmentSender(NotePeers peers, SegmentTable table, JobDisk disk, Syncs syncs, Servers servers, IdSender ids, Durability durability) {
+    SegmentSender(
+            NotePeers peers,
+            SegmentTable table,
+            JobDisk disk,
+            Syncs syncs,
+            Servers servers,
+            IdSender ids,
+            Durability durability) {
         this.peers = peers;
         this.table = table;
         this.disk = disk;
@@ -141,7 +148,9 @@ final class SegmentSender {
         Segment segment = sync.segment;
         SegmentPart.Builder part = draft.addPart(segment);
         BitSet sent = new BitSet();
-        for (int slot = sync.unsent.nextSetBit(0); slot >= 0 && (sent.isEmpty() || draft.bytes() < MERGE_BYTES); slot = sync.unsent.nextSetBit(slot)) {
+        for (int slot = sync.unsent.nextSetBit(0);
+                slot >= 0 && (sent.isEmpty() || draft.bytes() < MERGE_BYTES);
+                slot = sync.unsent.nextSetBit(slot)) {
             sync.unsent.clear(slot);
             if (segment.inMemory(slot) != null) {
                 sent.set(slot);
@@ -155,7 +164,15 @@ final class SegmentSender {
         }
         sync.unsentStatuses.forEach((slot, status) -> {
             if (segment.has(slot) && !sent.get(slot)) {
-                draft.addStatus(part, SegmentCodec.encode(segment.revision(slot), status, 0, peers.clock().nowNs()).setSlot(slot).build());
+                draft.addStatus(
+                        part,
+                        SegmentCodec.encode(
+                                        segment.revision(slot),
+                                        status,
+                                        0,
+                                        peers.clock().nowNs())
+                                .setSlot(slot)
+                                .build());
             }
         });
         sync.unsentStatuses.clear();
@@ -176,9 +193,11 @@ final class SegmentSender {
 
     private static void addPredecessor(SegmentPart.Builder part, int slot, Place predecessor) {
         if (predecessor != null) {
-            Predecessor.Builder stated = part.addPredecessorsBuilder().setSuccessor(slot).setSlot(predecessor.slot());
+            Predecessor.Builder stated =
+                    part.addPredecessorsBuilder().setSuccessor(slot).setSlot(predecessor.slot());
             Segment segment = predecessor.segment();
-            stated.setHead(SegmentCodec.encode(new Head(segment.id, segment.assignment(), 0, new BitSet(), new BitSet())));
+            stated.setHead(
+                    SegmentCodec.encode(new Head(segment.id, segment.assignment(), 0, new BitSet(), new BitSet())));
         }
     }
 

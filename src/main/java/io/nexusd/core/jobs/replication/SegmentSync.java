@@ -24,7 +24,12 @@ final class SegmentSync {
      * @param lacksRoom whether the other node finds no room for a replica
      */
     record Report(
-            Assignment assignment, int lacking, boolean hasMore, boolean isOnDisk, boolean isAcknowledgement, boolean lacksRoom) {}
+            Assignment assignment,
+            int lacking,
+            boolean hasMore,
+            boolean isOnDisk,
+            boolean isAcknowledgement,
+            boolean lacksRoom) {}
 
     final Segment segment;
     final Progress progress = new Progress();
@@ -117,7 +122,9 @@ final class SegmentSync {
     /** Whether a node has acknowledged the whole copy under the present assignment. Under an earlier one, it may have deleted jobs since. */
     boolean isAcknowledgedBy(NodeId node) {
         Report report = reports.get(node);
-        return report != null && report.isAcknowledgement() && report.assignment().equals(segment.assignment());
+        return report != null
+                && report.isAcknowledgement()
+                && report.assignment().equals(segment.assignment());
     }
 
     /** Whether a node that the assignment does not name may delete its jobs. One faulty disk must not lose them, so both other nodes count. */
@@ -125,7 +132,10 @@ final class SegmentSync {
         Assignment assignment = segment.assignment();
         return !assignment.names(self)
                 && isAcknowledgedBy(assignment.owner())
-                && assignment.replica().filter(replica -> isAcknowledgedBy(replica) && isAsSafeAt(replica)).isPresent()
+                && assignment
+                        .replica()
+                        .filter(replica -> isAcknowledgedBy(replica) && isAsSafeAt(replica))
+                        .isPresent()
                 && isAsSafeAt(assignment.owner());
     }
 

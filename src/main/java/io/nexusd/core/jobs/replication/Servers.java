@@ -83,7 +83,9 @@ public final class Servers {
         if (row.key().isEmpty()) {
             own.mergeFrom(stored);
         } else {
-            byDirectory.put(row.key(), new Server(row.key(), stored.toBuilder(), peers.clock().nowNs()));
+            byDirectory.put(
+                    row.key(),
+                    new Server(row.key(), stored.toBuilder(), peers.clock().nowNs()));
         }
     }
 
@@ -152,11 +154,13 @@ public final class Servers {
         if (!byDirectory.containsKey(directory)) {
             // A new directory under a known name replaces the former one.
             byDirectory.values().stream()
-                    .filter(server -> server.row.getName().equals(peers.name(from)) && (server.node == null || !peers.isReachable(server.node)))
+                    .filter(server -> server.row.getName().equals(peers.name(from))
+                            && (server.node == null || !peers.isReachable(server.node)))
                     .toList()
                     .forEach(this::forget);
         }
-        Server server = byDirectory.computeIfAbsent(directory, first -> new Server(directory, StoredServer.newBuilder(), 0));
+        Server server =
+                byDirectory.computeIfAbsent(directory, first -> new Server(directory, StoredServer.newBuilder(), 0));
         if (!from.equals(server.node)) {
             server.node = from;
             server.wasMet = true;
@@ -174,9 +178,14 @@ public final class Servers {
 
     /** A member was removed. Returns whether it was a server with a disk. */
     boolean onDown(NodeId member, boolean isRetired) {
-        Optional<Server> found = byDirectory.values().stream().filter(server -> member.equals(server.node)).findAny();
+        Optional<Server> found = byDirectory.values().stream()
+                .filter(server -> member.equals(server.node))
+                .findAny();
         found.ifPresent(server -> {
-            server.row.setStranded(!peers.isDraining(member) && away(other -> other.wasMet && isRestarting(other)).findAny().isPresent());
+            server.row.setStranded(!peers.isDraining(member)
+                    && away(other -> other.wasMet && isRestarting(other))
+                            .findAny()
+                            .isPresent());
             server.node = null;
             server.awaySinceNs = peers.clock().nowNs();
             setPhase(server, StoredServer.Phase.ENDED);
@@ -210,13 +219,17 @@ public final class Servers {
     /** Whether this process has waited for the servers that may know more than its disk. */
     public boolean isCurrent() {
         // The mesh may also know of a pause.
-        isCurrent = isCurrent || (isStarted && peers.joining().isSettled(own.getHasPeers()) && awaited().isEmpty());
+        isCurrent = isCurrent
+                || (isStarted
+                        && peers.joining().isSettled(own.getHasPeers())
+                        && awaited().isEmpty());
         return isCurrent;
     }
 
     /** Whether this node has just started, and a server that it knows may be about to do so. */
     public boolean mayBeStarting() {
-        return peers.clock().nowNs() - startedNs < TOGETHER_NS && away(server -> !server.wasMet).findAny().isPresent();
+        return peers.clock().nowNs() - startedNs < TOGETHER_NS
+                && away(server -> !server.wasMet).findAny().isPresent();
     }
 
     /** The names of the servers for which the stored jobs wait. */
@@ -250,10 +263,14 @@ public final class Servers {
             storeOwn();
         }
         for (Server server : List.copyOf(byDirectory.values())) {
-            if (server.node != null && peers.isDraining(server.node) && server.row.getPhase() == StoredServer.Phase.RUNNING) {
+            if (server.node != null
+                    && peers.isDraining(server.node)
+                    && server.row.getPhase() == StoredServer.Phase.RUNNING) {
                 server.row.setPhase(StoredServer.Phase.DRAINING);
                 store(server);
-            } else if (server.node == null && !server.isAwaited() && peers.clock().sinceNs(server.row.getChangedAt()) > FORGOTTEN_NS) {
+            } else if (server.node == null
+                    && !server.isAwaited()
+                    && peers.clock().sinceNs(server.row.getChangedAt()) > FORGOTTEN_NS) {
                 forget(server);
             }
         }
@@ -262,15 +279,18 @@ public final class Servers {
             return;
         }
         // One server that was lost together with this one has probably not run since.
-        boolean hasRunLater = missing.size() > 1 || (hasDrained && missing.get(0).row.getPhase() == StoredServer.Phase.RUNNING);
+        boolean hasRunLater =
+                missing.size() > 1 || (hasDrained && missing.get(0).row.getPhase() == StoredServer.Phase.RUNNING);
         long limitNs = Math.min(rules.get().keys().holderWaitNs(), hasRunLater ? Long.MAX_VALUE : RESTART_NS);
         long waitedNs = peers.clock().nowNs() - startedNs;
         if (waitedNs >= limitNs) {
             missing.forEach(server -> setPhase(server, StoredServer.Phase.ENDED));
         } else if (waitedNs >= NotePeers.PATIENCE_NS && !hasWarned) {
             hasWarned = true;
-            effects.warn("stored jobs wait up to " + limitNs / 1_000_000_000 + " s for the data directory of " + String.join(" and ", awaited())
-                    + ", which may have finished them; start all nodes, or lower jobs.holder-wait-ms to go on without it");
+            effects.warn(
+                    "stored jobs wait up to " + limitNs / 1_000_000_000 + " s for the data directory of "
+                            + String.join(" and ", awaited())
+                            + ", which may have finished them; start all nodes, or lower jobs.holder-wait-ms to go on without it");
         }
     }
 
@@ -280,7 +300,12 @@ public final class Servers {
     }
 
     private void store(Server server) {
-        disk.put(Table.SERVERS, server.directory, 0, Bytes.wrap(server.row.build().toByteArray()), null);
+        disk.put(
+                Table.SERVERS,
+                server.directory,
+                0,
+                Bytes.wrap(server.row.build().toByteArray()),
+                null);
     }
 
     private void storeOwn() {

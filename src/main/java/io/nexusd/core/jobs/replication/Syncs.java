@@ -56,7 +56,10 @@ final class Syncs {
 
     /** The size of the jobs that this node owns and does not hand over. */
     long ownedBytes() {
-        return all().stream().filter(sync -> isOwner(sync) && sync.heir == null).mapToLong(SegmentSync::bytes).sum();
+        return all().stream()
+                .filter(sync -> isOwner(sync) && sync.heir == null)
+                .mapToLong(SegmentSync::bytes)
+                .sum();
     }
 
     boolean isOwner(SegmentSync sync) {
@@ -201,7 +204,9 @@ final class Syncs {
                 new SegmentSync.Report(
                         head.assignment(),
                         digest.isRead() ? missing.cardinality() : 0,
-                        !digest.isRead() || digest.bodies().stream().anyMatch(slot -> !segment.has(slot) && !segment.hasEnded(slot)),
+                        !digest.isRead()
+                                || digest.bodies().stream()
+                                        .anyMatch(slot -> !segment.has(slot) && !segment.hasEnded(slot)),
                         digest.isOnDisk(),
                         isAnswer && digest.isRead() && segment.isRead() && missing.isEmpty() && !isAhead,
                         stated.getLacksRoom()));
@@ -211,7 +216,10 @@ final class Syncs {
             merged.add(sync);
         }
         // An answer waits for a commit, so the merges that its sender has sent meanwhile overtake it.
-        boolean isOvertaken = isAnswer && sync.isCompared && digest.isRead() && segment.assignment().replica().equals(Optional.of(peers.self()));
+        boolean isOvertaken = isAnswer
+                && sync.isCompared
+                && digest.isRead()
+                && segment.assignment().replica().equals(Optional.of(peers.self()));
         if (from.equals(sync.target) && !isOvertaken && head.assignment().equals(segment.assignment())) {
             sync.isCompared = digest.isRead() && segment.isRead();
             sync.isInTransit = false;
@@ -225,6 +233,4 @@ final class Syncs {
         }
         return sync;
     }
-
-    
 }

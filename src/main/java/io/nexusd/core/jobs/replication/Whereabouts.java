@@ -92,7 +92,7 @@ public final class Whereabouts {
         }
         isStale = false;
         moving.clear();
- ownersByGroup.clear();
+        ownersByGroup.clear();
         orderedByName.clear();
         areJobsMissing = false;
         syncs.all().stream().forEach(this::add);
@@ -104,16 +104,20 @@ public final class Whereabouts {
         boolean isOwner = syncs.isOwner(sync);
         boolean hasPart = segment.hasJobs() || !segment.isRead() || assignment.names(peers.self());
         boolean isOpen = segment.hasOpenJobs() || !segment.isRead();
-        boolean isMoving = isOpen && (isOwner ? !sync.isCleared : sync.isInTransit || (hasPart && !peers.isMember(assignment.owner())));
+        boolean isMoving = isOpen
+                && (isOwner ? !sync.isCleared : sync.isInTransit || (hasPart && !peers.isMember(assignment.owner())));
         boolean lacksJobs = isOwner && segment.missingJobs() > 0;
         areJobsMissing |= lacksJobs;
         if (isMoving) {
             moving.add(segment.group());
- } else if (!isOwner && hasPart && peers.isMember(assignment.owner())) {
- ownersByGroup.computeIfAbsent(segment.group(), first -> new HashSet<>()).add(assignment.owner());
- }
+        } else if (!isOwner && hasPart && peers.isMember(assignment.owner())) {
+            ownersByGroup
+                    .computeIfAbsent(segment.group(), first -> new HashSet<>())
+                    .add(assignment.owner());
+        }
         if (segment.isOrdered() && hasPart && (isOpen || sync.isCleared)) {
-            Ordered ordered = orderedByName.computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new Ordered());
+            Ordered ordered =
+                    orderedByName.computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new Ordered());
             ordered.isMoving |= isMoving;
             ordered.isUnread |= isMoving && !segment.isRead();
             ordered.awaitsJobs |= lacksJobs && expectsJobs(sync);
@@ -137,7 +141,8 @@ public final class Whereabouts {
     /** Whether jobs of a group are about to come to this node, or are on their way from it. */
     public boolean isMoving(String group) {
         update();
-        return moving.contains(group) || !ownersByGroup.getOrDefault(group, Set.of()).stream().allMatch(peers::isReachable);
+        return moving.contains(group)
+                || !ownersByGroup.getOrDefault(group, Set.of()).stream().allMatch(peers::isReachable);
     }
 
     public Ordered ordered(String name) {
@@ -160,7 +165,7 @@ public final class Whereabouts {
     public List<String> away() {
         update();
         // Without replicas, no other node knows of the jobs of a server.
- return servers.away(areJobsMissing || !links.isEnabled());
+        return servers.away(areJobsMissing || !links.isEnabled());
     }
 
     /** By group, the number of the owned jobs that no other running node is known to have. */
@@ -176,7 +181,9 @@ public final class Whereabouts {
     }
 
     private long singleCopies(SegmentSync sync) {
-        return sync.target != null && peers.canStandBy(sync.target.node) ? sync.missing().cardinality() : sync.segment.jobs();
+        return sync.target != null && peers.canStandBy(sync.target.node)
+                ? sync.missing().cardinality()
+                : sync.segment.jobs();
     }
 
     /** The size of the owned jobs that their replicas lack. */
@@ -190,7 +197,9 @@ public final class Whereabouts {
     /** The number of jobs that would end with this node or stay on its disk alone, as far as it knows. */
     public long onlyHere() {
         return syncs.all().stream()
-                .filter(sync -> syncs.isOwner(sync) || (sync.isInTransit && !peers.isReachable(sync.segment.assignment().owner())))
+                .filter(sync -> syncs.isOwner(sync)
+                        || (sync.isInTransit
+                                && !peers.isReachable(sync.segment.assignment().owner())))
                 .mapToLong(this::singleCopies)
                 .sum();
     }
@@ -207,7 +216,10 @@ public final class Whereabouts {
     public boolean isHandedOver() {
         long bytes = syncs.all().stream().mapToLong(SegmentSync::bytes).sum();
         // The owners wait for a disk with a large backlog to return, instead of copying that.
-        boolean needsSuccessor = !disk.isOn() || disk.isFailing() || peers.isRetiring() || bytes <= rules.get().backlogBytes();
+        boolean needsSuccessor = !disk.isOn()
+                || disk.isFailing()
+                || peers.isRetiring()
+                || bytes <= rules.get().backlogBytes();
         return syncs.all().stream().allMatch(sync -> isHandedOver(sync, needsSuccessor))
                 && links.all().stream().noneMatch(link -> link.areEndsDue && link.answers());
     }
@@ -227,13 +239,16 @@ public final class Whereabouts {
             return isStored && !peers.isRetiring() && !syncs.isOwner(sync) && !peers.isReachable(owner);
         }
         boolean isReplica = segment.assignment().names(peers.self());
- boolean hasOwnerAll = isReplica ? sync.isComplete() : sync.isAcknowledgedBy(owner);
-        boolean hasThirdServer = links.isEnabled() && links.best(link -> !link.node.equals(owner) && (!isStored || link.hasDiskRoom())).isPresent();
+        boolean hasOwnerAll = isReplica ? sync.isComplete() : sync.isAcknowledgedBy(owner);
+        boolean hasThirdServer = links.isEnabled()
+                && links.best(link -> !link.node.equals(owner) && (!isStored || link.hasDiskRoom()))
+                        .isPresent();
         if (peers.isRetiring()) {
             return hasOwnerAll && sync.isAsSafeAt(owner) && !hasThirdServer;
         }
         // A replica in memory ends with this node, so it waits for a server that may yet appear.
-        boolean isAwaited = (hasThirdServer && !report.lacksRoom()) || (!isStored && isReplica && !peers.placement().isSidecar(owner));
+        boolean isAwaited = (hasThirdServer && !report.lacksRoom())
+                || (!isStored && isReplica && !peers.placement().isSidecar(owner));
         return hasOwnerAll && !(needsSuccessor && isAwaited && !peers.isDraining(owner));
     }
 

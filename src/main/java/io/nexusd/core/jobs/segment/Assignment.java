@@ -15,7 +15,8 @@ public record Assignment(long epoch, NodeId owner, Optional<NodeId> replica) imp
 
     public Assignment {
         if (replica.filter(owner::equals).isPresent()) {
-            throw new IllegalArgumentException("the owner " + owner + " is also the replica; a replica must be another node");
+            throw new IllegalArgumentException(
+                    "the owner " + owner + " is also the replica; a replica must be another node");
         }
     }
 

@@ -86,7 +86,12 @@ public final class FinishedSegments {
 
     private void store(Series series) {
         if (disk.isOn()) {
-            disk.put(Table.FINISHED_SEGMENTS, series.key(), 0, Bytes.wrap(encode(series, disk.rowMs()).toByteArray()), null);
+            disk.put(
+                    Table.FINISHED_SEGMENTS,
+                    series.key(),
+                    0,
+                    Bytes.wrap(encode(series, disk.rowMs()).toByteArray()),
+                    null);
         }
     }
 

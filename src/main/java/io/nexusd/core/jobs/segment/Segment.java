@@ -90,7 +90,11 @@ public final class Segment {
     /** Whether the node with a head lacks anything of the head of this copy. */
     public boolean isAheadOf(Head other) {
         return isBehind(
-                other.assignment(), other.size(), other.ended(), other.offered(), new Head(id, assignment, size, ended, offered));
+                other.assignment(),
+                other.size(),
+                other.ended(),
+                other.offered(),
+                new Head(id, assignment, size, ended, offered));
     }
 
     private static boolean isBehind(Assignment assignment, int size, BitSet ended, BitSet offered, Head other) {

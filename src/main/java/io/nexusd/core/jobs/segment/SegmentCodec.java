@@ -34,7 +34,9 @@ public final class SegmentCodec {
                 new Assignment(
                         head.getEpoch(),
                         new NodeId(head.getOwner()),
-                        Optional.of(head.getReplica()).filter(id -> !id.isEmpty()).map(NodeId::new)),
+                        Optional.of(head.getReplica())
+                                .filter(id -> !id.isEmpty())
+                                .map(NodeId::new)),
                 head.getSize(),
                 decode(head.getEnded()),
                 decode(head.getOffered()));

@@ -15,7 +15,7 @@ public final class SegmentIndex {
 
     private final BitSet failed = new BitSet(0);
     private final BitSet delayed = new BitSet(0);
-    
+
     /** The lowest bits of the hashes of the keys. */
     private final BitSet keyBits = new BitSet(0);
 
@@ -58,7 +58,7 @@ public final class SegmentIndex {
         }
         orders[slot] = order;
         keyHashes[slot] = keyHash;
- keyBits.set(keyBit(keyHash));
+        keyBits.set(keyBit(keyHash));
         firstOrder = Math.min(firstOrder, order);
         lastOrder = Math.max(lastOrder, order);
     }

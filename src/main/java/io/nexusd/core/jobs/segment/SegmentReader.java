@@ -62,7 +62,7 @@ public final class SegmentReader {
 
     private final Deque<Segment> unchecked = new ArrayDeque<>();
     private boolean isStarted;
- private boolean isReading;
+    private boolean isReading;
     private boolean hasFailed;
 
     public SegmentReader(SegmentTable table, JobDisk disk, Listener listener) {
@@ -188,20 +188,25 @@ public final class SegmentReader {
     public void read(Segment segment, BitSet slots, Consumer<Optional<List<Item>>> reply) {
         BitSet onDisk = (BitSet) slots.clone();
         slots.stream().filter(slot -> segment.inMemory(slot) != null).forEach(onDisk::clear);
-        select(segment, onDisk, true, found -> reply.accept(found.map(items -> {
-            List<Item> all = new ArrayList<>();
-            for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-                if (segment.inMemory(slot) != null) {
-                    all.add(new Item(slot, segment.revision(slot), segment.inMemory(slot)));
-                } else if (items.containsKey(slot)) {
-                    all.add(items.get(slot));
-                }
-            }
-            return all;
-        })));
+        select(
+                segment,
+                onDisk,
+                true,
+                found -> reply.accept(found.map(items -> {
+                    List<Item> all = new ArrayList<>();
+                    for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+                        if (segment.inMemory(slot) != null) {
+                            all.add(new Item(slot, segment.revision(slot), segment.inMemory(slot)));
+                        } else if (items.containsKey(slot)) {
+                            all.add(items.get(slot));
+                        }
+                    }
+                    return all;
+                })));
     }
 
-    private void select(Segment segment, BitSet slots, boolean hasMessages, Consumer<Optional<Map<Integer, Item>>> reply) {
+    private void select(
+            Segment segment, BitSet slots, boolean hasMessages, Consumer<Optional<Map<Integer, Item>>> reply) {
         Digest before = segment.digest();
         slots.and(before.bodies());
         slots.andNot(segment.unwritten);
@@ -234,7 +239,10 @@ public final class SegmentReader {
                 states.merge(
                         SegmentRows.slotOf(row),
                         state,
-                        (one, other) -> other.getStatus().getRevision() > one.getStatus().getRevision() ? other : one);
+                        (one, other) -> other.getStatus().getRevision()
+                                        > one.getStatus().getRevision()
+                                ? other
+                                : one);
             }
         }
         Map<Integer, Item> items = new HashMap<>();
@@ -243,7 +251,8 @@ public final class SegmentReader {
             if (!segment.has(slot) || segment.revision(slot) != before.revision(slot)) {
                 continue;
             }
-            long revision = bodies.containsKey(slot) ? states.get(slot).getStatus().getRevision() : -1;
+            long revision =
+                    bodies.containsKey(slot) ? states.get(slot).getStatus().getRevision() : -1;
             damaged += revision == segment.revision(slot) ? 0 : 1;
             if (revision != segment.revision(slot) && segment.inMemory(slot) != null) {
                 rows.putBody(segment, slot, segment.inMemory(slot));

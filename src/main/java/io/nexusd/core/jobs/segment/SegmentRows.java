@@ -111,11 +111,17 @@ final class SegmentRows {
         }
         Series series = segment.id.series();
         disk.put(Row.ofJob(
-                tableOf(series), key(series), numberOf(segment.id, slot), Bytes.wrap(state.build().toByteArray()), job));
+                tableOf(series),
+                key(series),
+                numberOf(segment.id, slot),
+                Bytes.wrap(state.build().toByteArray()),
+                job));
     }
 
     void putStatus(Segment segment, int slot, JobStatus status) {
-        StoredJob state = StoredJob.newBuilder().setStatus(encode(segment.revision(slot), status)).build();
+        StoredJob state = StoredJob.newBuilder()
+                .setStatus(encode(segment.revision(slot), status))
+                .build();
         Series series = segment.id.series();
         disk.put(tableOf(series), key(series), numberOf(segment.id, slot) + 1, Bytes.wrap(state.toByteArray()), null);
     }
@@ -134,7 +140,8 @@ final class SegmentRows {
     }
 
     void putHead(Segment segment) {
-        SegmentHead head = SegmentCodec.encode(segment.head()).setChangedMs(disk.rowMs()).build();
+        SegmentHead head =
+                SegmentCodec.encode(segment.head()).setChangedMs(disk.rowMs()).build();
         disk.put(Table.SEGMENTS, key(segment.id.series()), segment.id.index(), Bytes.wrap(head.toByteArray()), null);
     }
 

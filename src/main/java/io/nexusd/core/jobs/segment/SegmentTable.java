@@ -164,7 +164,8 @@ public final class SegmentTable {
 
     /** A revision above that of a job. Its lower half names this process, since two owners may reach the same count. */
     public long nextRevision(Segment segment, int slot) {
-        return ((segment.revision(slot) >>> Integer.SIZE) + 1) << Integer.SIZE | Integer.toUnsignedLong(self.hashCode());
+        return ((segment.revision(slot) >>> Integer.SIZE) + 1) << Integer.SIZE
+                | Integer.toUnsignedLong(self.hashCode());
     }
 
     public void end(Segment segment, int slot) {
@@ -256,7 +257,10 @@ public final class SegmentTable {
         for (Segment segment : open.values()) {
             overheadBytes += segment.overheadBytes(!segment.assignment().owner().equals(self));
             inUse.add(segment.id.series());
-            if (segment.isRead && !segment.hasJobs() && clock.nowNs() - segment.changedNs > ageNs && !unflushed.contains(segment)) {
+            if (segment.isRead
+                    && !segment.hasJobs()
+                    && clock.nowNs() - segment.changedNs > ageNs
+                    && !unflushed.contains(segment)) {
                 old.add(segment);
             }
         }

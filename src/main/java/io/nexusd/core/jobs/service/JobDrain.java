@@ -47,7 +47,9 @@ public record JobDrain(JobService jobs) implements Drainable {
             long unread = Math.min(onlyHere, node.spilled());
             losses.add(Meters.Unplaced.JOBS, onlyHere - unread, "they are lost");
             if (unread > 0) {
-                LOG.warn("jobs stay in a data directory that fails; repair it and start this node again jobs={}", unread);
+                LOG.warn(
+                        "jobs stay in a data directory that fails; repair it and start this node again jobs={}",
+                        unread);
             }
         } else if (node.open() > 0) {
             LOG.info(

@@ -200,7 +200,10 @@ public final class JobOutlet implements JobEffects {
     @Override
     public void damaged(String group, int jobs, boolean haveReplicas) {
         if (haveReplicas) {
-            LOG.error("rows of jobs are damaged, and are restored from another node group={} jobs={}; check the disk of data.dir", shown(group), jobs);
+            LOG.error(
+                    "rows of jobs are damaged, and are restored from another node group={} jobs={}; check the disk of data.dir",
+                    shown(group),
+                    jobs);
         } else {
             meters.targets(jobs);
             dropped(Removal.UNREADABLE, group, jobs);

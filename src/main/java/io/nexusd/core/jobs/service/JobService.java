@@ -185,10 +185,10 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
             }
         });
         bus.on(Storage.REPAIRED, repaired -> {
- node.replication().onDiskRepaired();
- notes.wake();
- });
- bus.answer(Jobs.POLL, poll -> notes.ask(reply -> node.pollers().add(poll, reply)));
+            node.replication().onDiskRepaired();
+            notes.wake();
+        });
+        bus.answer(Jobs.POLL, poll -> notes.ask(reply -> node.pollers().add(poll, reply)));
         bus.answer(
                 Jobs.LEASE_REPORT,
                 report -> notes.ask(reply -> node.leaseCalls().report(report, reply)));
@@ -216,7 +216,8 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     /** Completes when the stored jobs are counted, or when a backlog is too large to keep the node unready for that. */
     private Future<Void> whenRead() {
         long untilNs = peers.clock().nowNs() + READ_WAIT_NS;
-        return notes.when(() -> !node.replication().reader().isScanning() || peers.clock().nowNs() - untilNs >= 0)
+        return notes.when(() -> !node.replication().reader().isScanning()
+                        || peers.clock().nowNs() - untilNs >= 0)
                 .onSuccess(v -> meters.update(node, rules.backlogBytes()));
     }
 
@@ -398,13 +399,14 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     public long unhandable() {
         return peers.isDraining(peers.self())
                         && !disk.isOn()
-                        && peers.standby(id -> peers.has(id, Capability.SEGMENTS)).isEmpty()
+                        && peers.standby(id -> peers.has(id, Capability.SEGMENTS))
+                                .isEmpty()
                 ? node.attended()
                 : 0;
     }
 
     /** Grants no further job, and pushes those that no worker can pull. */
- public void handOver() {
+    public void handOver() {
         followWallClock();
         pushStranded(Integer.MAX_VALUE);
         node.proceed(DrainPhase.HANDOVER);

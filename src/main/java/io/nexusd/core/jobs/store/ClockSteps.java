@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Corrects the due times of scheduled jobs, in memory and on disk, after the wall clock was set. Does no I/O. Not thread-safe. */
-public final class ClockSteps  {
+public final class ClockSteps {
     private static final long TOLERANCE_MS = 100;
 
     private final JobParts parts;
@@ -26,6 +26,7 @@ public final class ClockSteps  {
     private boolean isDue;
     private boolean isReading;
     private boolean wasSetBack;
+
     public ClockSteps(JobParts parts) {
         this.parts = parts;
         store = parts.store();
@@ -45,7 +46,10 @@ public final class ClockSteps  {
     }
 
     public void advance() {
-        if (isDue && unread.isEmpty() && !isReading && !parts.replication().reader().isScanning()) {
+        if (isDue
+                && unread.isEmpty()
+                && !isReading
+                && !parts.replication().reader().isScanning()) {
             isDue = false;
             correctInMemory();
             store.segments().all().stream().filter(OwnedSegment::hasUnloaded).forEach(unread::add);
@@ -53,7 +57,9 @@ public final class ClockSteps  {
         while (!unread.isEmpty() && !isReading && !parts.disk().isFailing()) {
             OwnedSegment owned = unread.remove();
             BitSet slots = new BitSet();
-            owned.unloaded().stream().filter(slot -> owned.segment.index().dueSecond(slot) != Integer.MIN_VALUE).forEach(slots::set);
+            owned.unloaded().stream()
+                    .filter(slot -> owned.segment.index().dueSecond(slot) != Integer.MIN_VALUE)
+                    .forEach(slots::set);
             isReading = true;
             parts.replication().reader().read(owned.segment, slots, items -> {
                 isReading = false;
@@ -94,5 +100,4 @@ public final class ClockSteps  {
                 : wasSetBack && changeMs > TOLERANCE_MS && job.message().number() < startNumber;
         return dueMs > 0 && isWrong ? Optional.of(JobStatus.due(0, delayMs, "", nowNs)) : Optional.empty();
     }
-
 }

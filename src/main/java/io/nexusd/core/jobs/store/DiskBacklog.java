@@ -23,8 +23,9 @@ public final class DiskBacklog {
         final String name;
 
         /** Those with jobs on the disk, the oldest first. */
-        final NavigableSet<OwnedSegment> segments = new TreeSet<>(
-                Comparator.<OwnedSegment>comparingLong(owned -> owned.position).thenComparingLong(owned -> owned.serial));
+        final NavigableSet<OwnedSegment> segments =
+                new TreeSet<>(Comparator.<OwnedSegment>comparingLong(owned -> owned.position)
+                        .thenComparingLong(owned -> owned.serial));
 
         int firstDueSecond = Integer.MAX_VALUE;
         private long plain;
@@ -121,7 +122,9 @@ public final class DiskBacklog {
         Segment segment = owned.segment;
         OfGroup group = byGroup.computeIfAbsent(segment.group(), OfGroup::new);
         if (!owned.hasUnloaded()) {
-            owned.position = segment.isOrdered() ? segment.index().firstOrder() : segment.index().firstNumber();
+            owned.position = segment.isOrdered()
+                    ? segment.index().firstOrder()
+                    : segment.index().firstNumber();
             group.segments.add(owned);
         }
         int dueSecond = segment.index().dueSecond(slot);
@@ -192,7 +195,9 @@ public final class DiskBacklog {
     List<OfGroup> withOrderedJobs(String name) {
         return byGroup.isEmpty()
                 ? List.of()
-                : byGroup.values().stream().filter(group -> group.ordered > 0 && group.name.equals(name)).toList();
+                : byGroup.values().stream()
+                        .filter(group -> group.ordered > 0 && group.name.equals(name))
+                        .toList();
     }
 
     /** Has a job read before others. */

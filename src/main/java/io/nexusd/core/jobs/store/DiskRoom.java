@@ -28,7 +28,7 @@ public final class DiskRoom {
         this.clock = clock;
         this.groups = groups;
         this.store = store;
-        
+
         this.disk = disk;
     }
 
@@ -43,14 +43,13 @@ public final class DiskRoom {
         Optional<Group> yielding = group.workers() > 0 ? nextAbandoned() : Optional.empty();
         if (yielding.isPresent()) {
             return free(yielding.get(), bytes, GroupQueue::oldest, Removal.GROUP_ABANDONED);
-}
+        }
         return store.failed(group.key) > waiting(group)
                 && free(
                         group,
                         bytes,
                         queue ->
                                 queue.failed().isEmpty() ? null : queue.failed().first(),
-                        
                         Removal.FAILED_OVERFLOW);
     }
 
@@ -88,7 +87,7 @@ public final class DiskRoom {
         }
         owed -= owed > 0 ? store.dropUnloaded(group.key, reason == Removal.FAILED_OVERFLOW, owed, reason) : 0;
         return owed < bytes;
-}
+    }
 
     /** To be called about once a second. */
     public void tick() {

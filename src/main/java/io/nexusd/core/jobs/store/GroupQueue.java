@@ -62,8 +62,8 @@ public final class GroupQueue {
         if (job.state == State.AVOIDING) {
             avoiding.computeIfPresent(job.node, (avoided, jobs) -> jobs.remove(job) && jobs.isEmpty() ? null : jobs);
         }
-        boolean isDelayed = state == State.DELAYED
-                || (state == State.UNCONFIRMED && job.status.phase() == JobStatus.Phase.DELAYED);
+        boolean isDelayed =
+                state == State.DELAYED || (state == State.UNCONFIRMED && job.status.phase() == JobStatus.Phase.DELAYED);
         if (job.isScheduled != (isDelayed && job.status.deliveries() == 0)) {
             job.isScheduled = !job.isScheduled;
             long change = job.isScheduled ? Job.bytes(job.message) : -Job.bytes(job.message);
@@ -92,7 +92,7 @@ public final class GroupQueue {
             case DELAYED, AVOIDING -> timed;
             case UNCERTAIN -> uncertain;
             case UNCONFIRMED -> unconfirmed;
-            
+
             case BLOCKED -> blocked;
             case LEASED -> leased;
             case DETACHED -> detached;
@@ -162,7 +162,7 @@ public final class GroupQueue {
 
     /** The number of jobs that are neither running nor failed. */
     public int queued() {
-        return waiting.size() + timed.size() + uncertain.size() + unconfirmed.size()  + blocked.size();
+        return waiting.size() + timed.size() + uncertain.size() + unconfirmed.size() + blocked.size();
     }
 
     public long bytes() {

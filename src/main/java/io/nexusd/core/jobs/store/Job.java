@@ -39,7 +39,7 @@ public final class Job {
         BLOCKED,
         /** It was taken over, and may be running somewhere. */
         UNCERTAIN,
-        
+
         LEASED,
         /** It runs without a connection until its lease ends: a poll has taken it, or the node of its worker has ended. */
         DETACHED,
@@ -53,8 +53,8 @@ public final class Job {
     public final long serial;
 
     final String principal;
- final OwnedSegment owned;
- final int slot;
+    final OwnedSegment owned;
+    final int slot;
 
     /** Null unless it is ordered. */
     public final OrderKey order;
@@ -107,8 +107,8 @@ public final class Job {
     }
 
     Job(JobCopy copy, long serial, OwnedSegment owned, int slot) {
- this.owned = owned;
- this.slot = slot;
+        this.owned = owned;
+        this.slot = slot;
         this.serial = serial;
         id = copy.id();
         principal = copy.principal();

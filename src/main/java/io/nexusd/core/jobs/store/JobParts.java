@@ -9,4 +9,10 @@ import io.nexusd.core.jobs.replication.Replication;
 
 /** What most classes around the store work on. */
 public record JobParts(
-        NotePeers peers, GroupTable groups, JobStore store, Replication replication, JobEffects effects, JobDisk disk, Freezes freezes) {}
+        NotePeers peers,
+        GroupTable groups,
+        JobStore store,
+        Replication replication,
+        JobEffects effects,
+        JobDisk disk,
+        Freezes freezes) {}

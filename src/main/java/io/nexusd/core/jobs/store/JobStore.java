@@ -323,7 +323,7 @@ public final class JobStore {
     public void completeDetached(Job job) {
         countEnd(job, true);
         effects.delivered(job.copy());
- end(job);
+        end(job);
     }
 
     /** Ends a lease, and offers the job again when it is due: if it {@code avoidsNode}, first to the other nodes. */
@@ -372,7 +372,7 @@ public final class JobStore {
         table.errors.release(job.status);
         job.status = table.errors.retain(status);
         if (status.isFailed() && !job.isLeaving()) {
- effects.failed(job.copy());
+            effects.failed(job.copy());
         }
         write(job, job.status);
     }
@@ -383,7 +383,7 @@ public final class JobStore {
 
     private void write(Job job, JobStatus status) {
         replication.update(job.owned.segment, job.slot, status);
- job.revision = job.owned.segment.revision(job.slot);
+        job.revision = job.owned.segment.revision(job.slot);
     }
 
     /** Removes a job that a worker has done, or has turned into a dead letter. */
@@ -456,10 +456,13 @@ public final class JobStore {
             added.forEach(this::writeRow);
             ending.forEach(this::endReserved);
         };
-        durability().awaitStoredReplicaFirst(write, stored -> durability().await(Durability.Scope.CHANGES, outcome -> {
-            confirmAll(added);
-            proceed.accept(outcome);
-        }));
+        durability()
+                .awaitStoredReplicaFirst(
+                        write,
+                        stored -> durability().await(Durability.Scope.CHANGES, outcome -> {
+                            confirmAll(added);
+                            proceed.accept(outcome);
+                        }));
     }
 
     /** Drops up to a number of the oldest jobs of a group that are only on the disk, either the failed ones or the others. Returns their size. */
@@ -491,8 +494,8 @@ public final class JobStore {
         } else if (job.isInOrder() && job.state == State.DETACHED) {
             table.keyQueues.hold(job.copy(), null, job.dueNs);
         } else if (job.isInOrder() && job.state == State.UNCERTAIN) {
- holdUncertainKey(job.copy());
- }
+            holdUncertainKey(job.copy());
+        }
     }
 
     /** A lease is recorded only when it has lasted, so the first job of a key may run without one. */
@@ -500,8 +503,7 @@ public final class JobStore {
         long nowNs = clock.nowNs();
         if (job.status().hasLease()) {
             table.keyQueues.hold(job, null, job.status().inherited(nowNs).atNs());
-        } else if (job.status().delayMs(nowNs) == 0
-                && !table.keyQueues.isOnHold(job)) {
+        } else if (job.status().delayMs(nowNs) == 0 && !table.keyQueues.isOnHold(job)) {
             table.keyQueues.hold(job, null, nowNs + JobStatus.DEFAULT_LEASE_MS * 1_000_000L);
         }
     }
@@ -512,12 +514,7 @@ public final class JobStore {
         dropAll(
                 group,
                 reason,
-                List.of(
-                        State.WAITING,
-                        State.DELAYED,
-                        State.BLOCKED,
-                        State.UNCERTAIN,
-                        State.UNCONFIRMED));
+                List.of(State.WAITING, State.DELAYED, State.BLOCKED, State.UNCERTAIN, State.UNCONFIRMED));
     }
 
     /** Drops all jobs of a group, and forgets it. */
@@ -562,9 +559,8 @@ public final class JobStore {
             select(job -> job.state != State.LEASED && !job.status.hasLease() && isExpired(job))
                     .forEach(job -> drop(job, Removal.EXPIRED));
         }
-        
+
         table.keyQueues.endHolds(clock.nowNs());
-        
     }
 
     public void setErrorLimit(long bytes) {
@@ -656,7 +652,8 @@ public final class JobStore {
 
     /** The number of failed jobs of a group, in memory and on disk. */
     public long failed(String group) {
-        return (queue(group) == null ? 0 : queue(group).failed().size()) + backlog.of(group).failed();
+        return (queue(group) == null ? 0 : queue(group).failed().size())
+                + backlog.of(group).failed();
     }
 
     /** The number of jobs that are on disk alone. */

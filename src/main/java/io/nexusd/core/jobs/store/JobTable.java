@@ -43,9 +43,9 @@ final class JobTable {
 
     /** Adds a job that is {@link State#NEW}. */
     Job add(JobCopy copy, OwnedSegment owned, int slot, boolean isInherited) {
- Job job = new Job(copy, ++serial, owned, slot);
- owned.put(slot, job);
- job.revision = owned.segment.revision(slot);
+        Job job = new Job(copy, ++serial, owned, slot);
+        owned.put(slot, job);
+        job.revision = owned.segment.revision(slot);
         job.isInherited = isInherited;
         job.status = errors.retain(job.status.inherited(peers.clock().nowNs()));
         jobs.put(job.id, job);
@@ -59,7 +59,7 @@ final class JobTable {
     void close(Job job, Transition transition) {
         move(job, transition, State.CLOSED, null, 0);
         jobs.remove(job.id);
- job.owned.put(job.slot, null);
+        job.owned.put(job.slot, null);
         count(job, -1);
         errors.release(job.status);
         job.message = null;

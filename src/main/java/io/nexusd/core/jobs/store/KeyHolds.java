@@ -47,8 +47,8 @@ final class KeyHolds {
         IdTable.Entry hold = new IdTable.Entry(
                 name, digest(OrderKey.of(job.message()).key()), job.id().number(), attempt, untilNs);
         IdTable.Entry written = ids.put(hold);
- known.put(hold.high(), new Hold(written, node));
- ids.store(name, List.of(written));
+        known.put(hold.high(), new Hold(written, node));
+        ids.store(name, List.of(written));
     }
 
     boolean blocks(String name, String key) {

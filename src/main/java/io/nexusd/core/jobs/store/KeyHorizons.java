@@ -41,7 +41,11 @@ final class KeyHorizons {
     private KeyHorizons() {}
 
     /** Lowers the horizons of some keys under one name. Only the groups in the same scope as a key count for it. */
-    static void search(DiskBacklog backlog, String name, List<Search> searches, BiPredicate<KeyQueues.KeyQueue, String> sharesScope) {
+    static void search(
+            DiskBacklog backlog,
+            String name,
+            List<Search> searches,
+            BiPredicate<KeyQueues.KeyQueue, String> sharesScope) {
         Map<Integer, List<Search>> byHash = new HashMap<>();
         BitSet keyBits = new BitSet();
         long lastOrder = 0;
@@ -58,11 +62,16 @@ final class KeyHorizons {
                 }
             }
         }
-        searches.stream().filter(search -> search.horizon < search.firstOrder).forEach(search -> backlog.demand(search.blocker));
+        searches.stream()
+                .filter(search -> search.horizon < search.firstOrder)
+                .forEach(search -> backlog.demand(search.blocker));
     }
 
     private static void search(
-            OwnedSegment owned, Map<Integer, List<Search>> byHash, BitSet keyBits, BiPredicate<KeyQueues.KeyQueue, String> sharesScope) {
+            OwnedSegment owned,
+            Map<Integer, List<Search>> byHash,
+            BitSet keyBits,
+            BiPredicate<KeyQueues.KeyQueue, String> sharesScope) {
         SegmentIndex index = owned.segment.index();
         for (int slot = owned.waiting.nextSetBit(0); slot >= 0; slot = owned.waiting.nextSetBit(slot + 1)) {
             if (keyBits.get(SegmentIndex.keyBit(index.keyHash(slot)))) {

@@ -124,7 +124,7 @@ public final class KeyQueues {
     private long indexBytes;
 
     KeyQueues(GroupTable groups, JobTable table, DiskBacklog backlog) {
- this.backlog = backlog;
+        this.backlog = backlog;
         this.groups = groups;
         this.table = table;
     }
@@ -209,7 +209,8 @@ public final class KeyQueues {
 
     /** Whether no job of the key of an ordered job in memory precedes it on the disk. */
     public boolean isBeforeDisk(Job job) {
-        return job.order.number() <= job.keyQueue.horizon || backlog.withOrderedJobs(job.keyQueue.group.name).isEmpty();
+        return job.order.number() <= job.keyQueue.horizon
+                || backlog.withOrderedJobs(job.keyQueue.group.name).isEmpty();
     }
 
     /** Sets what gets each job whose turn has come, and returns whether it has removed the job. */
@@ -306,7 +307,10 @@ public final class KeyQueues {
 
     /** Null while no job of the key may start. */
     private Job next(KeyQueue queue) {
-        return queue.running + queue.unconfirmedEnds == 0 && !queue.jobs.isEmpty() && held.contains(queue.group.name) && !isOnHold(queue)
+        return queue.running + queue.unconfirmedEnds == 0
+                        && !queue.jobs.isEmpty()
+                        && held.contains(queue.group.name)
+                        && !isOnHold(queue)
                 ? queue.jobs.first()
                 : null;
     }
@@ -315,7 +319,6 @@ public final class KeyQueues {
         OfGroup group =
                 byName.computeIfAbsent(table.queueOf(job).name, name -> new OfGroup(name, new KeyScopes(groups)));
 
-        
         Key key = new Key(group.scopes.of(job.id.group()), job.order.key());
         if (group.scopes.size() > Math.max(1, group.revisedFilters)) {
             revision = -1;
@@ -326,7 +329,7 @@ public final class KeyQueues {
         queue.jobs.add(job);
         job.keyQueue = queue;
         lastNumber = Math.max(lastNumber, job.order.number());
-        
+
         return queue;
     }
 
@@ -380,7 +383,8 @@ public final class KeyQueues {
             revision = groups.revision();
             List.copyOf(byName.values()).forEach(this::rescope);
         }
-        if (backlogRevision != backlog.revision() || (!incomplete.isEmpty() && incomplete.removeIf(name -> !mayGetEarlierJobs(name)))) {
+        if (backlogRevision != backlog.revision()
+                || (!incomplete.isEmpty() && incomplete.removeIf(name -> !mayGetEarlierJobs(name)))) {
             backlogRevision = backlog.revision();
             wakeHidden();
         }
@@ -428,7 +432,8 @@ public final class KeyQueues {
 
     /** A job that a worker may have counts, whatever its number. */
     private boolean mayGetEarlierJobs(String name) {
-        return isIncomplete.test(name) || backlog.withOrderedJobs(name).stream().anyMatch(group -> group.doubtful() > 0);
+        return isIncomplete.test(name)
+                || backlog.withOrderedJobs(name).stream().anyMatch(group -> group.doubtful() > 0);
     }
 
     private void hide(KeyQueue queue) {
@@ -448,7 +453,10 @@ public final class KeyQueues {
             if (!queue.jobs.isEmpty()) {
                 searches.computeIfAbsent(queue.group.name, first -> new ArrayList<>())
                         .add(new KeyHorizons.Search(
-                                queue, queue.key.key(), queue.jobs.first().order.number(), queue.jobs.last().order.number()));
+                                queue,
+                                queue.key.key(),
+                                queue.jobs.first().order.number(),
+                                queue.jobs.last().order.number()));
             }
         }
         unsearched.clear();
@@ -491,7 +499,9 @@ public final class KeyQueues {
 
     /** The jobs under a name, those of each key in order. */
     private List<Job> jobs(String name) {
-        return byName.get(name).queues.values().stream().flatMap(queue -> queue.jobs.stream()).toList();
+        return byName.get(name).queues.values().stream()
+                .flatMap(queue -> queue.jobs.stream())
+                .toList();
     }
 
     /** The size of the jobs of one key. */

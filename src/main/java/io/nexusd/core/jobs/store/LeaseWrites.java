@@ -30,7 +30,7 @@ final class LeaseWrites {
 
     /** A job that has run before, or whose owner has ended, is recorded at once. */
     void add(Job job) {
- if (job.status.deliveries() > 0 || job.isInherited) {
+        if (job.status.deliveries() > 0 || job.isInherited) {
             write(job);
         } else {
             unwritten.add(new Lease(job, clock.nowNs() + GRACE_NS));

@@ -35,7 +35,10 @@ final class OrderedChoice {
     void choose(DiskBacklog.OfGroup group, Paging.Page page) {
         KeyQueues keys = store.keyQueues();
         Pause pause = pauses.get(group.group);
-        if (page.isFull() || (pause != null && pause.backlogRevision() == store.backlog().revision() && pause.jobBytes() == keys.jobBytes())) {
+        if (page.isFull()
+                || (pause != null
+                        && pause.backlogRevision() == store.backlog().revision()
+                        && pause.jobBytes() == keys.jobBytes())) {
             return;
         }
         if (pause != null && pause.untilNs() - clock.nowNs() > 0) {
@@ -50,7 +53,9 @@ final class OrderedChoice {
         long looked = bytes.size();
         for (OwnedSegment owned : group.segments) {
             BitSet slots = owned.segment.isOrdered() ? owned.waiting : new BitSet();
-            for (int slot = slots.nextSetBit(0); slot >= 0 && !page.isFull(); slot = slots.nextSetBit(slot + 1), looked++) {
+            for (int slot = slots.nextSetBit(0);
+                    slot >= 0 && !page.isFull();
+                    slot = slots.nextSetBit(slot + 1), looked++) {
                 int key = owned.segment.index().keyHash(slot);
                 if (bytes.getOrDefault(key, 0L) < quota) {
                     bytes.merge(key, owned.segment.jobBytes(), Long::sum);
@@ -62,7 +67,12 @@ final class OrderedChoice {
                 return;
             }
         }
-        pauses.put(group.group, new Pause(clock.nowNs() + looked * PAUSE_NS_PER_JOB, store.backlog().revision(), keys.jobBytes()));
+        pauses.put(
+                group.group,
+                new Pause(
+                        clock.nowNs() + looked * PAUSE_NS_PER_JOB,
+                        store.backlog().revision(),
+                        keys.jobBytes()));
     }
 
     private long keyBytes() {

@@ -123,7 +123,9 @@ public final class OwnedSegments implements Ownership {
         for (Job job : owned.loaded()) {
             if (segment.hasEnded(job.slot)) {
                 store.onEnded(job);
-            } else if (job.revision != segment.revision(job.slot) && job.state != Job.State.LEASED && job.state != Job.State.UNCONFIRMED) {
+            } else if (job.revision != segment.revision(job.slot)
+                    && job.state != Job.State.LEASED
+                    && job.state != Job.State.UNCONFIRMED) {
                 // It returns with the status of the other node.
                 owned.known.clear(job.slot);
                 store.unload(job);
@@ -182,7 +184,8 @@ public final class OwnedSegments implements Ownership {
 
     private void countLeaving(Segment segment, int jobs) {
         Assignment assignment = segment.assignment();
-        NodeId next = assignment.owner().equals(peers.self()) ? assignment.replica().orElse(null) : assignment.owner();
+        NodeId next =
+                assignment.owner().equals(peers.self()) ? assignment.replica().orElse(null) : assignment.owner();
         if (next == null || !peers.isMember(next)) {
             effects.dropped(Removal.MOVED, segment.group(), jobs);
         } else if (jobs > 0) {

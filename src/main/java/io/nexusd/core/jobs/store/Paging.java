@@ -106,7 +106,9 @@ public final class Paging {
     }
 
     private void chooseDemanded(Page page) {
-        for (Iterator<Place> all = backlog.demanded().iterator(); all.hasNext() && !page.isFull() && room.hasMemoryForPage(); all.remove()) {
+        for (Iterator<Place> all = backlog.demanded().iterator();
+                all.hasNext() && !page.isFull() && room.hasMemoryForPage();
+                all.remove()) {
             Place place = all.next();
             OwnedSegment owned = store.segments().of(place.segment());
             if (owned != null && owned.isUnloaded(place.slot())) {
@@ -132,7 +134,11 @@ public final class Paging {
                 ordered.choose(group, page);
             }
             if (group.plain() > 0) {
-                add(group, page, owned -> owned.segment.isOrdered() ? new BitSet() : owned.waiting, (owned, slot) -> true);
+                add(
+                        group,
+                        page,
+                        owned -> owned.segment.isOrdered() ? new BitSet() : owned.waiting,
+                        (owned, slot) -> true);
             }
             if (group.ordered() > 0 && !isTurnOfOrdered) {
                 ordered.choose(group, page);
@@ -161,7 +167,10 @@ public final class Paging {
     }
 
     private static void add(
-            DiskBacklog.OfGroup group, Page page, Function<OwnedSegment, BitSet> slotsOf, BiPredicate<OwnedSegment, Integer> isWanted) {
+            DiskBacklog.OfGroup group,
+            Page page,
+            Function<OwnedSegment, BitSet> slotsOf,
+            BiPredicate<OwnedSegment, Integer> isWanted) {
         for (OwnedSegment owned : group.segments) {
             BitSet slots = slotsOf.apply(owned);
             for (int slot = slots.nextSetBit(0); slot >= 0 && !page.isFull(); slot = slots.nextSetBit(slot + 1)) {
@@ -177,7 +186,8 @@ public final class Paging {
 
     /** Takes some of the jobs that came last out of the memory, and returns whether that has made room for a page. */
     private boolean shed() {
-        List<Job> resting = store.select(job -> job.state == Job.State.WAITING || job.state == Job.State.BLOCKED || job.state == Job.State.DELAYED);
+        List<Job> resting = store.select(job ->
+                job.state == Job.State.WAITING || job.state == Job.State.BLOCKED || job.state == Job.State.DELAYED);
         long owed = (long) SHED_PAGES * room.pageBytes();
         for (int i = resting.size() - 1; i >= 0 && owed > 0; i--) {
             Job job = resting.get(i);
@@ -192,14 +202,14 @@ public final class Paging {
     /** To be called about once a second. */
     public void tick() {
         ordered.tick(hasFailed);
- hasFailed = false;
- int nowSecond = SegmentIndex.second(clock.nowNs());
+        hasFailed = false;
+        int nowSecond = SegmentIndex.second(clock.nowNs());
         for (DiskBacklog.OfGroup group : backlog.groups()) {
             if (group.firstDueSecond < nowSecond) {
                 backlog.wake(group, nowSecond);
             }
         }
-        
+
         if (disk.isOn() && !disk.isFailing()) {
             ordered.shed();
             shedWaiting();
@@ -209,7 +219,10 @@ public final class Paging {
     /** After a takeover, a node has two backlogs in memory. */
     private void shedWaiting() {
         while (room.isFarAboveLimit()) {
-            GroupQueue largest = Collections.max(store.queues(), Comparator.comparingInt(queue -> queue.jobs(Job.State.WAITING).size()));
+            GroupQueue largest = Collections.max(
+                    store.queues(),
+                    Comparator.comparingInt(
+                            queue -> queue.jobs(Job.State.WAITING).size()));
             Job newest = largest.newest();
             if (newest == null || newest.isInOrder() || !newest.owned.segment.isOnDisk(newest.slot)) {
                 return;

@@ -35,7 +35,7 @@ public final class Room {
     private final JobStore store;
     private final JobEffects effects;
     private final JobDisk disk;
- private final Replication replication;
+    private final Replication replication;
     private final Supplier<JobRules> rules;
     /** The queues of abandoned groups at the last tick, the largest first. */
     private final Deque<GroupQueue> abandoned = new ArrayDeque<>();
@@ -125,7 +125,7 @@ public final class Room {
             return store.table().scheduledBytes + bytes <= limit() / 4 && isFree(bytes);
         }
         DiskBacklog.OfGroup onDisk = store.backlog().of(group.key);
- return (onDisk.queued() == 0 || (OrderKey.of(job.message()) == null ? onDisk.plain() : onDisk.ordered()) == 0)
+        return (onDisk.queued() == 0 || (OrderKey.of(job.message()) == null ? onDisk.plain() : onDisk.ordered()) == 0)
                 && hasMemory(bytes)
                 && (fits(bytes, limit()) || fitsInMargin(group, bytes, limit()));
     }
@@ -138,7 +138,7 @@ public final class Room {
 
     /** Whether the jobs of a key have as much room as is left for all others. */
     public boolean isKeyFull(Group group, String key) {
-        
+
         return store.keyQueues().jobBytes(group, key) > Math.max(limit() - store.bytes(), margin() / MARGIN_DIVISOR);
     }
 
@@ -275,7 +275,10 @@ public final class Room {
     boolean hasRoomForPage(String key) {
         Group group = groups.get(key);
         return hasMemoryForPage()
-                && (isHalfEmpty() || (group != null && group.workers() > 0 && (isRunningOut(key) || fitsInMargin(group, 0, base(group)))));
+                && (isHalfEmpty()
+                        || (group != null
+                                && group.workers() > 0
+                                && (isRunningOut(key) || fitsInMargin(group, 0, base(group)))));
     }
 
     boolean hasRoomForFailed() {
@@ -306,7 +309,8 @@ public final class Room {
         while (spills() && !disk.isFailing() && store.table().failedBytes > failedShare()) {
             Job latest = mostFailed().failed().last();
             // A quarter of the share stays even if the jobs are large, or they would return at once.
-            if (store.table().failedBytes - Job.bytes(latest.message) < failedShare() / 4 || !latest.owned.segment.isOnDisk(latest.slot)) {
+            if (store.table().failedBytes - Job.bytes(latest.message) < failedShare() / 4
+                    || !latest.owned.segment.isOnDisk(latest.slot)) {
                 return;
             }
             store.unload(latest);

@@ -39,7 +39,13 @@ public enum Transition {
     RETRY(Set.of(LEASED, DETACHED), WAITING, DELAYED, BLOCKED),
     FAIL(Set.of(LEASED, DETACHED), FAILED),
     /** Another node knows of a later attempt. */
-    MERGE(Set.of(UNCONFIRMED, UNCERTAIN, WAITING, DELAYED, AVOIDING, BLOCKED, DETACHED), DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
+    MERGE(
+            Set.of(UNCONFIRMED, UNCERTAIN, WAITING, DELAYED, AVOIDING, BLOCKED, DETACHED),
+            DETACHED,
+            WAITING,
+            DELAYED,
+            BLOCKED,
+            FAILED),
     /** It leaves the memory, and continues on the disk or with another owner. */
     UNLOAD(EnumSet.complementOf(EnumSet.of(NEW, LEASED, CLOSED)), CLOSED),
     /** It ends for one of the reasons of {@code Removal}. */

@@ -42,19 +42,24 @@ public final class StoreInvariants {
             require(table.queueOf(job).jobs(job.state).contains(job), job, "is not in the index of its state");
             // A failed job that an operator moves is unconfirmed in its new group, until CONFIRM makes it failed again.
             require(
-                    job.state == State.UNCONFIRMED
-                            || job.status.isFailed() == (job.state == State.FAILED),
+                    job.state == State.UNCONFIRMED || job.status.isFailed() == (job.state == State.FAILED),
                     job,
                     "has another status");
-            require(!job.isLeaving() || job.state == State.LEASED || job.state == State.UNCONFIRMED, job, "is offered without its segment");
-            require(job.equals(job.owned.job(job.slot)) && !job.owned.isUnloaded(job.slot), job, "is also on the disk alone");
+            require(
+                    !job.isLeaving() || job.state == State.LEASED || job.state == State.UNCONFIRMED,
+                    job,
+                    "is offered without its segment");
+            require(
+                    job.equals(job.owned.job(job.slot)) && !job.owned.isUnloaded(job.slot),
+                    job,
+                    "is also on the disk alone");
             require(
                     job.isInOrder() == (job.order != null && !job.status.isFailed()),
                     job,
                     "has a wrong place in its key");
         }
         checkBacklog(store);
- if (!table.keyQueues.hasChanged()) {
+        if (!table.keyQueues.hasChanged()) {
             checkKeys(all);
         }
     }
@@ -99,7 +104,11 @@ public final class StoreInvariants {
         if (areFlushed && table.all().stream().allMatch(Segment::isRead)) {
             equal(
                     "jobs with a row",
-                    table.all().stream().mapToLong(segment -> segment.bodies().stream().filter(segment::isOnDisk).count()).sum(),
+                    table.all().stream()
+                            .mapToLong(segment -> segment.bodies().stream()
+                                    .filter(segment::isOnDisk)
+                                    .count())
+                            .sum(),
                     rows);
         }
     }
