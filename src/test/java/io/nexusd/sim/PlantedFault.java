@@ -12,25 +12,27 @@ import javax.tools.ToolProvider;
 
 /** Faults that the random runs must find. Each replaces one piece of the source of a class, and keeps its methods and lambdas. */
 enum PlantedFault {
-    STANDBY_NEVER_TAKES_OVER(
-            "core/jobs/replication/Adoption",
-            "adoptCopies(owner, reason == RemovalReason.LEFT || peers.isDraining(owner));",
-            "copies.take(owner);"),
-    NEW_STANDBY_GETS_NO_OLD_JOBS(
-            "core/jobs/replication/Replication", "concat(store.get().all().stream(),", "concat(Stream.<Job>empty(),"),
+    REPLICA_NEVER_TAKES_OVER("core/jobs/replication/Assignments", "claim(sync);", ""),
+    NEW_REPLICA_GETS_NO_OLD_JOBS("core/jobs/replication/Repairs", "begin(link, sync);", ""),
     JOB_IS_CONFIRMED_BEFORE_ITS_COPY(
-            "core/jobs/replication/Replication", "hasAcknowledged(waiters.peek().through())", "hasAcknowledged(0)"),
+            "core/jobs/replication/Durability", "isAnswered &= span.progress().answered >= span.through();", ""),
+    COPY_IS_DELETED_WITHOUT_ACKNOWLEDGEMENTS(
+            "core/jobs/replication/Assignments", "sync.mayRelease(self) &&", "!assignment.names(self) &&"),
+    ENDS_STAY_WITH_THE_OWNER(
+            "core/jobs/replication/Replication",
+            "table.end(segment, slot);\n            syncs.onChanged(syncs.of(segment));",
+            "table.end(segment, slot);"),
     STANDBY_IS_NEVER_REPLACED("core/cluster/Standby", "!exists() && isWanted", "serial == 0 && isWanted"),
-    HEIR_DROPS_HANDED_JOBS("core/jobs/replication/Adoption", "adopt(taken,", "adopt(taken.stream().skip(1).toList(),"),
+    DRAIN_KEEPS_ITS_JOBS("core/jobs/replication/Assignments", "closed(sync) ? choice.heirOf(sync) : null", "null"),
     LEASES_OF_A_DEAD_NODE_STAY("core/jobs/JobNode", "grants.onDown(peer);", ""),
 
     LEASE_ENDS_WITH_ITS_NODE(
             "core/jobs/dispatch/LeaseCalls", "workers.find(claimed.handle())", "workers.find(NO_WORKER)"),
-    REPLICAS_ARE_NOT_STORED("core/jobs/replication/StandbyCopies", "kept.stored.put(copy);", ""),
-    MOVE_IGNORES_A_RUNNING_KEY("core/jobs/operations/JobTask", "visit(job, isKeyBusy)", "visit(job, false)"),
-    IDS_HAVE_NO_REPLICA("core/jobs/store/OwnedIds", "replicator.onAdded(entry);", ""),
+    REPLICAS_ARE_NOT_STORED("core/jobs/segment/SegmentTable", "if (toDisk) {", "if (false) {"),
+    MOVE_IGNORES_A_RUNNING_KEY("core/jobs/operations/JobTask", "place, isKeyBusy(job));", "place, false);"),
+    IDS_HAVE_NO_REPLICA("core/jobs/replication/IdStore", "replicate.accept(written);", ""),
     HOLDER_BEGINS_BEFORE_THE_HANDOVER(
-            "core/jobs/keys/KeyHolders", "claim.isReady = !claim.isOwed &&", "claim.isReady ="),
+            "core/jobs/keys/KeyHolders", "claim.isComplete = claim.isReady && !haveOthersKeys;", "claim.isComplete = true;"),
     RETRY_RELEASES_ITS_KEY(
             "core/jobs/store/KeyQueues",
             "wanted == State.CLOSED ||",
@@ -58,10 +60,8 @@ enum PlantedFault {
             "leaving.clear(); waiting.getValue().clear(); transfers.place(preferRoom(suits), () -> removeFirst(waiting.getValue()));"),
 
     JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(
-            "core/jobs/store/Durability",
-            "= new Wait(proceed);\n        disk.whenCommitted(wait::onCommitted);",
-            "= new Wait(proceed); wait.onCommitted(Optional.empty());"),
-    JOBS_ARE_NOT_STORED("core/jobs/store/JobRows", "job.row = ++last;", ""),
+            "core/jobs/replication/Durability", "write.run();", "write.run(); hasDiskAnswered = true;"),
+    JOBS_ARE_NOT_STORED("core/jobs/replication/Replication", "table.write(segment, slot);", ""),
     RETAINED_IS_CONFIRMED_BEFORE_ITS_COMMIT(
             "core/retained/RetainedMessages", ": disk.committed();", ": Future.succeededFuture();"),
     SESSIONS_ARE_NOT_STORED("core/session/storage/Journal", "put(HEAD, SessionRowCodec.encode(head));", ""),
