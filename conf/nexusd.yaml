@@ -421,7 +421,7 @@ retained:
 
 # Messages for consumer groups of workers.
 jobs:
-  # Maximum size of the open jobs that were published on this node; at most a third of the memory limit.
+  # Memory for the open jobs that this node owns; at most a third of the memory limit. With data.dir, further jobs wait on disk.
   # Value: an integer from 1024 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   backlog-bytes: 67108864
   # Whether another node gets a copy of each job before its publish is confirmed.
@@ -440,8 +440,7 @@ jobs:
   # Time after a publish in which another one with its deduplication id is a duplicate. Use one value on all nodes.
   # Value: an integer from 1 to 31622400000 or a time such as 30s, 10m or 2h.
   dedup-window-ms: 300000
-  # After a kill or restart, the time to wait for the nodes whose data directories have a group's deduplication ids and ordered
-  # jobs.
+  # Longest wait for a missing server whose data directory may have ids, ordered jobs, or the record that stored jobs have ended.
   # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h.
   holder-wait-ms: 600000
   # Groups that collect jobs even without a worker, each as name/filter.

@@ -30,7 +30,7 @@ public final class JobKeys {
                     "jobs.backlog-bytes",
                     longInteger(1024, ONE_TIB),
                     "config, core.routing",
-                    "Maximum size of the open jobs that were published on this node; at most a third of the memory limit.")
+                    "Memory for the open jobs that this node owns; at most a third of the memory limit. With data.dir, further jobs wait on disk.")
             .defaultsTo(64 * MIB)
             .in("bytes");
 
@@ -76,7 +76,7 @@ public final class JobKeys {
                     "jobs.holder-wait-ms",
                     longInteger(0, TEN_YEARS),
                     "core.routing",
-                    "After a kill or restart, the time to wait for the nodes whose data directories have a group's deduplication ids and ordered jobs.")
+                    "Longest wait for a missing server whose data directory may have ids, ordered jobs, or the record that stored jobs have ended.")
             .defaultsTo(Duration.ofMinutes(10).toMillis())
             .in("ms");
 
