@@ -5,7 +5,6 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.admin.PurgeGroupRequest;
 import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.proto.admin.RetireRequest;
@@ -87,10 +86,6 @@ class OrderedSpillSimulationTest {
         return job.getHeadersOrThrow(ORDER_KEY);
     }
 
-    private long rows(Table table) {
-        return sim.nodes().stream().mapToLong(node -> node.disk().rows(table)).sum();
-    }
-
     private void work(int node, String group) {
         done.addAll(desk(node).work(JobDesk.worker(group, "j/#"), null));
     }
@@ -111,7 +106,7 @@ class OrderedSpillSimulationTest {
                 () -> assertThat(sim.nodes()).filteredOn(SimNode::isUp).allMatch(running -> running.storedJobs() == 0));
         assertThat(done).hasSize(count());
         assertThat(doneByKey()).isEqualTo(published);
-        
+
         desk(node).awaitBalance();
     }
 

@@ -87,14 +87,15 @@ class TwoDisksSimulationTest {
         List<String> due = Stream.of(ordered, put(0, 1, 2, DEDUP_ID, "d"), put(0, 100, 2))
                 .flatMap(List::stream)
                 .toList();
-        List<String> delayed = put(0, 50, 2, DELAY_MS, 40_000);
+        List<String> delayed = put(0, 50, 2, DELAY_MS, 100_000);
 
         lose(lost);
         if (isPowerLoss) {
             sim.nodes().forEach(SimNode::vanish);
             sim.up((lost + 1) % 3, (lost + 2) % 3);
         }
-        sim.run(ofSeconds(10));
+        // After a power loss, the nodes wait a minute for one that may have run longer.
+        sim.run(ofSeconds(70));
 
         JobDesk other = desk((lost + 1) % 3);
         assertThat(other.take("w", "j/#"))
@@ -219,7 +220,7 @@ class TwoDisksSimulationTest {
         sim.up(last.index());
         assertThat(desk(first).take("w", "j/#")).isEmpty();
         assertThat(sim.nodes()).allMatch(node -> node.storedJobs() == 0);
-}
+    }
 
     @Test
     void shouldNotRepeatJobsWhenAKilledNodeStartsBeforeThoseThatRanThem() {
@@ -389,7 +390,8 @@ class TwoDisksSimulationTest {
 
         sim.node(first).start();
         sim.run(ofSeconds(3));
-        sim.up(3 - first);
+        // The two wait a minute for the third node, which may have run longer.
+        sim.up(3 - first).run(ofSeconds(60));
 
         assertThat(desk(first)
                         .client()
