@@ -64,7 +64,7 @@ class FullMeshTest {
             }
             mesh.pass(5 * SECOND);
 
-            assertThat(mesh.open()).as("open in round %d", round).isEqualTo((long) size * jobsEach);
+            assertThat(mesh.open()).as("open in round %d:%n%s", round, mesh).isEqualTo((long) size * jobsEach);
             assertThat(mesh.nodes.stream().map(each -> each.node.copies()))
                     .as(
                             "jobs and replicas: %s",

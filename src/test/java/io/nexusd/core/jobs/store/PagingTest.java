@@ -220,6 +220,16 @@ class PagingTest extends JobFixture {
         assertThat(offered()).containsExactly(job);
     }
 
+    @Test
+    void shouldReadTheNextJobOfAKeyWhenAnotherKeyTakesTheSameMemory() {
+        spill(ordered("k", 1));
+        JobCopy next = ordered("k", 2);
+        spill(next);
+        store.complete(offered().get(0), true);
+        Job other = admit(ordered("l", 3));
+        assertThat(offered()).map(job -> job.id).containsExactlyInAnyOrder(next.id(), other.id);
+    }
+
     static LongStream seeds() {
         return Seeds.of(30);
     }
