@@ -215,6 +215,10 @@ public abstract class JobFixture {
         return message(peers, disk.wallMs(), "j/1", JOB_BYTES, headers);
     }
 
+    protected Envelope messageOfSize(int jobBytes) {
+        return message(peers, disk.wallMs(), "j/1", jobBytes);
+    }
+
     protected JobCopy job(String... headers) {
         return job(GROUP, JobStatus.NEW, headers);
     }
