@@ -5,7 +5,6 @@ import io.nexusd.sim.load.InSimLoader;
 import io.nexusd.sim.world.World;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -39,13 +38,13 @@ public final class Explore implements Callable<Integer> {
             names = "--steps",
             split = ",",
             description =
-                    "The faults to draw from; by default all that --harsh or its absence allows: ${COMPLETION-CANDIDATES}.")
+                    "The faults to draw from; by default all: ${COMPLETION-CANDIDATES}.")
     private Set<Step> steps;
 
     @Option(
             names = "--harsh",
             description =
-                    "Also draws disks that lie, and bounds that shrink with the backlog. Jobs do not withstand these.")
+                    "Draws all faults, whatever --steps says.")
     private boolean isHarsh;
 
     @Option(names = "--fail-fast", description = "Ends at the first seed that fails.")
@@ -65,7 +64,7 @@ public final class Explore implements Callable<Integer> {
         int failures = 0;
         Map<String, LongSummaryStatistics> excuses = new TreeMap<>();
         Map<Subsystem, List<Long>> failed = new EnumMap<>(Subsystem.class);
-        Set<Step> drawn = steps != null ? steps : isHarsh ? EnumSet.allOf(Step.class) : Step.usual();
+        Set<Step> drawn = steps == null || isHarsh ? Step.all() : steps;
         for (;
                 runs < most
                         && !(failsFast && failures > 0)

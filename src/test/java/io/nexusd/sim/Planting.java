@@ -69,7 +69,7 @@ final class Planting implements Callable<Integer> {
 
     private static Optional<String> failureOf(long seed) {
         try {
-            Explore.run(seed, RandomRun.Step.usual(), false, new TreeMap<>());
+            Explore.run(seed, RandomRun.Step.all(), false, new TreeMap<>());
             return Optional.empty();
         } catch (Throwable e) {
             // Any change of the code makes some seeds show this known failure, so it is no evidence.

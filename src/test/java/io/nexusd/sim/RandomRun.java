@@ -57,9 +57,8 @@ final class RandomRun {
         /** Publishes more jobs than any bound of the daemon holds, in a run whose bounds are scaled down. */
         FLOOD;
 
-        /** The steps that today's replication of jobs withstands. */
-        static Set<Step> usual() {
-            return EnumSet.complementOf(EnumSet.of(LYING_DISK, FLOOD));
+        static Set<Step> all() {
+            return EnumSet.allOf(Step.class);
         }
     }
 

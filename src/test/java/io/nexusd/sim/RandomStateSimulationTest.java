@@ -19,7 +19,7 @@ class RandomStateSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void shouldEndWithMapsOfTheLiveClientsAndTheNewestValues(long seed) {
-        assertThat(new RandomRun(seed, RandomRun.Step.usual()).withSharedState().run())
+        assertThat(new RandomRun(seed, RandomRun.Step.all()).withSharedState().run())
                 .filteredOn(violation -> violation.startsWith(Subsystem.RETAINED.label()))
                 .isEmpty();
     }

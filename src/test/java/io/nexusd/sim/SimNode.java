@@ -280,7 +280,7 @@ public final class SimNode {
 
     /** The jobs on its disk, whether it owns them or has their replicas. */
     public int storedJobs() {
-        return stored.jobs().size();
+        return stored.count();
     }
 
     /** The jobs that it owns and does not have in memory. */

@@ -34,7 +34,7 @@ class SimulationTest {
     }
 
     private static long fingerprint(long seed) {
-        RandomRun run = new RandomRun(seed, RandomRun.Step.usual());
+        RandomRun run = new RandomRun(seed, RandomRun.Step.all());
         run.run();
         return run.sim.fingerprint();
     }

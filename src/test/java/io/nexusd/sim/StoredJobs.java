@@ -20,6 +20,8 @@ final class StoredJobs implements SimDisk.Observer {
     private final Map<Publication, Integer> rows = new LinkedHashMap<>();
     private final Map<Publication, Long> deletedNs = new HashMap<>();
 
+    private int count;
+
     StoredJobs(Simulation sim) {
         this.sim = sim;
     }
@@ -30,7 +32,8 @@ final class StoredJobs implements SimDisk.Observer {
 
     @Override
     public void onChange(Entry before, Entry after) {
-        Publication added = jobIn(after);
+        count += (isJob(after) ? 1 : 0) - (isJob(before) ? 1 : 0);
+ Publication added = jobIn(after);
         if (added != null) {
             rows.merge(added, 1, Integer::sum);
         }
@@ -44,7 +47,12 @@ final class StoredJobs implements SimDisk.Observer {
         return isJob(row) ? sim.ledger.find(StoredMessageCodec.decode(row.message(), 0, 0)) : null;
     }
 
-    Set<Publication> jobs() {
+    /** The rows of jobs, also of those that the ledger does not know. */
+ int count() {
+ return count;
+ }
+
+ Set<Publication> jobs() {
         return rows.keySet();
     }
 

@@ -595,7 +595,6 @@ public final class JobNode {
     /** The memory of the table of groups. */
     public long groupBytes() {
         return groups.bytes()
-                + replication.overheadBytes()
                 + pauses.bytes()
                 + pollers.bytes()
                 + leaseCalls.bytes()

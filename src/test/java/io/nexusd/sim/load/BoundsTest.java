@@ -24,8 +24,10 @@ class BoundsTest {
             "jobs/groups/Rosters.MAX_NODES",
             "jobs/groups/Workers.WORKER_BYTES",
             "jobs/operations/GroupCensus.MAX_OPEN",
-            "jobs/replication/Takeovers.MAX_OWNERS",
+            "jobs/replication/IdStore.PAGE",
+"jobs/replication/ReplicaChoice.QUICK_BYTES",
             "jobs/segment/Segment.JOBS",
+"jobs/segment/SegmentRows.ROWS_OF_SEGMENT",
             "jobs/service/JobMeters.MAX_GROUPS",
             "jobs/service/JobService.STRANDED_PER_TICK",
             "jobs/store/ErrorTexts.MIN_LIMIT_BYTES",
@@ -39,7 +41,7 @@ class BoundsTest {
 
     /** Times, ratios, and numbers that are part of a format. */
     private static final Pattern NO_BOUND =
-            Pattern.compile(".*_(NS|MS|DIVISOR)|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|FNV_PRIME|UNCOUNTED");
+            Pattern.compile(".*_(NS|MS|DIVISOR)|.*_NS_PER_.*|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|FNV_PRIME|UNCOUNTED");
 
     @Test
     void shouldListEveryLargeConstant() throws IOException {
@@ -79,6 +81,8 @@ class BoundsTest {
             return Stream.concat(
                             files.map(file -> core.relativize(file).toString().replace('\\', '/'))
                                     .filter(name -> name.endsWith(".java") && !name.contains("package-info"))
+ // Random runs have no older nodes.
+ .filter(name -> !name.startsWith("jobs/compat/"))
                                     .map(name -> name.substring(0, name.indexOf('.'))),
                             Stream.of("cluster/Standby", "cluster/Transfer"))
                     .toList();

@@ -45,6 +45,9 @@ public final class Servers {
         private long awaySinceNs;
         private boolean wasMet;
 
+        /** Whether this node, or one that it has met, has drained while the server was running. */
+        private boolean hasRunLater;
+
         Server(String directory, StoredServer.Builder row, long nowNs) {
             this.directory = directory;
             this.row = row;
@@ -64,7 +67,6 @@ public final class Servers {
     private final Map<String, Server> byDirectory = new LinkedHashMap<>();
     private final StoredServer.Builder own = StoredServer.newBuilder();
     private boolean isRestart;
-    private boolean hasDrained;
     private boolean isStarted;
     private boolean isCurrent;
     private boolean hasWarned;
@@ -92,10 +94,11 @@ public final class Servers {
     /** To be called after the last row, with whether the directory has been used before. */
     void onRestored(boolean wasUsed) {
         isRestart = wasUsed || !own.getName().isEmpty();
-        hasDrained = own.getPhase() == StoredServer.Phase.DRAINING;
+        for (Server server : byDirectory.values()) {
+            server.hasRunLater = own.getPhase() == StoredServer.Phase.DRAINING && server.row.getPhase() == StoredServer.Phase.RUNNING;
+        }
         own.setName(own.getName().isEmpty() ? peers.self().value() : own.getName())
-                .setHasPeers(own.getHasPeers() || !byDirectory.isEmpty())
-                .setPhase(StoredServer.Phase.RUNNING);
+                .setHasPeers(own.getHasPeers() || !byDirectory.isEmpty());
         storeOwn();
     }
 
@@ -141,6 +144,8 @@ public final class Servers {
         for (Server server : byDirectory.values()) {
             if (server.row.getPhase() == StoredServer.Phase.ENDED) {
                 greeting.putEnded(server.directory, server.row.getChangedAt());
+            } else if (server.isAwaited() && server.hasRunLater) {
+                greeting.addRanLater(server.directory);
             }
         }
         return greeting.build();
@@ -171,9 +176,11 @@ public final class Servers {
         greeting.getEndedMap().forEach((id, endedAt) -> {
             Server ended = byDirectory.get(id);
             if (ended != null && ended.isAwaited() && endedAt > ended.row.getChangedAt()) {
-                setPhase(ended, StoredServer.Phase.ENDED);
+                ended.row.setPhase(StoredServer.Phase.ENDED).setChangedAt(endedAt);
+                store(ended);
             }
         });
+        away(other -> greeting.getRanLaterList().contains(other.directory)).forEach(other -> other.hasRunLater = true);
     }
 
     /** A member was removed. Returns whether it was a server with a disk. */
@@ -258,8 +265,10 @@ public final class Servers {
 
     /** Notes the drains, and ends the wait for missing servers. */
     void review() {
-        if (peers.isDraining(peers.self()) && own.getPhase() == StoredServer.Phase.RUNNING) {
-            own.setPhase(StoredServer.Phase.DRAINING);
+        // A process that ends during its wait has learned nothing, so the phase of the last one stays.
+        StoredServer.Phase phase = peers.isDraining(peers.self()) ? StoredServer.Phase.DRAINING : StoredServer.Phase.RUNNING;
+        if (own.getPhase() != phase && isCurrent()) {
+            own.setPhase(phase);
             storeOwn();
         }
         for (Server server : List.copyOf(byDirectory.values())) {
@@ -279,12 +288,15 @@ public final class Servers {
             return;
         }
         // One server that was lost together with this one has probably not run since.
-        boolean hasRunLater =
-                missing.size() > 1 || (hasDrained && missing.get(0).row.getPhase() == StoredServer.Phase.RUNNING);
-        long limitNs = Math.min(rules.get().keys().holderWaitNs(), hasRunLater ? Long.MAX_VALUE : RESTART_NS);
+        boolean hasRunLater = missing.size() > 1 || missing.get(0).hasRunLater;
+long limitNs = Math.min(rules.get().keys().holderWaitNs(), hasRunLater ? Long.MAX_VALUE : RESTART_NS);
         long waitedNs = peers.clock().nowNs() - startedNs;
         if (waitedNs >= limitNs) {
-            missing.forEach(server -> setPhase(server, StoredServer.Phase.ENDED));
+            // The time stays, because this node has not seen the end.
+            missing.forEach(server -> {
+                server.row.setPhase(StoredServer.Phase.ENDED);
+                store(server);
+            });
         } else if (waitedNs >= NotePeers.PATIENCE_NS && !hasWarned) {
             hasWarned = true;
             effects.warn(

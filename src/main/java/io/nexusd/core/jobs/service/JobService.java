@@ -461,7 +461,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     private void charge() {
         ownMemory.set(node.bytes());
-        copyMemory.set(node.copyBytes());
+        copyMemory.set(node.copyBytes() + node.replication().overheadBytes());
         groupMemory.set(node.groupBytes());
     }
 

@@ -28,6 +28,10 @@ public final class DiskBacklog {
                         .thenComparingLong(owned -> owned.serial));
 
         int firstDueSecond = Integer.MAX_VALUE;
+
+        /** Whether its last waiting jobs are being read. The jobs that arrive meanwhile keep their bodies, or the reads would never end. */
+        boolean isCatchingUp;
+
         private long plain;
         private long ordered;
         private long delayed;

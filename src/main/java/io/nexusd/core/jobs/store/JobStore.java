@@ -205,8 +205,10 @@ public final class JobStore {
             table.keyQueues.onUnloading(job);
         }
         table.close(job, Transition.UNLOAD);
-        replication.uncache(job.owned.segment, job.slot);
-        segments.onUnloaded(job.owned, job.slot, copy);
+        if (!backlog().of(copy.group()).isCatchingUp) {
+ replication.uncache(job.owned.segment, job.slot);
+ }
+ segments.onUnloaded(job.owned, job.slot, copy);
         takeTwins(job).forEach(segments::onUnreserved);
     }
 

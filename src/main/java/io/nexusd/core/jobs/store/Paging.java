@@ -96,7 +96,9 @@ public final class Paging {
     }
 
     private void onRead(OwnedSegment owned, Optional<List<Item>> items) {
-        openReads--;
+        if (--openReads == 0) {
+            backlog.groups().forEach(group -> group.isCatchingUp = false);
+        }
         hasFailed |= items.isEmpty();
         for (Item item : items.orElse(List.of())) {
             if (owned.isUnloaded(item.slot())) {
@@ -143,6 +145,7 @@ public final class Paging {
             if (group.ordered() > 0 && !isTurnOfOrdered) {
                 ordered.choose(group, page);
             }
+            group.isCatchingUp = page.roomBytes < before && !page.isFull() && group.ordered() == 0;
         }
         if (group.failed() > 0 && room.hasRoomForFailed()) {
             add(group, page, owned -> owned.failed, (owned, slot) -> true);
