@@ -185,7 +185,7 @@ public final class KeyHolders {
 
     private KeyState.Builder state(KeyClaim claim) {
         Whereabouts.Ordered ordered = whereabouts.ordered(claim.group);
-        KeyState.Builder state = KeyState.newBuilder()
+        KeyState.Builder state = KeyState.newBuilder().addAllStranded(servers.stranded())
                 .setHasKeys(hasIds(claim) || ordered.isUnread())
                 .setHasOrderedJobs(hasOrderedJobs(claim))
                 .setKnewHolder(true);
@@ -424,7 +424,7 @@ public final class KeyHolders {
     private void conclude(KeyClaim claim, KeyState others) {
         boolean haveOthersKeys = others.getHasKeys() || others.getHasOrderedJobs();
         if (!isOwn(claim)) {
-            if (!awaitsDirectories(claim, haveOthersKeys) && (hasKeys(claim) || !haveOthersKeys)) {
+            if (!awaitsDirectories(claim, haveOthersKeys, others.getStrandedList()) && (hasKeys(claim) || !haveOthersKeys)) {
                 appoint(claim, peers.self());
             }
             return;
@@ -446,12 +446,12 @@ public final class KeyHolders {
      * Whether the latest keys may be on disks that are away: a server may have run after this node, or two servers have ended together and left no
      * copy behind.
      */
-    private boolean awaitsDirectories(KeyClaim claim, boolean haveOthersKeys) {
+    private boolean awaitsDirectories(KeyClaim claim, boolean haveOthersKeys, List<String> stranded) {
         List<String> awaited = claim.node == null
                 ? List.of()
                 : haveOthersKeys || hasKeys(claim) || !servers.awaited().isEmpty()
                         ? servers.awaited()
-                        : servers.stranded();
+                        : stranded.stream().distinct().toList();
         boolean isNew = claim.awaited.isEmpty() && !awaited.isEmpty();
         claim.awaited = awaited;
         if (isNew) {

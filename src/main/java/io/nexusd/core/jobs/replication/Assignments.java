@@ -160,6 +160,8 @@ final class Assignments {
     }
 
     private void assign(SegmentSync sync, NodeId owner, NodeId replica) {
+        // The former replica deletes its jobs only after it has learned that it is replaced.
+        sync.segment.assignment().replica().map(links::to).ifPresent(former -> former.unasked.add(sync));
         table.assign(sync.segment, sync.segment.assignment().next(owner, Optional.ofNullable(replica)));
         if (replica != null || !owner.equals(self)) {
             servers.onReplica();
@@ -223,7 +225,8 @@ final class Assignments {
         if (choice.mustLeave()) {
             return closed(sync) ? choice.heirOf(sync) : null;
         }
-        return choice.isReplicaBetter(sync) && closed(sync) ? sync.target : null;
+        PeerLink better = choice.isReplicaBetter(sync) ? sync.target : choice.fullerCopy(sync);
+        return better != null && closed(sync) ? better : null;
     }
 
     /** Ends the admission into a segment, and returns whether its last jobs are confirmed. */
@@ -255,7 +258,9 @@ final class Assignments {
         for (SegmentSync sync : isReady ? segments : List.<SegmentSync>of()) {
             NodeId heir = sync.heir;
             effects.moved(Move.HANDED_OVER, peers.name(heir), sync.segment.jobs());
-            assign(sync, heir, choice.mustLeave() || disk.isFailing() || !links.isEnabled() ? null : self);
+            // A lower rank has no other replica, so this node follows the ends as long as it runs.
+            boolean leaves = choice.mustLeave() && !peers.placement().isBelow(heir);
+            assign(sync, heir, leaves || disk.isFailing() || !links.isEnabled() ? null : self);
             sync.heir = null;
             sync.isLeaving = false;
             sync.isInTransit = true;

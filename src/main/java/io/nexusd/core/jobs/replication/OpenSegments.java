@@ -48,13 +48,13 @@ final class OpenSegments {
         this.parts = parts;
     }
 
-    /** The segment for the next job of a group. Its replica is the partner, if there is one. */
-    SegmentSync next(String group, boolean isOrdered) {
+    /** The segment for the next job of a group, with the given replica unless that is null. */
+    SegmentSync next(String group, boolean isOrdered, PeerLink partner) {
         Open open = (isOrdered ? ordered : plain).computeIfAbsent(group, first -> {
             UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
             return new Open(Series.of(group, name.getMostSignificantBits(), isOrdered));
         });
-        PeerLink partner = parts.links().partner();
+        
         SegmentSync last = open.sync;
         if (last != null
                 && (last.segment.size() == Segment.JOBS

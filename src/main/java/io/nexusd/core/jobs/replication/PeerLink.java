@@ -22,6 +22,8 @@ final class PeerLink {
     /** A node that answers nothing for this time gets no new jobs, if another node can take them. */
     private static final long LAG_NS = 2_000_000_000L;
 
+    private static final long HURRIED_LAG_NS = 250_000_000L;
+
     /** After this time, nobody waits for its answers. */
     private static final long SILENT_NS = 2 * NotePeers.PATIENCE_NS;
 
@@ -40,6 +42,9 @@ final class PeerLink {
     final Set<SegmentSync> unasked = new LinkedHashSet<>();
 
     boolean isGreetingDue;
+
+    /** Whether the drain of this node is about to end. */
+    boolean isHurried;
 
     /** Whether something has happened that may let a repair begin. */
     boolean isRepairDue;
@@ -171,7 +176,7 @@ final class PeerLink {
     }
 
     boolean isResponsive() {
-        return peers.canStandBy(node) && silentNs() < LAG_NS;
+        return peers.canStandBy(node) && silentNs() < (isHurried ? HURRIED_LAG_NS : LAG_NS);
     }
 
     boolean hasDiskRoom() {
@@ -187,8 +192,7 @@ final class PeerLink {
     /** Whether its last answer may be outdated in a way that matters. */
     boolean needsProbe() {
         return !hasRoom()
-                || state.getSlow()
-                || hasDiskRoom() != peers.placement().hasDisk(node);
+                || state.getSlow() || (peers.isDraining(node) && !isRetiring()) || hasDiskRoom() != peers.placement().hasDisk(node);
     }
 
     long sinceDeclinedNs() {

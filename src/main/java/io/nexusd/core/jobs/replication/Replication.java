@@ -153,7 +153,11 @@ public final class Replication {
 
     /** Adds a new job, which is in memory only until {@link #write}. A replica that takes it ends its predecessor, which may be null. */
     public Place admit(JobCopy job, boolean isOrdered, Place predecessor) {
-        SegmentSync sync = admitting.next(job.group(), isOrdered);
+        PeerLink replica = links.partner();
+        if (replica == null && predecessor != null) {
+            replica = syncs.of(predecessor.segment()).target;
+        }
+        SegmentSync sync = admitting.next(job.group(), isOrdered, replica);
         int slot = table.admit(sync.segment, job);
         sync.unconfirmed.set(slot);
         sync.unsent.set(slot);
@@ -354,6 +358,7 @@ public final class Replication {
     /** A drain has reached its handover, or a later phase. */
     public void proceed(DrainPhase phase) {
         if (assignments.setPhase(phase)) {
+ links.all().forEach(link -> link.isHurried = phase == DrainPhase.LAST_ATTEMPT);
             review();
             if (phase == DrainPhase.HANDOVER
                     && !(syncs.all().isEmpty() && table.finished().isEmpty())) {

@@ -157,14 +157,25 @@ final class SegmentReceiver {
         return ids.table().get(id.group(), id.digest(), peers.clock().nowNs()) == null;
     }
 
-    private static long newBytes(Merge merge, List<SegmentSync> copies, List<JobCopy> jobs) {
+    /** The slots of the jobs that replace jobs of this node. They take the room of those, or a move would cost a job its second copy. */
+    private BitSet successors(SegmentPart part) {
+        BitSet slots = new BitSet();
+        for (Predecessor predecessor : part.getPredecessorsList()) {
+            Segment segment = table.get(SegmentCodec.decode(predecessor.getHead()).id());
+            slots.set(predecessor.getSuccessor(), segment != null && segment.has(predecessor.getSlot()));
+        }
+        return slots;
+    }
+
+    private long newBytes(Merge merge, List<SegmentSync> copies, List<JobCopy> jobs) {
         long bytes = 0;
         Iterator<JobCopy> each = jobs.iterator();
         for (int i = 0; i < copies.size(); i++) {
             SegmentSync sync = copies.get(i);
-            for (int slot : merge.getParts(i).getSlotsList()) {
+            BitSet successors = successors(merge.getParts(i));
+ for (int slot : merge.getParts(i).getSlotsList()) {
                 JobCopy job = each.next();
-                bytes += sync == null || sync.segment.has(slot) || sync.segment.hasEnded(slot) ? 0 : Segment.bytes(job);
+                bytes += sync == null || successors.get(slot) || sync.segment.has(slot) || sync.segment.hasEnded(slot) ? 0 : Segment.bytes(job);
             }
         }
         return bytes;
@@ -173,10 +184,11 @@ final class SegmentReceiver {
     private void apply(PeerLink from, SegmentSync sync, SegmentPart part, List<JobCopy> jobs, boolean toDisk) {
         Segment segment = sync.segment;
         BitSet news = new BitSet();
+        BitSet successors = successors(part);
         for (int i = 0; i < jobs.size(); i++) {
-            news.set(
-                    part.getSlots(i),
-                    table.merge(segment, new Item(part.getSlots(i), part.getRevisions(i), jobs.get(i)), toDisk));
+            int slot = part.getSlots(i);
+            boolean getsRow = toDisk || (successors.get(slot) && disk.isOn() && !disk.isRefusing());
+            news.set(slot, table.merge(segment, new Item(slot, part.getRevisions(i), jobs.get(i)), getsRow));
         }
         for (RevisedStatus status : part.getStatusesList()) {
             if (table.update(

@@ -141,6 +141,6 @@ final class SegmentSync {
 
     /** Jobs leave a disk only for other disks. */
     boolean isAsSafeAt(NodeId node) {
-        return !segment.isOnDisk() || reports.get(node).isOnDisk();
+        return !segment.hasRows() || reports.get(node).isOnDisk();
     }
 }

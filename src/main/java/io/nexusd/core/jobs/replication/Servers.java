@@ -169,6 +169,12 @@ public final class Servers {
         if (!from.equals(server.node)) {
             server.node = from;
             server.wasMet = true;
+            List<Server> stranded = away(other -> other.row.getStranded()).toList();
+            if (server.row.getStranded() && stranded.size() == 1) {
+                // One absent server has no copies that the others lack.
+                stranded.get(0).row.setStranded(false);
+                store(stranded.get(0));
+            }
             server.row.setName(peers.name(from)).setStranded(false);
             setPhase(server, StoredServer.Phase.RUNNING);
         }
@@ -189,10 +195,12 @@ public final class Servers {
                 .filter(server -> member.equals(server.node))
                 .findAny();
         found.ifPresent(server -> {
-            server.row.setStranded(!peers.isDraining(member)
-                    && away(other -> other.wasMet && isRestarting(other))
-                            .findAny()
-                            .isPresent());
+            List<Server> justBefore = peers.isDraining(member) ? List.of() : away(other -> other.wasMet && isRestarting(other)).toList();
+            server.row.setStranded(!justBefore.isEmpty());
+            justBefore.forEach(other -> {
+                other.row.setStranded(true);
+                store(other);
+            });
             server.node = null;
             server.awaySinceNs = peers.clock().nowNs();
             setPhase(server, StoredServer.Phase.ENDED);

@@ -289,6 +289,11 @@ public final class Segment {
         return isRead;
     }
 
+    /** Whether any body has a row. */
+    public boolean hasRows() {
+        return jobs() > unwritten.cardinality();
+    }
+
     /** Whether each body has a row. */
     public boolean isOnDisk() {
         return unwritten.isEmpty();

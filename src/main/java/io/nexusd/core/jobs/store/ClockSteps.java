@@ -25,6 +25,7 @@ public final class ClockSteps {
     private final long startNumber;
     private boolean isDue;
     private boolean isReading;
+ private boolean hasFailed;
     private boolean wasSetBack;
 
     public ClockSteps(JobParts parts) {
@@ -64,12 +65,19 @@ public final class ClockSteps {
             parts.replication().reader().read(owned.segment, slots, items -> {
                 isReading = false;
                 items.orElse(List.of()).forEach(item -> correct(owned, item));
+                hasFailed |= items.isEmpty();
                 if (unread.isEmpty()) {
                     // Jobs may have been loaded before their turn.
                     correctInMemory();
                 }
             });
         }
+    }
+
+    /** Begins anew after a failed read. To be called about once a second. */
+    public void tick() {
+        isDue |= hasFailed;
+        hasFailed = false;
     }
 
     private void correct(OwnedSegment owned, Item item) {

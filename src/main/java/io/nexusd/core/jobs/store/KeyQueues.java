@@ -121,6 +121,7 @@ public final class KeyQueues {
     private long revision;
     private long lastNumber;
     private long jobBytes;
+ private long revision;
     private long indexBytes;
 
     KeyQueues(GroupTable groups, JobTable table, DiskBacklog backlog) {
@@ -363,6 +364,7 @@ public final class KeyQueues {
         queue.running += sign * mayRun(job.state);
         queue.bytes += size;
         jobBytes += size;
+ revision++;
         indexBytes += (long) sign * (JOB_BYTES + job.order.key().length() + (queue.jobs.isEmpty() ? QUEUE_BYTES : 0));
     }
 
@@ -524,6 +526,11 @@ public final class KeyQueues {
 
     public long jobBytes() {
         return jobBytes;
+    }
+
+    /** Changes whenever an ordered job enters or leaves the memory. */
+    long revision() {
+        return revision;
     }
 
     /** The memory that the keys take besides their jobs. */
