@@ -310,6 +310,7 @@ class VolumeMeshTest {
         standby.disk.lose(Table.SERVERS, row -> row.key().isEmpty());
         MeshNode back = mesh.restart(standby);
         mesh.pass(2 * SECOND);
+        assertThat(back.node.replication().servers().directory()).isEqualTo(back.id.value());
         assertTwoCopies();
     }
 
