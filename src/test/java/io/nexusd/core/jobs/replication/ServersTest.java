@@ -86,12 +86,17 @@ class ServersTest extends JobFixture {
     @ParameterizedTest(name = "the other one was draining too: {0}")
     @CsvSource({"false, 10", "true, 1"})
     void shouldWaitLongerForAServerThatHasOutlastedItsDrain(boolean wasDraining, int minutes) {
+        join();
         NodeId other = meet("a");
         peers.onDraining(SELF);
         if (wasDraining) {
             peers.onDraining(other);
         }
         servers.review();
+        restart();
+        pass(SECOND);
+        servers.review();
+        // A kill during the wait does not shorten the next one.
         restart();
         assertAfter(minutes * MINUTE, this::isCurrent);
     }
