@@ -33,6 +33,11 @@ import java.util.stream.Stream;
 public final class Admissions {
     private static final int MAX_NAMED = 16;
 
+    /** The room that is promised to other jobs, in all groups and in that of a new job. */
+    record Promised(long bytes, long bytesInGroup) {
+        static final Promised NOTHING = new Promised(0, 0);
+    }
+
     private final GroupTable groups;
     private final JobStore store;
     private final Room room;
@@ -195,8 +200,9 @@ public final class Admissions {
     }
 
     /** Makes room for a submitted job, whose order key may be empty; returns why there is none. */
-    Optional<String> reserve(Group group, JobCopy job, boolean hasId, String key, boolean isRequired) {
+    Optional<String> reserve(Group group, JobCopy job, boolean hasId, String key, boolean isRequired, Promised promised) {
         int bytes = Job.bytes(job.message());
+        long needed = room.spills() ? bytes : bytes + promised.bytes();
         long idLimit = rules.get().keys().limitBytes();
         // The last eighth is for the groups that have few.
         long ofGroup = (long) store.ids().table().of(group.shared.group()).size() * IdTable.ENTRY_BYTES;
@@ -205,7 +211,7 @@ public final class Admissions {
                     "the group '" + group.shared.group() + "' has " + ofGroup / IdTable.ENTRY_BYTES
                             + " deduplication ids, and no room for more; publish later, lower jobs.dedup-window-ms, or give the nodes more memory");
         }
-        if (job.status().phase() == JobStatus.Phase.DELAYED && !maySchedule(bytes)) {
+        if (job.status().phase() == JobStatus.Phase.DELAYED && !maySchedule(needed)) {
             return Optional.of(tooManyDelayed());
         }
         if (!key.isEmpty() && !room.spills() && room.isKeyFull(group, key)) {
@@ -213,12 +219,21 @@ public final class Admissions {
                     + "' have their share of jobs.backlog-bytes; publish later, or see with JOBS LIST "
                     + group.shared.group() + " what holds them up");
         }
-        return diskRoom.reserve(group, bytes)
-                        && ((hasId || !key.isEmpty())
-                                ? room.reserveKeyed(group, bytes)
-                                : hasRoom(group, bytes, isRequired))
-                ? Optional.empty()
-                : refusal(group, bytes).refusal();
+        boolean isKeyed = hasId || !key.isEmpty();
+        boolean fits = diskRoom.reserve(group, bytes)
+                && (isKeyed ? room.reserveKeyed(group, needed) : hasRoom(group, needed, isRequired));
+        // The room beyond the limit is for small groups, and a group with this many promises only looks small.
+        boolean isOverbooked = !room.spills()
+                && (isKeyed || !room.policy(group).dropsJobs())
+                && promised.bytesInGroup() > rules.get().backlogBytes() / 8
+                && store.bytes() + needed > room.capacity();
+        return fits && !isOverbooked ? Optional.empty() : refusal(group, needed).refusal();
+    }
+
+    /** Whether a job can be stored at all, whatever the limits of its group are. */
+    boolean canKeepPromise(JobCopy job) {
+        int bytes = Job.bytes(job.message());
+        return room.spills() ? !disk.isRefusing() && !disk.isFailing() && room.hasRoomForIndex(bytes) : room.hasMemory(bytes);
     }
 
     /** Whether a full group lets a message pass to its other receivers. */

@@ -21,7 +21,7 @@ public final class KeyFences {
     private static final int MAX_FENCES = 4096;
     private static final int FENCE_BYTES = 1024;
 
-    private record Fence(int job, Acceptance.Refusal refusal, long sinceNs, long hitNs) {}
+    private record Fence(int job, long number, Acceptance.Refusal refusal, long sinceNs, long hitNs) {}
 
     private final MeshClock clock;
     private final Map<List<String>, Fence> fences = new BoundedMap<>(MAX_FENCES);
@@ -45,11 +45,17 @@ public final class KeyFences {
                         + first.reason());
     }
 
+    /** Notes the refusal of the latest publish. */
     public void onRefused(Envelope message, JobOptions options, Acceptance.Refusal refusal) {
-        if (!options.orderKey().isEmpty()) {
-            fences.putIfAbsent(
-                    keyOf(message, options),
-                    new Fence(identify(message, options), behind(refusal), clock.nowNs(), clock.nowNs()));
+        onRefused(message, Long.MAX_VALUE, options, refusal);
+    }
+
+    /** Groups answer in any order, so the fence is at the refused publish with the lowest number. */
+    void onRefused(Envelope message, long number, JobOptions options, Acceptance.Refusal refusal) {
+        List<String> key = keyOf(message, options);
+        Fence known = fences.get(key);
+        if (!options.orderKey().isEmpty() && (known == null || number < known.number())) {
+            fences.put(key, new Fence(identify(message, options), number, behind(refusal), clock.nowNs(), clock.nowNs()));
         }
     }
 
@@ -59,7 +65,7 @@ public final class KeyFences {
         if (fence == null || isOver(fence) || fence.job() == identify(message, options)) {
             return Optional.empty();
         }
-        fences.put(keyOf(message, options), new Fence(fence.job(), fence.refusal(), fence.sinceNs(), clock.nowNs()));
+        fences.put(keyOf(message, options), new Fence(fence.job(), fence.number(), fence.refusal(), fence.sinceNs(), clock.nowNs()));
         return Optional.of(fence.refusal());
     }
 

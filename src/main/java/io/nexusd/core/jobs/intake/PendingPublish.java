@@ -25,6 +25,9 @@ public final class PendingPublish {
     /** The number under which its publisher waits for the delivery, or 0. It is known at the end of the turn. */
     final LongSupplier receipt;
 
+    /** Ascends with the publishes of this node. */
+    final long number;
+
     Envelope message;
     private final Consumer<Acceptance> reply;
     /** The names of the groups that have not answered, in order, once for each of their filters. */
@@ -32,6 +35,9 @@ public final class PendingPublish {
 
     private final List<String> missed = new ArrayList<>(0);
     private Copies copies = Copies.NONE;
+    /** The number of groups that have yet to say whether they have room. */
+    private int unasked;
+
     private boolean isRepeat;
     private boolean isDuplicate;
     private int unattended;
@@ -46,6 +52,8 @@ public final class PendingPublish {
             LongSupplier receipt,
             Consumer<Acceptance> reply) {
         this.message = message;
+        number = message.number();
+        unasked = groups.size() > 1 ? groups.size() : 0;
         this.options = options;
         this.groups = groups;
         this.hasOtherReceivers = hasOtherReceivers;
@@ -57,8 +65,17 @@ public final class PendingPublish {
         undecided.add(name);
     }
 
+    /** Whether no group gets the job yet, because one of them may still refuse it. */
+    boolean isAsking() {
+        return unasked > 0;
+    }
+
+    void onAsked() {
+        unasked--;
+    }
+
     boolean isTurnOf(String name) {
-        return !options.isKeyed() || name.equals(undecided.peek());
+        return !isAsking() && (!options.isKeyed() || name.equals(undecided.peek()));
     }
 
     boolean isAnswered() {

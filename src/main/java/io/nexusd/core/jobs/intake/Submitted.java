@@ -48,6 +48,8 @@ import java.util.stream.Stream;
  *
  * <p>A submission without an id is recognised by a mark for its node and group, which is kept like an id: the last sequence number that was
  * taken, and the last one that was refused.
+ *
+ * <p>A note that only asks for {@link Promises} is judged by the same rules, and is answered at once, because nothing of it is stored.
  */
 public final class Submitted {
     /** A sender needs longer to take the receiver of a note for dead. */
@@ -86,6 +88,7 @@ public final class Submitted {
     private final Map<UUID, Long> declinedNs = new LinkedHashMap<>();
 
     private final Freezes freezes;
+    private final Promises promises;
 
     /** Creates the owner's side. The predicate tests whether a node of an older release has sent a mark here that covers a sequence number. */
     public Submitted(
@@ -97,6 +100,7 @@ public final class Submitted {
             Supplier<JobRules> rules) {
         peers = parts.peers();
         freezes = parts.freezes();
+        promises = new Promises(peers);
         groups = parts.groups();
         store = parts.store();
         ids = store.ids();
@@ -122,6 +126,10 @@ public final class Submitted {
 
     /** Decides on the submissions of a node, and answers when the result is safe. */
     public void take(NodeId origin, KeyNote note, List<JobCopy> jobs, KeyHolders holders) {
+        if (note.getSubmissions().getReleasedCount() > 0) {
+            note.getSubmissions().getReleasedList().forEach(number -> promises.remove(origin, number));
+            return;
+        }
         if (note.getSubmissions().getKeyless()) {
             decideOrDecline(new Decision(origin, note, IdTable.MARKS), jobs);
             return;
@@ -149,6 +157,13 @@ public final class Submitted {
     private void decideOrDecline(Decision decision, List<JobCopy> jobs) {
         // A holder checks its claim after a freeze, and hands its jobs over with the keys in a drain.
         boolean isUnfit = !decision.isKeyed && (peers.isDraining(peers.self()) || freezes.isThawing());
+        if (decision.asks) {
+            if (!isUnfit || decision.origin.equals(peers.self())) {
+                decision.promise(jobs);
+            }
+            decision.answer();
+            return;
+        }
         // The jobs of a repeated note get their second copy when this node owns them.
         boolean isEarly = decision.wasBegun() && jobs.stream().anyMatch(job -> whereabouts.isMoving(job.group()));
         if (isEarly
@@ -167,7 +182,7 @@ public final class Submitted {
                 || peers.clock().sinceNs(jobs.get(jobs.size() - 1).message().number()) < STALE_NS) {
             return false;
         }
-        expire();
+        forgetDeclined();
         UUID lane =
                 digests.of(decision.origin.value(), decision.note.getHolder().getGroup(), decision.idGroup);
         // A sender that cannot be remembered would be declined each time.
@@ -175,8 +190,14 @@ public final class Submitted {
                 && declinedNs.putIfAbsent(lane, peers.clock().nowNs()) == null;
     }
 
-    /** Forgets the senders that were declined long ago. */
+    /** To be called about once a second. */
     public void expire() {
+        forgetDeclined();
+        promises.expire();
+    }
+
+    /** Forgets the senders that were declined long ago. */
+    private void forgetDeclined() {
         Iterator<Long> oldest = declinedNs.values().iterator();
         while (oldest.hasNext() && peers.clock().nowNs() - oldest.next() >= NotePeers.PATIENCE_NS) {
             oldest.remove();
@@ -184,7 +205,7 @@ public final class Submitted {
     }
 
     public long bytes() {
-        return (long) DECLINED_BYTES * declinedNs.size();
+        return (long) DECLINED_BYTES * declinedNs.size() + promises.bytes();
     }
 
     /** Answers a node whose owner has ended with open submissions. */
@@ -231,6 +252,7 @@ public final class Submitted {
         private final List<Submission> submissions;
         private final String idGroup;
         private final boolean isKeyed;
+        private final boolean asks;
         private final UUID markId;
         private final Intake.Batch batch;
         private final Verdicts.Builder verdicts = Verdicts.newBuilder();
@@ -253,6 +275,7 @@ public final class Submitted {
 
             submissions = note.getSubmissions().getJobsList();
             isKeyed = !note.getSubmissions().getKeyless();
+            asks = note.getSubmissions().getAsks();
             markId = isKeyed
                     ? digests.of(origin.value())
                     : digests.of(origin.value(), note.getHolder().getGroup());
@@ -262,6 +285,17 @@ public final class Submitted {
         /** Whether this node has taken some of them before. */
         boolean wasBegun() {
             return !submissions.isEmpty() && submissions.get(0).getSequence() <= mark().high();
+        }
+
+        /** Judges the jobs without taking any. A job whose id is known needs no room. */
+        void promise(List<JobCopy> jobs) {
+            for (int i = 0; i < jobs.size(); i++) {
+                Submission submission = submissions.get(i);
+                UUID id = idOf(submission);
+                promises.remove(origin, submission.getPromise());
+                boolean isKnown = id != null && submission.getDenial().isEmpty() && ids.get(idGroup, id) != null;
+                verdicts.addJobs(isKnown ? TAKEN : add(submission, jobs.get(i)));
+            }
         }
 
         void decide(List<JobCopy> jobs) {
@@ -280,6 +314,9 @@ public final class Submitted {
                 Verdict verdict =
                         id == null ? decideByMark(submission, jobs.get(i)) : decideById(id, submission, jobs.get(i));
                 verdicts.addJobs(verdict);
+                if (verdict.getKind() != Verdict.Kind.LATER) {
+                    promises.remove(origin, submission.getPromise());
+                }
                 if (submission.getReceipt() != 0 && verdict.getKind() == Verdict.Kind.TAKEN) {
                     follow(jobs.get(i).id(), origin, submission.getReceipt());
                 }
@@ -372,7 +409,7 @@ public final class Submitted {
         private Verdict add(Submission submission, JobCopy job) {
             String key = isKeyed ? OrderKey.statedIn(job.message()) : "";
             Verdict verdict =
-                    stopped.containsKey(key) ? stopped.get(key) : keep(job) ? TAKEN : admit(submission, job, key);
+                    stopped.containsKey(key) ? stopped.get(key) : !asks && keep(job) ? TAKEN : admit(submission, job, key);
             if (verdict.getKind() != Verdict.Kind.TAKEN && !key.isEmpty()) {
                 stopped.put(key, verdict);
             }
@@ -405,17 +442,30 @@ public final class Submitted {
                             stated.message(),
                             store.keyQueues().nextNumber(peers.clock().next()));
             JobCopy job = new JobCopy(group.key, message, stated.status(), submission.getPrincipal());
-            if (!job.principal().isEmpty()
-                    && store.bytesOf(job.principal()) + Job.bytes(message) > submission.getAllowedBytes()) {
+            boolean isPromised = promises.covers(origin, submission, stated);
+            if (!isPromised
+                    && !job.principal().isEmpty()
+                    && store.bytesOf(job.principal()) + promises.bytesOf(job.principal()) + Job.bytes(message)
+                            > submission.getAllowedBytes()) {
                 return verdict(Verdict.Kind.OVER_LIMIT, "");
             }
-            Optional<String> refusal =
-                    admissions.reserve(group, job, idOf(submission) != null, key, submission.getRequired());
-            if (refusal.isPresent()) {
-                boolean waits = note.getSubmissions().getMinCopies() > 0
-                        && !key.isEmpty()
-                        && !disk.isOn()
-                        && store.keyQueues().isMoving(group, key, peers.clock().nowNs());
+            Optional<String> refusal = admissions.reserve(
+                    group,
+                    job,
+                    idOf(submission) != null,
+                    key,
+                    submission.getRequired(),
+                    isPromised ? Admissions.Promised.NOTHING : promises.promised(group.key));
+            boolean waits = refusal.isPresent()
+                    && note.getSubmissions().getMinCopies() > 0
+                    && !key.isEmpty()
+                    && !disk.isOn()
+                    && store.keyQueues().isMoving(group, key, peers.clock().nowNs());
+            if (asks && (refusal.isEmpty() || waits)) {
+                promises.add(origin, submission, stated, !waits);
+                return TAKEN;
+            }
+            if (refusal.isPresent() && (waits || !isPromised || !admissions.canKeepPromise(job))) {
                 return verdict(
                         waits
                                 ? Verdict.Kind.LATER

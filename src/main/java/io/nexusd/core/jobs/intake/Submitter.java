@@ -20,6 +20,7 @@ import io.nexusd.proto.jobs.Submissions;
 import io.nexusd.proto.jobs.Verdict;
 import io.nexusd.proto.jobs.Verdicts;
 import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,12 +33,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * The publisher's side of jobs that another node may own: those with a key go to the holder of their group, and keyless ones to a higher
  * rank. For each group and kind, one note at a time is on its way, and is repeated for the next owner if need be, so that no job is doubled
  * or overtakes another. Does no I/O. Not thread-safe.
+ *
+ * <p>The groups of one message may have different owners. So each owner is first asked for a {@linkplain Promises promise} of room, and no job
+ * is submitted unless all have answered and none has refused. An owner of release 0.5 or earlier cannot be asked.
  */
 public final class Submitter {
     /** Clients take a status that names {@code jobs.min-copies} for a refusal, and any other UNAVAILABLE for a lost connection. */
@@ -65,6 +70,13 @@ public final class Submitter {
         /** 0 unless an owner may have taken it. */
         private long sequence;
 
+        /** The number under which an owner is asked for room; 0 if the message has no other group. */
+        private long promise;
+
+        private boolean isUnasked;
+        /** The owner that may be holding room for the job; null for none. */
+        private NodeId promiser;
+
         Item(PendingPublish publish, String group, JobStatus status, long untilNs) {
             this.status = status;
             this.publish = publish;
@@ -73,6 +85,9 @@ public final class Submitter {
             bytes = publish.message.memoryBytes();
         }
     }
+
+    /** The first refused publish of an order key. */
+    private record Refused(long number, Acceptance.Refusal refusal) {}
 
     /** The name of a group, and the kind of jobs. */
     private record Lane(String name, boolean isKeyed) {}
@@ -84,6 +99,12 @@ public final class Submitter {
         private final Set<String> waitingKeys = new HashSet<>();
         /** The items that wait for an answer. */
         private List<Item> sent = List.of();
+
+        /** The items for which a promise is awaited. They stay in the queue. */
+        private List<Item> asked = List.of();
+
+        /** Whether the last note has asked for promises. The two kinds of notes take turns. */
+        private boolean hasAsked;
 
         private NodeId receiver;
         private long serial;
@@ -103,6 +124,7 @@ public final class Submitter {
         }
 
         void rewind() {
+            asked = List.of();
             if (!sent.isEmpty()) {
                 putBack(sent);
                 sent = List.of();
@@ -119,6 +141,9 @@ public final class Submitter {
     private final KeyFences fences;
     private final Digests digests = new Digests();
     private final Map<Lane, Outbox> outboxes = new LinkedHashMap<>();
+    /** By their owner, the promises that are not needed any more. */
+    private final Map<NodeId, Submissions.Builder> released = new LinkedHashMap<>();
+
     private long sequence;
 
     public Submitter(JobParts parts, KeyHolders holders, JobPost post, Supplier<JobRules> rules) {
@@ -144,6 +169,8 @@ public final class Submitter {
             String name = parts.groups().get(group).shared.group();
             Item item =
                     new Item(publish, group, statusNow(publish), peers.clock().nowNs() + TIMEOUT_NS);
+            item.isUnasked = publish.isAsking();
+            item.promise = item.isUnasked ? ++sequence : 0;
             publish.addGroup(name);
             outboxes.computeIfAbsent(new Lane(name, publish.options.isKeyed()), Outbox::new)
                     .items
@@ -174,8 +201,51 @@ public final class Submitter {
                 outbox.problem = note.getVerdicts().getProblem();
                 if (!outbox.sent.isEmpty()) {
                     onVerdicts(outbox, note.getVerdicts());
+                } else if (!outbox.asked.isEmpty()) {
+                    onPromises(outbox, note.getVerdicts());
                 }
             }
+        }
+    }
+
+    private void onPromises(Outbox outbox, Verdicts verdicts) {
+        List<Item> asked = outbox.asked;
+        outbox.asked = List.of();
+        if (verdicts.getJobsCount() != asked.size()) {
+            outbox.retryNs = peers.clock().nowNs() + RETRY_NS;
+            return;
+        }
+        Map<List<String>, Refused> refusedKeys = new HashMap<>();
+        for (int i = 0; i < asked.size(); i++) {
+            Item item = asked.get(i);
+            Verdict verdict = verdicts.getJobs(i);
+            if (verdict.getKind() == Verdict.Kind.TAKEN) {
+                onAsked(item);
+                continue;
+            }
+            item.promiser = null;
+            if (isTriedAgain(outbox, item, verdict)) {
+                continue;
+            }
+            if (verdict.getKind() == Verdict.Kind.MISSED && !item.publish.options.isRequired()) {
+                onAsked(item);
+            } else {
+                decide(item, verdict, Copies.NONE, refusedKeys);
+            }
+        }
+        refuseBehind(refusedKeys);
+    }
+
+    private static void onAsked(Item item) {
+        item.isUnasked = false;
+        item.publish.onAsked();
+    }
+
+    private void release(Item item) {
+        if (item.promiser != null) {
+            released.computeIfAbsent(item.promiser, first -> Submissions.newBuilder().setKeyless(true))
+                    .addReleased(item.promise);
+            item.promiser = null;
         }
     }
 
@@ -190,9 +260,12 @@ public final class Submitter {
         }
         Copies copies = new Copies(verdicts.getCopies(), verdicts.getDisks());
         List<Item> again = new ArrayList<>();
-        Map<List<String>, Acceptance.Refusal> refusedKeys = new HashMap<>();
+        Map<List<String>, Refused> refusedKeys = new HashMap<>();
         outbox.waitingKeys.clear();
         for (int i = 0; i < sent.size(); i++) {
+            if (verdicts.getJobs(i).getKind() != Verdict.Kind.LATER && outbox.receiver.equals(sent.get(i).promiser)) {
+                sent.get(i).promiser = null;
+            }
             if (isTriedAgain(outbox, sent.get(i), verdicts.getJobs(i))) {
                 sent.get(i).sequence = 0;
                 again.add(sent.get(i));
@@ -222,28 +295,35 @@ public final class Submitter {
         };
     }
 
-    private void end(Item item, Verdict verdict, Copies copies, Map<List<String>, Acceptance.Refusal> refusedKeys) {
-        PendingPublish publish = item.publish;
+    private void end(Item item, Verdict verdict, Copies copies, Map<List<String>, Refused> refusedKeys) {
         parts.store().charge(-item.bytes);
-        if (verdict.getKind() != Verdict.Kind.TAKEN && publish.receipt.getAsLong() != 0) {
-            parts.effects().settled(publish.receipt.getAsLong(), peers.self(), false);
+        release(item);
+        if (verdict.getKind() != Verdict.Kind.TAKEN && item.publish.receipt.getAsLong() != 0) {
+            parts.effects().settled(item.publish.receipt.getAsLong(), peers.self(), false);
         }
+        decide(item, verdict, copies, refusedKeys);
+    }
+
+    private void decide(Item item, Verdict verdict, Copies copies, Map<List<String>, Refused> refusedKeys) {
+        PendingPublish publish = item.publish;
         Optional<Acceptance.Refusal> refusal = publish.onVerdict(item.group, verdict, copies, parts.effects());
         if (refusal.isPresent() && !publish.options.orderKey().isEmpty()) {
-            fences.onRefused(publish.message, publish.options, refusal.get());
-            refusedKeys.putIfAbsent(KeyFences.keyOf(publish.message, publish.options), refusal.get());
+            fences.onRefused(publish.message, publish.number, publish.options, refusal.get());
+            refusedKeys.putIfAbsent(
+                    KeyFences.keyOf(publish.message, publish.options), new Refused(publish.number, refusal.get()));
         }
     }
 
     /** Refuses the queued jobs that would pass a refused one. */
-    private void refuseBehind(Map<List<String>, Acceptance.Refusal> refusedKeys) {
+    private void refuseBehind(Map<List<String>, Refused> refusedKeys) {
         if (!refusedKeys.isEmpty()) {
             outboxes.values().stream()
                     .flatMap(outbox -> outbox.items.stream())
                     .map(item -> item.publish)
                     .forEach(publish -> Optional.ofNullable(
                                     refusedKeys.get(KeyFences.keyOf(publish.message, publish.options)))
-                            .map(KeyFences::behind)
+                            .filter(first -> first.number() < publish.number)
+                            .map(first -> KeyFences.behind(first.refusal()))
                             .ifPresent(publish::cancel));
         }
     }
@@ -264,19 +344,25 @@ public final class Submitter {
             outboxes.values().forEach(this::advance);
             outboxes.values().removeIf(outbox -> outbox.items.isEmpty() && outbox.sent.isEmpty());
         }
+        if (!released.isEmpty()) {
+            released.forEach((owner, promises) -> post.send(
+                    owner,
+                    Note.newBuilder()
+                            .setKeys(Wire.Keys.newBuilder()
+                                    .setNote(KeyNote.newBuilder().setSubmissions(promises))),
+                    List.of()));
+            released.clear();
+        }
     }
 
     private void advance(Outbox outbox) {
         long nowNs = peers.clock().nowNs();
         // This node answers in any case.
-        if (!outbox.sent.isEmpty()
-                && !outbox.receiver.equals(peers.self())
-                && outbox.sent.get(0).untilNs - nowNs <= 0) {
-            outbox.rewind();
-        }
-        if (!outbox.sent.isEmpty()) {
+        List<Item> open = outbox.sent.isEmpty() ? outbox.asked : outbox.sent;
+        if (!open.isEmpty() && (outbox.receiver.equals(peers.self()) || open.get(0).untilNs - nowNs > 0)) {
             return;
         }
+        outbox.rewind();
         expire(outbox, nowNs);
         if (outbox.items.isEmpty() || outbox.retryNs - nowNs > 0) {
             return;
@@ -289,24 +375,74 @@ public final class Submitter {
                 ? holders.find(holders.claim(name))
                 : outbox.owner.choose(outbox.items.element().sequence, () -> ++sequence);
         if (receiver.isPresent()) {
-            List<Item> next = next(outbox);
-            if (!next.isEmpty()) {
-                send(outbox, receiver.get(), next);
-            }
+            sendNext(outbox, receiver.get());
         } else if (outbox.lane.isKeyed() && peers.placement().isOutranked()) {
             // The servers choose the holder.
-            peers.placement().owners(name).stream().findFirst().ifPresent(server -> send(outbox, server, List.of()));
+            peers.placement().owners(name).stream().findFirst().ifPresent(server -> send(outbox, server, List.of(), false));
             outbox.retryNs = nowNs + RETRY_NS;
         }
     }
 
+    /** Asks the chosen owner for promises, or submits jobs. A job without a key goes to the owner that has promised room for it. */
+    private void sendNext(Outbox outbox, NodeId chosen) {
+        List<Item> unasked = outbox.items.element().sequence == 0 ? unasked(outbox) : List.of();
+        if (!chosen.equals(peers.self()) && !peers.has(chosen, Capability.SEGMENTS)) {
+            unasked.forEach(Submitter::onAsked);
+            unasked = List.of();
+        }
+        List<NodeId> owners = outbox.lane.isKeyed() || outbox.items.element().sequence != 0
+                ? List.of()
+                : peers.placement().owners(outbox.lane.name());
+        NodeId promiser = outbox.items.element().promiser;
+        NodeId receiver = promiser != null && owners.contains(promiser) ? promiser : chosen;
+        List<Item> next = unasked.isEmpty() || outbox.hasAsked
+                ? next(outbox, item -> item.promiser != null && !item.promiser.equals(receiver) && owners.contains(item.promiser))
+                : List.of();
+        if (!next.isEmpty()) {
+            send(outbox, receiver, next, false);
+        } else if (!unasked.isEmpty()) {
+            send(outbox, chosen, unasked, true);
+        }
+    }
+
+    /** The items that need a promise before they can be in the next note. No more room is promised than one note takes. */
+    private static List<Item> unasked(Outbox outbox) {
+        List<Item> unasked = new ArrayList<>(0);
+        Map<String, Integer> ofWaitingKeys = new HashMap<>();
+        int room = NOTE_BYTES;
+        for (Item item : outbox.items) {
+            if (isSkipped(outbox, item, ofWaitingKeys)) {
+                continue;
+            }
+            if (item.bytes > room && room < NOTE_BYTES) {
+                break;
+            }
+            room -= item.bytes;
+            if (item.isUnasked) {
+                unasked.add(item);
+            }
+        }
+        return unasked;
+    }
+
+    private static boolean isSkipped(Outbox outbox, Item item, Map<String, Integer> ofWaitingKeys) {
+        String key = item.publish.options.orderKey();
+        return item.publish.isAnswered()
+                || (outbox.waitingKeys.contains(key) && ofWaitingKeys.merge(key, 1, Integer::sum) > WAITING_JOBS);
+    }
+
+    /** A job that waits for the promise of another group ends with the job of that group, whose outbox knows the reason. */
+    private static boolean isOverdue(Item item, long nowNs) {
+        return item.untilNs - nowNs <= 0 && (item.isUnasked || !item.publish.isAsking());
+    }
+
     private void expire(Outbox outbox, long nowNs) {
         boolean isAlone = hasNoServer();
-        Map<List<String>, Acceptance.Refusal> refusedKeys = new HashMap<>();
+        Map<List<String>, Refused> refusedKeys = new HashMap<>();
         while (!outbox.items.isEmpty()
                 && (isAlone
                         || outbox.items.element().publish.isAnswered()
-                        || outbox.items.element().untilNs - nowNs <= 0)) {
+                        || isOverdue(outbox.items.element(), nowNs))) {
             Item item = outbox.items.remove();
             String reason = isAlone || !outbox.lane.isKeyed()
                     ? (item.sequence == 0 ? NO_SERVER : Submitted.IN_DOUBT.getText())
@@ -317,17 +453,17 @@ public final class Submitter {
     }
 
     /** Removes the items of the next note. Keys that have to wait leave room for the others. */
-    private static List<Item> next(Outbox outbox) {
+    private static List<Item> next(Outbox outbox, Predicate<Item> goesElsewhere) {
         List<Item> next = new ArrayList<>();
         List<Item> skipped = new ArrayList<>();
         Map<String, Integer> ofWaitingKeys = new HashMap<>();
         for (int room = NOTE_BYTES; !outbox.items.isEmpty(); outbox.items.remove()) {
             Item item = outbox.items.element();
-            String key = item.publish.options.orderKey();
-            if (item.publish.isAnswered()
-                    || (outbox.waitingKeys.contains(key) && ofWaitingKeys.merge(key, 1, Integer::sum) > WAITING_JOBS)) {
+            if (isSkipped(outbox, item, ofWaitingKeys)) {
                 skipped.add(item);
-            } else if (!item.publish.isTurnOf(outbox.lane.name()) || (item.bytes > room && !next.isEmpty())) {
+            } else if (!item.publish.isTurnOf(outbox.lane.name())
+                    || goesElsewhere.test(item)
+                    || (item.bytes > room && !next.isEmpty())) {
                 break;
             } else {
                 room -= item.bytes;
@@ -338,21 +474,28 @@ public final class Submitter {
         return next;
     }
 
-    private void send(Outbox outbox, NodeId receiver, List<Item> items) {
+    private void send(Outbox outbox, NodeId receiver, List<Item> items, boolean asks) {
         Lane lane = outbox.lane;
         Submissions.Builder submissions = Submissions.newBuilder()
                 .setKeyless(!lane.isKeyed())
+                .setAsks(asks)
                 .setMinCopies(rules.get().minCopies());
         List<JobCopy> jobs = new ArrayList<>(items.size());
 
         for (Item item : items) {
-            submissions.addJobs(submission(item));
+            if (asks && !receiver.equals(item.promiser)) {
+                release(item);
+                item.promiser = receiver;
+            }
+            submissions.addJobs(submission(item, asks));
             jobs.add(new JobCopy(
                     item.group,
                     Packed.of(item.publish.message),
                     item.publish.options.isTimeOfDay(item.publish.message) ? statusNow(item.publish) : item.status));
         }
-        outbox.sent = items;
+        outbox.sent = asks ? List.of() : items;
+        outbox.asked = asks ? items : List.of();
+        outbox.hasAsked = asks;
         outbox.receiver = receiver;
         outbox.serial = ++sequence;
         KeyHolder holder = lane.isKeyed()
@@ -363,15 +506,16 @@ public final class Submitter {
         post.send(receiver, Note.newBuilder().setKeys(Wire.Keys.newBuilder().setNote(note)), jobs);
     }
 
-    private Submission.Builder submission(Item item) {
+    private Submission.Builder submission(Item item, boolean asks) {
         PendingPublish publish = item.publish;
         Sender sender = publish.message.sender();
         Submission.Builder submission = Submission.newBuilder()
                 .setRepeated(item.sequence != 0)
+                .setPromise(item.promise)
                 .setReceipt(publish.receipt.getAsLong())
                 .setRequired(publish.options.needsGroup())
                 .setShared(publish.hasOtherReceivers || publish.groups.size() > 1);
-        item.sequence = item.sequence == 0 ? ++sequence : item.sequence;
+        item.sequence = item.sequence == 0 && !asks ? ++sequence : item.sequence;
         submission.setSequence(item.sequence);
         if (!publish.options.dedupId().isEmpty()) {
             UUID digest =
