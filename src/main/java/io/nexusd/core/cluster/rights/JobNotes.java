@@ -167,7 +167,7 @@ final class JobNotes {
                         .build());
             // Every node repeats the pauses that it knows.
             case PAUSES -> Optional.empty();
-            case COMMAND, FREED_IDS, KIND_NOT_SET -> sidecar.require(false, note);
+            case COMMAND, FREED_IDS, LOOKUP, FOUND, KIND_NOT_SET -> sidecar.require(false, note);
         };
     }
 

@@ -72,6 +72,7 @@ public final class JobOperations {
     private final Predicate<String> isImporting;
 
     private final JobChanges changes;
+    private final TargetLookups lookups;
     private final Polls<Boolean> polls;
     private final Map<String, Operation> operations = new LinkedHashMap<>();
     private final Map<String, Part> tasks = new LinkedHashMap<>();
@@ -89,6 +90,11 @@ public final class JobOperations {
         this.pauses = pauses;
         peers = parts.peers();
         polls = new Polls<>(peers, true, TIMEOUT_NS, MAX_OPEN);
+        lookups = new TargetLookups(parts, isImporting, this::isSourceOfMove);
+    }
+
+    private boolean isSourceOfMove(String group) {
+        return tasks.values().stream().anyMatch(part -> part.task().movesFrom(group));
     }
 
     /** Begins a command under its unique id, or asks for its progress. */
@@ -165,6 +171,8 @@ public final class JobOperations {
             case PROGRESS -> onProgress(from, note.getPoll(), note.getProgress());
             case PAUSES -> pauses.apply(from, note.getPauses().getPausesList());
             case FREED_IDS -> changes.onFreed(note.getFreedIds());
+            case LOOKUP -> lookups.onLookup(from, note.getLookup());
+            case FOUND -> lookups.onFound(from, note.getFound());
             case KIND_NOT_SET -> {}
         }
     }
@@ -186,7 +194,7 @@ public final class JobOperations {
     }
 
     private JobTask begin(JobCommand command) {
-        return new JobTask(parts, changes, command, isImporting);
+        return new JobTask(parts, changes, lookups, command, isImporting);
     }
 
     /** Its author has reported this node as silent, so the operator may have given other commands since. */
@@ -220,8 +228,9 @@ public final class JobOperations {
 
     /** Does what the last inputs allow; returns whether anything remains. */
     public boolean advance() {
+        boolean isLookingUp = lookups.advance();
         if (tasks.isEmpty() && operations.isEmpty()) {
-            return false;
+            return isLookingUp;
         }
         tasks.entrySet().removeIf(this::advanceTask);
         polls.advance();

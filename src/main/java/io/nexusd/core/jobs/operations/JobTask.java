@@ -26,9 +26,11 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -48,6 +50,7 @@ final class JobTask {
     private final NotePeers peers;
     private final JobStore store;
     private final JobChanges changes;
+    private final TargetLookups lookups;
     private final JobCommand command;
     private final Predicate<String> isImporting;
     private final Set<String> ids;
@@ -61,14 +64,18 @@ final class JobTask {
     /** The keys whose jobs stay in their group with a mark, because one of them is running. */
     private final Set<String> busyKeys = new HashSet<>();
 
+    /** For the messages of the present step that the owners were asked for, whether the target has them. */
+    private final Map<String, Boolean> inTarget = new HashMap<>();
+
     private final long begunNs;
     private boolean hasSelected;
     private boolean isWaiting;
     private boolean isIncomplete;
 
-    JobTask(JobParts parts, JobChanges changes, JobCommand command, Predicate<String> isImporting) {
+    JobTask(JobParts parts, JobChanges changes, TargetLookups lookups, JobCommand command, Predicate<String> isImporting) {
         this.parts = parts;
         this.changes = changes;
+        this.lookups = lookups;
         this.command = command;
         this.isImporting = isImporting;
         peers = parts.peers();
@@ -83,6 +90,10 @@ final class JobTask {
 
     private boolean moves() {
         return command.getVerb() == Verb.MOVE && !command.getDryRun();
+    }
+
+    boolean movesFrom(String group) {
+        return moves() && !isEnded() && command.getGroupsList().contains(group);
     }
 
     /** Whether jobs of a group are about to come or go, or are unread although a worker may have them. */
@@ -241,6 +252,9 @@ final class JobTask {
             stopIf(segment.hasJobs() && (moves() || items.isEmpty()));
             return;
         }
+        if (moves() && beginsLookup(items.get())) {
+            return;
+        }
         List<Place> closed = new ArrayList<>();
         for (Item item : items.get()) {
             step.slots().clear(item.slot());
@@ -252,12 +266,34 @@ final class JobTask {
         step.slots().and(segment.bodies());
         if (step.slots().isEmpty()) {
             steps.remove();
+            inTarget.clear();
         }
         changes.flush();
         if (!closed.isEmpty()) {
             isWaiting = true;
             store.replace(closed, this::onCommitted);
         }
+    }
+
+    /** Asks which of some jobs the target has, unless that is known. The jobs are read again after the answer, since they may change meanwhile. */
+    private boolean beginsLookup(List<Item> items) {
+        List<String> unknown = items.stream()
+                .map(item -> item.job().message().messageId())
+                .filter(id -> (ids.isEmpty() || ids.contains(id)) && !inTarget.containsKey(id))
+                .toList();
+        if (unknown.isEmpty()) {
+            return false;
+        }
+        isWaiting = true;
+        lookups.ask(command, unknown, result -> {
+            isWaiting = false;
+            unknown.forEach(id -> inTarget.put(id, result.found().contains(id)));
+            progress.addAllSilentNodes(result.silent());
+            if (!result.silent().isEmpty()) {
+                steps.clear();
+            }
+        });
+        return true;
     }
 
     private void onCommitted(Durability.Outcome outcome) {
@@ -324,7 +360,7 @@ final class JobTask {
             changes.onDeleted(job);
         } else if (command.getVerb() != Verb.MOVE) {
             changes.add(successor.orElseThrow(), place);
-        } else if (!isInTarget(successor.orElseThrow())) {
+        } else if (!inTarget.getOrDefault(job.message().messageId(), false)) {
             changes.move(job, successor.orElseThrow().group(), place, isKeyBusy(job));
         }
         return true;
@@ -344,9 +380,4 @@ final class JobTask {
         return busyKeys.contains(order.key());
     }
 
-    /** Whether the target has got the message through its own filter. A marked job of that number is a twin of the predecessor, and may count as ended. */
-    private boolean isInTarget(JobCopy successor) {
-        Job known = store.get(successor.id());
-        return known != null && JobChanges.targetOf(known).isEmpty();
-    }
 }
