@@ -3,7 +3,7 @@ package io.nexusd.core.jobs;
 import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
 
 import io.nexusd.core.jobs.context.JobRules;
-import io.nexusd.core.jobs.store.IdTable;
+import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.Map;
@@ -19,6 +19,7 @@ public final class TestRules implements Supplier<JobRules> {
     public boolean isDiskACopy;
     public BacklogPolicy whenFull = BacklogPolicy.KEEP;
     public int maxIds = 16;
+    public long holderWaitMs = 10 * JobFixture.MINUTE;
     public final Map<String, JobRules.Declaration> declared = new TreeMap<>();
 
     public void declare(String group, String retries) {
@@ -40,6 +41,6 @@ public final class TestRules implements Supplier<JobRules> {
                 new JobRules.Keys(
                         TimeUnit.MINUTES.toNanos(5),
                         (long) maxIds * IdTable.ENTRY_BYTES,
-                        TimeUnit.MINUTES.toNanos(10)));
+                        TimeUnit.MILLISECONDS.toNanos(holderWaitMs)));
     }
 }

@@ -1,423 +1,262 @@
 package io.nexusd.core.jobs.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
-import io.nexusd.core.jobs.context.Removal;
-import io.nexusd.core.jobs.context.RowStates;
-import io.nexusd.model.Bytes;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
-import io.nexusd.proto.jobs.Hint;
+import io.nexusd.model.Rank;
+import io.nexusd.sim.Seeds;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Jobs that are on disk alone: their rows, their return, and their due times. */
 class PagingTest extends JobFixture {
-    private static final RunId RUN = RunId.own(Table.SPILLED_JOBS, GROUP);
-    private final List<Long> pageEnds = new ArrayList<>();
-    private final RowVisitor takesEvenRows = new RowVisitor() {
-        @Override
-        public boolean take(JobCopy job, long row) {
-            return row % 2 == 0;
-        }
-
-        @Override
-        public void onPage(long lastRow) {
-            pageEnds.add(lastRow);
-        }
-    };
-
-    private List<JobId> load() {
-        readPages(true, () -> {});
-        return store.all().stream().map(job -> job.id).toList();
+    @BeforeEach
+    void holdTheKeys() {
+        store.keyQueues().setHeld("w", true);
+        worker(GROUP);
     }
 
-    private boolean advance() {
-        return paging.advance(run -> true, (table, key) -> false);
-    }
-
-    private void findRows(int count) {
-        for (int row = 1; row <= count; row++) {
-            disk.put(Table.JOBS, GROUP, row, Bytes.EMPTY, message());
-        }
-        paging.setGeneration(1);
-        disk.extents(Table.JOBS, "").forEach(paging::restore);
-    }
-
-    @Test
-    void shouldKeepEachStatusInARow() {
-        ReplicaRows rows = new ReplicaRows(parts);
-        for (JobStatus status : List.of(
-                JobStatus.NEW,
-                JobStatus.due(3, 0, "", 0),
-                JobStatus.due(2, 0, "oops", 0),
-                delayed(HOUR),
-                JobStatus.failed(4, DAY, "größe", nowNs),
-                JobStatus.leased(2, new JobStatus.Lease(-7, 9000), "oops", nowNs),
-                JobStatus.NEW.started().with(new JobStatus.Lease(0, 5)))) {
-            rows.put("key", 1, new JobCopy(GROUP, job().message(), status, "shop"));
+    private List<Job> offered() {
+        readPages(() -> {
             pass(1);
-            assertThat(rows.job(disk.rows(Table.JOB_REPLICAS).get(0)))
-                    .extracting(JobCopy::group, JobCopy::status, JobCopy::principal)
-                    .containsExactly(GROUP, status, "shop");
+            store.advanceKeys();
+        });
+        store.queues().forEach(store::wake);
+        StoreInvariants.checkMemory(store);
+        return store.select(job -> job.state == State.WAITING);
+    }
+
+    /** Completes the offered jobs until there are none. */
+    private List<JobId> work() {
+        List<JobId> done = new ArrayList<>();
+        for (List<Job> jobs = offered(); !jobs.isEmpty(); jobs = offered()) {
+            assertThat(store.bytes()).isLessThan(rules.backlogBytes * 5 / 4);
+            for (Job job : jobs) {
+                done.add(job.id);
+                store.lease(job, SELF, 0);
+                store.complete(job, true);
+            }
         }
+        return done;
+    }
+
+    private List<JobCopy> spillOrdered(int count, String key) {
+        List<JobCopy> jobs = Stream.generate(() -> ordered(key)).limit(count).toList();
+        jobs.forEach(this::spill);
+        return jobs;
+    }
+
+    private static List<JobId> ids(List<JobCopy> jobs) {
+        return jobs.stream().map(JobCopy::id).toList();
     }
 
     @Test
-    void shouldNameADamagedRow() {
-        assertThatThrownBy(() ->
-                        RowStates.parse(new Row(Table.HINTS, "k", 1, Bytes.utf8("x"), Optional.empty()), Hint.parser()))
-                .hasMessageContaining("'k' of HINTS is damaged");
+    void shouldReturnJobsInOrderWithinTheLimitAndDeleteTheirRows() {
+        List<JobCopy> jobs = spill(Segment.JOBS + 50, GROUP, JobStatus.NEW);
+        assertThat(offered()).hasSize(32);
+        assertThat(work()).isEqualTo(ids(jobs));
+        assertThat(disk.bodies()).isEmpty();
     }
 
     @Test
-    void shouldReturnJobsInOrderAndDeleteTheirRows() {
-        List<JobCopy> jobs = spill(7, GROUP, JobStatus.NEW);
-        assertThat(paging.isDrained()).isFalse();
-        assertThat(load()).isEqualTo(jobs.stream().map(JobCopy::id).toList());
-        assertThat(disk.rows(Table.SPILLED_JOBS)).isEmpty();
-        assertThat(disk.rows(Table.JOBS)).hasSize(7);
-        assertThat(disk.reads).containsExactly(8192, 8192, 8192);
-        assertThat(paging.isDrained()).isTrue();
-        assertThat(store.hasInherited()).isFalse();
-    }
-
-    @Test
-    void shouldEndARunWithJobsThatAreNotCommittedYet() {
-        spill(2, GROUP, JobStatus.NEW);
-        advance();
-        store.admitSpilled(job());
-        disk.answer();
-        assertThat(store.all()).hasSize(3);
-        assertThat(store.spilled()).isZero();
-        assertThat(disk.rows(Table.SPILLED_JOBS)).isEmpty();
+    void shouldLetTheGroupsTakeTurns() {
+        spill(100, OTHER, JobStatus.NEW);
+        spill(100, GROUP, JobStatus.NEW);
+        assertThat(offered()).filteredOn(job -> job.id.group().equals(GROUP)).hasSize(16);
     }
 
     @Test
     void shouldRepeatAFailedReadAtTheNextTick() {
-        spill(2, GROUP, JobStatus.NEW);
-        readPages(false, () -> {});
-        advance();
-        disk.setFailing(true);
-        disk.answer();
-        disk.setFailing(false);
-        assertThat(load()).isEmpty();
-        store.tick();
-        assertThat(load()).hasSize(2);
+        spill(1, GROUP, JobStatus.NEW);
+        disk.unreadable.add(Table.SEGMENT_JOBS);
+        assertThat(offered()).isEmpty();
+        disk.unreadable.clear();
+        assertThat(offered()).isEmpty();
+        paging.tick();
+        assertThat(offered()).hasSize(1);
+    }
+
+    @Test
+    void shouldOfferALoadedJobOnlyWhenTheStandbyKnowsOfTheLoad() {
+        standby.join(Rank.SERVER_WITH_DISK);
+        spill(1, GROUP, JobStatus.NEW);
+        settle();
+        standby.lags = true;
+        assertThat(offered()).isEmpty();
+        assertThat(store.all()).hasSize(1);
+        standby.lags = false;
+        assertThat(offered()).hasSize(1);
+    }
+
+    @Test
+    void shouldGoOnWithoutAJobWhoseRowIsLost() {
+        List<JobCopy> jobs = spillOrdered(3, "k");
+        settle();
+        disk.lose(Table.SEGMENT_JOBS, row -> row.number() == 0);
+        assertThat(work()).isEqualTo(ids(jobs.subList(1, 3)));
+        assertThat(effects.events).containsExactly("damaged 1");
+        assertThat(store.spilled()).isZero();
     }
 
     @Test
     void shouldCountTheBytesOfAPrincipalInMemoryAndOnDisk() {
-        IntStream.range(0, 5)
-                .forEach(i -> store.admitSpilled(new JobCopy(GROUP, job().message(), JobStatus.NEW, "shop")));
-        disk.answer();
-        assertThat(store.bytesOf("shop")).isEqualTo(bytes(5));
-        advance();
-        disk.answer();
-        assertThat(store.spilled()).isEqualTo(2);
-        assertThat(store.bytesOf("shop")).isEqualTo(bytes(5));
-        store.purge(GROUP, Removal.DELETED);
+        Stream.generate(() -> new JobCopy(GROUP, job().message(), JobStatus.NEW, "shop")).limit(40).forEach(this::spill);
+        assertThat(store.bytesOf("shop")).isEqualTo(bytes(40));
+        work();
         assertThat(store.bytesOf("shop")).isZero();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldCountARowWithoutAMessageAsUnreadable(boolean isVisited) {
-        spill(1, GROUP, JobStatus.NEW);
-        disk.put(Table.SPILLED_JOBS, GROUP, 1, Bytes.EMPTY, null);
-        disk.answer();
-        store.visit(RUN, isVisited ? 0 : 1, takesEvenRows);
-        readPages(!isVisited, () -> {});
-        assertThat(effects.removed).isEqualTo(Map.of(Removal.UNREADABLE, 1L));
-        assertThat(store.has(GROUP)).isFalse();
-        assertThat(disk.rows(Table.SPILLED_JOBS)).isEmpty();
-    }
-
-    @Test
-    void shouldRemoveTheRowsThatAVisitorTakes() {
-        spill(5, GROUP, JobStatus.NEW);
-        List.of(0, 3, 5).forEach(row -> store.visit(RUN, row, takesEvenRows));
-        store.visit(RunId.own(Table.FAILED_JOBS, GROUP), 0, takesEvenRows);
-        readPages(false, () -> {});
-        assertThat(pageEnds).containsExactly(3L, 5L, 0L, 0L);
-        assertThat(disk.rows(Table.SPILLED_JOBS)).map(Row::number).containsExactly(1L, 3L, 5L);
-        assertThat(store.spilled(RUN)).isEqualTo(3);
-        assertThat(disk.reads).containsOnly(8192);
-    }
-
-    @Test
-    void shouldTellVisitorsOfAFailedDisk() {
-        spill(1, GROUP, JobStatus.NEW);
-        store.visit(RUN, 0, takesEvenRows);
-        store.visit(RUN, 0, takesEvenRows);
-        advance();
-        disk.setFailing(true);
-        load();
-        assertThat(pageEnds).containsExactly(-1L, -1L);
-    }
-
-    @Test
-    void shouldServeVisitorsAndWorkersInTurns() {
-        spill(9, GROUP, JobStatus.NEW);
-        store.visit(RUN, 8, takesEvenRows);
-        store.visit(RUN, 8, takesEvenRows);
-        for (int loaded : List.of(0, 3, 3, 6)) {
-            advance();
-            disk.answer();
-            assertThat(store.all()).hasSize(loaded);
-        }
-    }
-
-    @Test
-    void shouldLoadFoundJobsFirstExceptThoseTakenOver() {
-        findRows(5);
-        JobCopy later = spill(1, GROUP, JobStatus.NEW).get(0);
-        assertThat(store.spilled(GROUP)).isEqualTo(6);
-        assertThat(paging.dropTaken(2, 0, List.of())).isTrue();
-        assertThat(load()).hasSize(4).endsWith(later.id());
-        assertThat(store.isRestoring()).isFalse();
-        assertThat(effects.balance).isEqualTo(4);
-        assertThat(disk.rows(Table.JOBS)).hasSize(4);
-        assertThat(paging.dropTaken(4, 0, List.of())).isTrue();
-        assertThat(paging.dropTaken(5, 0, List.of())).isFalse();
-        assertThat(load()).containsExactly(later.id());
-    }
-
-    @Test
-    void shouldKeepARunningJobThatWasTakenOver() {
-        findRows(1);
-        store.claim(store.get(load().get(0)), SELF, 1, 0);
-        assertThat(paging.dropTaken(1, 0, List.of())).isTrue();
-    }
-
-    @Test
-    void shouldPurgeFoundRowsButNotThoseOfRunningJobs() {
-        findRows(5);
-        advance();
-        disk.answer();
-        store.resolve(job -> true);
-        store.select(job -> true).forEach(job -> store.lease(job, SELF, 0));
-        store.lease(admit(job()), SELF, 0);
-        spill(2, GROUP, delayed(HOUR));
-        spill(1, GROUP, failed());
-        store.purge(GROUP, Removal.DELETED);
-        assertThat(disk.rows(Table.JOBS)).hasSize(4);
-        assertThat(disk.rows(Table.DELAYED_JOBS)).isEmpty();
-        assertThat(effects.removed).isEqualTo(Map.of(Removal.DELETED, 4L));
-        store.remove(GROUP, Removal.DELETED);
-        assertThat(store.has(GROUP)).isFalse();
-        assertThat(disk.rows(Table.JOBS)).isEmpty();
-        assertThat(effects.removed).isEqualTo(Map.of(Removal.DELETED, 5L));
-    }
-
-    @Test
-    void shouldLoadAJobOnceThatWasAlsoAdopted() {
-        findRows(1);
-        store.adopt(store.rows().job(disk.rows(Table.JOBS).get(0)), false, null);
-        assertThat(load()).hasSize(1);
-        assertThat(effects.balance).isOne();
-        assertThat(disk.rows(Table.JOBS)).hasSize(1);
-    }
-
-    @Test
-    void shouldHaveAGroupWithSpilledJobsOfAnyKind() {
-        for (JobStatus status : List.of(JobStatus.NEW, failed(), delayed(HOUR))) {
-            spill(1, GROUP, status);
-            assertThat(store.has(GROUP)).isTrue();
-            store.remove(GROUP, Removal.DELETED);
-        }
     }
 
     @Test
     void shouldReadDelayedJobsOnlyShortlyBeforeTheyAreDue() {
-        spill(1, GROUP, delayed(65 * SECOND));
-        spill(1, GROUP, delayed(64 * SECOND));
-        spill(1, GROUP, delayed(MINUTE));
-        assertAfter(56 * SECOND, () -> !paging.isDrained());
-        assertThat(advance()).isTrue();
-        assertThat(paging.isDrained()).isFalse();
-        assertThat(load()).hasSize(2);
-        assertThat(advance()).isFalse();
-        assertAfter(5 * SECOND, () -> load().size() == 3);
-        assertThat(disk.reads).hasSize(2);
-    }
-
-    @Test
-    void shouldReadLargerPagesWhileWholePagesAreDue() {
-        rules.backlogBytes = bytes(1024);
-        spill(3, GROUP, delayed(SECOND));
-        spill(1, GROUP, delayed(2 * SECOND));
         spill(1, GROUP, delayed(HOUR));
-        load();
-        pass(HOUR);
-        assertThat(advance()).isFalse();
-        load();
-        assertThat(disk.reads).containsExactly(32 * 1024, 128 * 1024, 32 * 1024);
+        List<JobCopy> soon = spill(1, GROUP, delayed(MINUTE));
+        pass(MINUTE - 6 * SECOND);
+        offered();
+        assertThat(disk.reads).isEmpty();
+        pass(3 * SECOND);
+        assertThat(offered()).isEmpty();
+        assertThat(store.all()).hasSize(1);
+        pass(3 * SECOND);
+        assertThat(work()).isEqualTo(ids(soon));
+        assertThat(store.backlog().of(GROUP).delayed()).isOne();
     }
 
     @Test
     void shouldLoadADueJobIntoAFullBacklog() {
         admit(64, OTHER);
-        spill(1, GROUP, delayed(2 * SECOND));
-        assertAfter(2 * SECOND, () -> load().size() == 65);
+        JobId due = spill(1, GROUP, delayed(MINUTE)).get(0).id();
+        pass(MINUTE - 3 * SECOND);
+        offered();
+        assertThat(store.get(due)).isNull();
+        pass(3 * SECOND);
+        assertThat(offered()).contains(store.get(due));
     }
 
     @Test
-    void shouldReadDelayedJobsAgainASecondAfterAFailure() {
-        spill(1, GROUP, delayed(SECOND));
-        advance();
-        disk.setFailing(true);
-        disk.answer();
-        assertThat(advance()).isFalse();
-        disk.setFailing(false);
-        assertAfter(SECOND, () -> !load().isEmpty());
+    void shouldCountDelayedJobsOnTheDiskAsWaitingOnceTheyAreDue() {
+        spill(2, GROUP, delayed(MINUTE));
+        spill(1, GROUP, delayed(HOUR));
+        pass(MINUTE + 2 * SECOND);
+        paging.tick();
+        assertThat(store.backlog().of(GROUP)).extracting(DiskBacklog.OfGroup::plain, DiskBacklog.OfGroup::delayed).containsExactly(2L, 1L);
     }
 
     @Test
-    void shouldLeaveDelayedJobsThatWerePinnedDuringTheRead() {
-        spill(1, GROUP, delayed(SECOND));
-        AtomicBoolean mayLoad = new AtomicBoolean(true);
-        paging.advance(run -> mayLoad.get(), (table, key) -> false);
-        mayLoad.set(false);
-        disk.answer();
+    void shouldUnloadTheNewestJobsOfABacklogFarAboveTheLimit() {
+        List<Job> jobs = admit(100, GROUP);
+        paging.tick();
+        assertThat(store.all()).containsExactlyElementsOf(jobs.subList(0, 80));
+        assertThat(store.spilled()).isEqualTo(20);
+    }
+
+    @Test
+    void shouldStartAKeyBehindALargeBacklogWithTheFirstRead() {
+        JobCopy first = spillOrdered(3 * Segment.JOBS, "busy").get(0);
+        JobCopy late = spillOrdered(1, "late").get(0);
+        assertThat(offered()).map(job -> job.id).containsExactly(first.id(), late.id());
+        assertThat(disk.reads).hasSize(2);
+        assertThat(store.all()).hasSize(2);
+    }
+
+    @Test
+    void shouldStartANewKeyWhileTheMemoryIsFullOfBlockedJobs() {
+        IntStream.range(0, 64).forEach(i -> admit(ordered("busy")));
+        store.lease(offered().get(0), SELF, 0);
+        spillOrdered(100, "busy");
+        JobCopy late = spillOrdered(1, "late").get(0);
+        assertThat(offered()).map(job -> job.id).containsExactly(late.id());
+        assertThat(store.spilled()).isEqualTo(100);
+    }
+
+    @Test
+    void shouldRefillAKeyFromHalfOfItsPart() {
+        rules.backlogBytes = 256 * bytes(8);
+        IntStream.range(1, 30).forEach(number -> spill(ordered("k", number)));
+        List<Integer> loaded = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            Job first = offered().get(0);
+            loaded.add(store.all().size());
+            store.complete(first, true);
+        }
+        assertThat(loaded).containsExactly(8, 7, 6, 5, 8, 7);
+    }
+
+    @Test
+    void shouldReadTheJobFirstThatKeepsALaterOneInMemoryWaiting() {
+        admit(70, OTHER);
+        admit(1, GROUP);
+        JobCopy first = spillOrdered(1, "k").get(0);
+        spillOrdered(1, "other");
+        Job second = admit(ordered("k"));
+        assertThat(offered()).contains(store.get(first.id())).doesNotContain(second);
         assertThat(store.spilled()).isOne();
     }
 
     @Test
-    void shouldLoadTheNextHourForADrainAndAllForARetirement() {
-        spill(1, GROUP, delayed(HOUR));
-        spill(1, GROUP, delayed(DAY));
-        peers.onDraining(SELF);
-        assertThat(load()).hasSize(1);
-        assertThat(paging.isDrained()).isTrue();
-        peers.onRetiring();
-        assertThat(load()).hasSize(2);
+    void shouldNotHoldBackAJobForOtherKeysLaterJobsOrOtherNames() {
+        disk.unreadable.add(Table.SEGMENT_JOBS);
+        spillOrdered(1, "other");
+        group(OTHER);
+        spill(new JobCopy(OTHER, ordered("k").message(), JobStatus.NEW));
+        Job job = admit(ordered("k"));
+        spillOrdered(1, "k");
+        assertThat(offered()).containsExactly(job);
     }
 
     @Test
-    void shouldNumberDelayedRowsBeyondThoseOfAnUncountedCommit() {
-        spill(2, GROUP, delayed(HOUR));
-        paging.restoreDelayedCount(disk.rows(Table.DELAYED_COUNT).get(0));
-        spill(2, GROUP, delayed(HOUR));
-        assertThat(store.rows().position().delayedCount()).isEqualTo(4 + (1 << 20));
+    void shouldReadTheNextJobOfAKeyWhenAnotherKeyTakesTheSameMemory() {
+        spill(ordered("k", 1));
+        JobCopy next = ordered("k", 2);
+        spill(next);
+        store.complete(offered().get(0), true);
+        Job other = admit(ordered("l", 3));
+        assertThat(offered()).map(job -> job.id).containsExactlyInAnyOrder(next.id(), other.id);
+    }
+
+    static LongStream seeds() {
+        return Seeds.of(30);
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SPILLED_JOBS", "DELAYED_JOBS"})
-    void shouldKnowTheRowsBetweenTwoPositions(Table table) {
-        JobStatus status = table == Table.DELAYED_JOBS ? delayed(HOUR) : JobStatus.NEW;
-        spill(2, GROUP, status);
-        SpillPosition from = store.rows().position();
-        spill(2, GROUP, status);
-        SpillPosition to = store.rows().position();
-        spill(1, GROUP, status);
-        assertThat(disk.rows(table))
-                .map(row -> from.precedes(table, row.number(), job(), to))
-                .containsExactly(false, false, true, true, false);
-    }
-
-    @Test
-    void shouldDoubtFoundJobsUntilTheWorkersWereAskedOnce() {
-        findRows(5);
-        advance();
-        disk.answer();
-        assertThat(store.all()).isNotEmpty().allMatch(Job::mayRun);
-        assertThat(store.doubts().takeNeedForInquiry()).isTrue();
-
-        store.resolve(job -> true);
-        load();
-
-        assertThat(store.all()).hasSize(5).noneMatch(Job::mayRun);
-        assertThat(store.doubts().takeNeedForInquiry()).isFalse();
-    }
-
-    @Test
-    void shouldChargeShedJobsAndShedNoMoreUntilTheStandbyHasThem() {
-        for (int i = 0; i < 128; i++) {
-            store.adopt(job(), false, null);
+    @MethodSource("seeds")
+    void shouldKeepTheOrderOfEachKeyAcrossDiskAndMemory(long seed) {
+        Random random = Seeds.random(seed);
+        Map<String, Deque<JobId>> open = new TreeMap<>();
+        for (int round = 0; round < 20 || !open.isEmpty(); round++) {
+            for (int i = round < 20 ? random.nextInt(12) : 0; i > 0; i--) {
+                String key = "k" + random.nextInt(5);
+                JobCopy job = ordered(key);
+                open.computeIfAbsent(key, first -> new ArrayDeque<>()).add(job.id());
+                store.admit(job, JobStore.Entry.AT_ONCE, store.bytes() > bytes(20) || random.nextBoolean());
+            }
+            List<Job> offered = offered();
+            assertThat(offered).map(job -> job.id).containsExactlyInAnyOrderElementsOf(open.values().stream().map(Deque::element).toList());
+            for (Job job : offered) {
+                if (random.nextInt(4) == 0) {
+                    store.unload(job);
+                } else {
+                    open.get(job.order.key()).remove();
+                    store.complete(job, true);
+                }
+            }
+            open.values().removeIf(Deque::isEmpty);
         }
-        standby.lags = true;
-        paging.onDeclined();
-
-        load();
-        assertThat(store.spilled()).isBetween(1L, 33L);
-        assertThat(store.memory()).isEqualTo(bytes(128));
-
-        standby.catchUp();
-        load();
-        assertThat(store.spilled()).isEqualTo(64);
-        assertThat(store.memory()).isEqualTo(bytes(64));
-    }
-
-    @Test
-    void shouldOfferALoadedJobOnlyWhenTheStandbyKnowsOfTheLoad() {
-        spill(1, GROUP, JobStatus.NEW);
-        standby.lags = true;
-
-        assertThat(load()).hasSize(1);
-        assertThat(store.queue(GROUP).availableFor(SELF)).isZero();
-
-        standby.catchUp();
-        assertThat(store.queue(GROUP).availableFor(SELF)).isOne();
-    }
-
-    @Test
-    void shouldOfferALoadedJobOnlyAfterTheCommit() {
-        spill(1, GROUP, JobStatus.NEW);
-        readPages(true, () -> disk.hangs = !store.isEmpty());
-        assertThat(store.queue(GROUP).availableFor(SELF)).isZero();
-
-        disk.hangs = false;
-        load();
-        assertThat(store.queue(GROUP).availableFor(SELF)).isOne();
-    }
-
-    @Test
-    void shouldDropANamedJobOnlyFromTheRowOfAnEarlierProcess() {
-        findRows(2);
-        List<JobId> found = load();
-        JobCopy later = spill(1, GROUP, JobStatus.NEW).get(0);
-        assertThat(paging.dropTaken(0, 0, List.of(found.get(1), later.id()))).isTrue();
-        assertThat(load()).containsExactly(found.get(0), later.id());
-        assertThat(paging.bytes()).isPositive();
-        store.tick();
-        assertThat(paging.bytes()).isZero();
-    }
-
-    @Test
-    void shouldLoadNoRowOfAnInheritedJobThatHasEnded() {
-        List<JobCopy> jobs = spill(2, GROUP, JobStatus.NEW);
-        store.adopt(jobs.get(0), false, null);
-        store.drop(store.get(jobs.get(0).id()), Removal.DELETED);
-
-        assertThat(load()).containsExactly(jobs.get(1).id());
-        assertThat(store.spilled()).isZero();
-    }
-
-    @Test
-    void shouldKeepAFoundJobThatItsTakerHasGivenBackIntoTheSpill() {
-        findRows(1);
-        JobId found = load().get(0);
-        store.admitSpilled(store.get(found).copy());
-        disk.answer();
-        load();
-
-        paging.dropTaken(1, 0, List.of());
-
-        assertThat(load()).containsExactly(found);
-        assertThat(disk.rows(Table.JOBS)).hasSize(1);
     }
 }
