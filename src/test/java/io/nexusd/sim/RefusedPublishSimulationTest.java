@@ -9,7 +9,9 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,5 +124,19 @@ class RefusedPublishSimulationTest {
         assertThat(desk(SIDECAR).take("m", "+/new"))
                 .hasSize(40)
                 .containsExactlyInAnyOrderElementsOf(desk(SIDECAR).take("z", "orders/#"));
+    }
+
+    @Test
+    void shouldSlowTheStreamOfAKeyForTwoGroupsInsteadOfRefusingIt() {
+        start("z");
+        desk(0).take("z", "orders/#");
+        List<Worker> workers = List.of(sim.worker("m", "+/new", SIDECAR), sim.worker("z", "orders/#", SIDECAR));
+        Publisher publisher = sim.publisher(SIDECAR).with(message -> message.orderKey("k"));
+        publisher.publish("orders/new", 10, 1000).awaitConfirmed();
+
+        publisher.publish("orders/new", 300, 1000).awaitConfirmed();
+
+        sim.awaitClosely("all jobs", () -> workers.stream().allMatch(worker -> worker.done().size() == 310));
+        assertThat(workers).allSatisfy(worker -> assertThat(worker.done()).isEqualTo(publisher.publications()));
     }
 }
