@@ -121,7 +121,7 @@ public final class KeyQueues {
     private long revision;
     private long lastNumber;
     private long jobBytes;
- private long revision;
+ private long sizeChanges;
     private long indexBytes;
 
     KeyQueues(GroupTable groups, JobTable table, DiskBacklog backlog) {
@@ -364,7 +364,7 @@ public final class KeyQueues {
         queue.running += sign * mayRun(job.state);
         queue.bytes += size;
         jobBytes += size;
- revision++;
+ sizeChanges++;
         indexBytes += (long) sign * (JOB_BYTES + job.order.key().length() + (queue.jobs.isEmpty() ? QUEUE_BYTES : 0));
     }
 
@@ -528,9 +528,9 @@ public final class KeyQueues {
         return jobBytes;
     }
 
-    /** Changes whenever an ordered job enters or leaves the memory. */
-    long revision() {
-        return revision;
+    /** How often an ordered job has entered or left the memory. */
+    long sizeChanges() {
+        return sizeChanges;
     }
 
     /** The memory that the keys take besides their jobs. */

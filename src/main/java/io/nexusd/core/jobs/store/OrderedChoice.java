@@ -18,7 +18,7 @@ final class OrderedChoice {
     private static final long PAUSE_NS_PER_JOB = 300;
 
     /** The end of the pause of a group, and the state of the store in which its last pass has found nothing. */
-    private record Pause(long untilNs, long backlogRevision, long keysRevision) {}
+    private record Pause(long untilNs, long backlogRevision, long sizeChanges) {}
 
     private final MeshClock clock;
     private final JobStore store;
@@ -38,7 +38,7 @@ final class OrderedChoice {
         if (page.isFull()
                 || (pause != null
                         && pause.backlogRevision() == store.backlog().revision()
-                        && pause.keysRevision() == keys.revision())) {
+                        && pause.sizeChanges() == keys.sizeChanges())) {
             return;
         }
         if (pause != null && pause.untilNs() - clock.nowNs() > 0) {
@@ -71,7 +71,7 @@ final class OrderedChoice {
                 group.group,
                 new Pause(
                         clock.nowNs() + looked * PAUSE_NS_PER_JOB,
-                        store.backlog().revision(), keys.revision()));
+                        store.backlog().revision(), keys.sizeChanges()));
     }
 
     private long keyBytes() {
