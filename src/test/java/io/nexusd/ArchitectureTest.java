@@ -30,6 +30,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
+import io.nexusd.core.jobs.JobNode;
 import io.nexusd.core.routing.RouterVerticle;
 import io.nexusd.launch.sidecar.SidecarVerticle;
 import io.nexusd.proto.views.MeshReport;
@@ -172,6 +173,17 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.nexusd.core.compat..");
+
+    /** The rest of the jobs reaches older nodes and rows of format 1 only through what {@code JobNode} wires. */
+    @ArchTest
+    static final ArchRule ONLY_THE_JOB_NODE_KNOWS_THE_COMPAT_CLASSES_OF_JOBS = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.nexusd.core.jobs.compat..")
+            .and()
+            .doNotBelongToAnyOf(JobNode.class)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.nexusd.core.jobs.compat..");
 
     /** A sealed interface and its implementations name each other, which is no cycle of design. */
     @ArchTest

@@ -1,0 +1,221 @@
+package io.nexusd.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.Subscribe;
+import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.Program;
+import io.nexusd.testkit.Release;
+import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.TestDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Current servers start on the data directories and backups that the servers of a release have left. */
+@ExtendWith(ShowLogs.class)
+@LongRun
+class JobMigrationIT {
+    private static final int JOBS = 300;
+    private static final int FAILED_JOBS = 5;
+    private static final String MIGRATED = "jobs migrated from format 1";
+    private static final Map<String, String> SETTINGS = Map.of(
+            "NEXUSD_JOBS_GROUPS", "w/j,later/later,paused/paused,failing/failing",
+            "NEXUSD_JOBS_DEDUP_WINDOW_MS", "3600000",
+            "NEXUSD_JOBS_BACKLOG_BYTES", "64K");
+
+    /** The texts of the jobs of the group w that are to run. */
+    private final List<String> open = new ArrayList<>();
+
+    @TempDir
+    Path parent;
+
+    private JobServers servers(int count) {
+        return new JobServers(count, SETTINGS).withDisks(parent);
+    }
+
+    private static Subscribe worker(String group, String topic) {
+        return Subscribe.to(topic).group(group).acknowledged();
+    }
+
+    private static Message ordered(int number) {
+        String key = "key" + number % 3;
+        return Message.of("j", key + ":" + number).orderKey(key).dedupId("id-" + number);
+    }
+
+    private static void cli(TestDaemon node, String... words) {
+        CliRun.start("127.0.0.1", node.appPort(), "", words).ends(0);
+    }
+
+    /** Stores each kind of job that a release has, in memory and beyond it. */
+    private void fill(Release release, JobServers servers) {
+        TestDaemon first = servers.get(0);
+        if (release != Release.V0_3) {
+            // Release 0.4 keeps ordered jobs in memory only.
+            open.addAll(JobServers.publish(first, release == Release.V0_4 ? 20 : JOBS, JobMigrationIT::ordered));
+            JobServers.publish(first, FAILED_JOBS, i -> Message.of("failing", "broken"));
+            try (NexusdClient client = JobServers.connect(first)) {
+                client.subscribe(worker("failing", "failing").giveUpAfter(1, "nowhere"), job -> {
+                    throw new IllegalStateException("out of paper");
+                });
+                JobServers.awaitFigure(first, "failing", "failed", FAILED_JOBS);
+            }
+            JobServers.publish(first, JOBS, i -> Message.of("later", "tomorrow").delay(Duration.ofDays(1)));
+            cli(first, "GROUPS", "PAUSE", "paused");
+            JobServers.publish(first, 1, i -> Message.of("paused", "held"));
+        }
+        for (TestDaemon server : servers.all()) {
+            open.addAll(JobServers.publish(server, JOBS, i -> Message.of("j", server.appPort() + ":" + i)));
+        }
+    }
+
+    private void assertAllIsKept(Release release, TestDaemon node) {
+        assertOpenJobsRunOnce(node);
+        if (release == Release.V0_3) {
+            return;
+        }
+        JobServers.awaitFigure(node, "later", "delayed", JOBS);
+        JobServers.awaitFigure(node, "failing", "failed", FAILED_JOBS);
+        assertThat(node.body("/api/v1/jobs?group=failing&state=failed")).contains("out of paper", "\"attempts\":1,");
+        try (NexusdClient client = JobServers.connect(node)) {
+            assertThat(client.publish(ordered(0)).isDuplicate()).isTrue();
+            List<String> done = new CopyOnWriteArrayList<>();
+            client.subscribe(worker("paused", "paused"), job -> done.add(job.text()));
+            JobServers.awaitFigure(node, "paused", "workers", 1);
+            JobServers.awaitFigure(node, "paused", "waiting", 1);
+            assertThat(done).isEmpty();
+            cli(node, "GROUPS", "RESUME", "paused");
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).containsExactly("held"));
+        }
+    }
+
+    private void assertOpenJobsRunOnce(TestDaemon node) {
+        List<String> done = new CopyOnWriteArrayList<>();
+        try (NexusdClient client = JobServers.connect(node)) {
+            client.subscribe(worker("w", "j").concurrency(8), job -> done.add(job.text()));
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done.size()).isGreaterThanOrEqualTo(open.size()));
+            JobServers.awaitFigure(node, "w", "backlog", 0);
+            JobServers.awaitFigure(node, "w", "running", 0);
+        }
+        assertThat(done.size()).isEqualTo(open.size());
+        assertThat(done.stream().sorted().toList()).isEqualTo(open.stream().sorted().toList());
+        JobServers.assertKeysInOrder(done);
+    }
+
+    @ParameterizedTest(name = "{0}, killed {1}")
+    @CsvSource({"V0_3, true", "V0_4, true", "V0_4, false", "V0_5, true", "V0_5, false"})
+    void shouldKeepAllAfterTheServersHaveEndedTogether(Release release, boolean areKilled) {
+        try (JobServers servers = servers(release == Release.V0_5 ? 3 : 2)) {
+            servers.startAll(release.jar());
+            fill(release, servers);
+            if (areKilled) {
+                JobServers.kill(servers.all());
+            } else {
+                JobServers.stop(servers.all());
+            }
+
+            servers.startAll(TestDaemon.jar());
+
+            assertAllIsKept(release, servers.get(0));
+            servers.get(0).awaitLogged(MIGRATED);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_3")
+    void shouldKeepAllOfABackup(Release release, @TempDir Path backups) throws IOException {
+        try (JobServers servers = servers(release == Release.V0_5 ? 2 : 1)) {
+            servers.startAll(release.jar());
+            fill(release, servers);
+            for (int i = 0; i < servers.all().size(); i++) {
+                run(release.jar(), "backup", parent.resolve("" + i), backups.resolve("" + i));
+            }
+            JobServers.kill(servers.all());
+            for (int i = 0; i < servers.all().size(); i++) {
+                loseDirectory(i);
+                run(TestDaemon.jar(), "restore", backups.resolve("" + i), parent.resolve("" + i));
+            }
+
+            servers.startAll(TestDaemon.jar());
+
+            assertAllIsKept(release, servers.get(0));
+        }
+    }
+
+    private static void run(Path jar, String command, Path from, Path to) {
+        try (Program program = new Program(Program.java("-jar", jar.toString(), command, from.toString(), to.toString()))) {
+            program.awaitSuccess();
+        }
+    }
+
+    private void loseDirectory(int index) throws IOException {
+        Files.move(parent.resolve("" + index), parent.resolve("lost-" + index));
+    }
+
+    @Test
+    void shouldTakeTheJobsOfALostDirectoryFromTheirReplicas() throws IOException {
+        try (JobServers servers = servers(2)) {
+            servers.startAll(Release.V0_5.jar());
+            fill(Release.V0_5, servers);
+            JobServers.kill(servers.all());
+            loseDirectory(0);
+
+            servers.startAll(TestDaemon.jar());
+
+            assertAllIsKept(Release.V0_5, servers.get(0));
+        }
+    }
+
+    @Test
+    void shouldNotRepeatWhatAnotherServerHasRunFromItsReplicas() {
+        try (JobServers servers = servers(2)) {
+            servers.startAll(Release.V0_5.jar());
+            open.addAll(JobServers.publish(servers.get(0), JOBS, JobMigrationIT::ordered));
+            open.addAll(JobServers.publish(servers.get(0), JOBS, i -> Message.of("j", "plain:" + i)));
+            servers.get(0).kill();
+            assertOpenJobsRunOnce(servers.get(1));
+            open.clear();
+            open.addAll(JobServers.publish(servers.get(1), JOBS, i -> Message.of("j", "later:" + i)));
+            servers.get(1).kill();
+
+            servers.startAll(TestDaemon.jar());
+
+            assertOpenJobsRunOnce(servers.get(0));
+        }
+    }
+
+    @Test
+    void shouldContinueAMigrationAfterAKill() {
+        String padding = ":" + "x".repeat(4000);
+        try (JobServers servers = servers(1)) {
+            servers.startAll(Release.V0_5.jar());
+            fill(Release.V0_5, servers);
+            open.addAll(JobServers.publish(servers.get(0), 10_000, i -> Message.of("j", "large:" + i + padding)));
+            servers.get(0).kill();
+
+            TestDaemon interrupted = servers.start(0, TestDaemon.jar());
+            await().atMost(MixedMesh.LIMIT)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() -> interrupted.logLines().stream().anyMatch(line -> line.contains(MIGRATED)));
+            interrupted.kill();
+
+            servers.start(0, TestDaemon.jar()).awaitReady().awaitLogged(MIGRATED);
+            assertAllIsKept(Release.V0_5, servers.get(0));
+        }
+    }
+}
