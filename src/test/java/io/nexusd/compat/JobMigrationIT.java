@@ -8,6 +8,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShowLogs;
@@ -194,6 +195,44 @@ class JobMigrationIT {
             servers.get(1).kill();
 
             servers.startAll(TestDaemon.jar());
+
+            assertOpenJobsRunOnce(servers.get(0));
+        }
+    }
+
+    @Test
+    void shouldHoldAKeyBackWhileItsEarlierJobsAreOnTheDiskOfAStoppedServer() {
+        try (JobServers servers = servers(2)) {
+            servers.startAll(Release.V0_5.jar());
+            open.addAll(JobServers.publish(servers.get(0), JOBS, JobMigrationIT::ordered));
+            JobServers.stop(List.of(servers.get(1)));
+            TestDaemon updated = servers.start(1, TestDaemon.jar()).awaitReady();
+            MeshState.awaitFull(MixedMesh.LIMIT, servers.all());
+            JobServers.stop(List.of(servers.get(0)));
+            open.addAll(JobServers.publish(updated, 3, i -> ordered(JOBS + i)));
+
+            servers.start(0, TestDaemon.jar());
+
+            assertOpenJobsRunOnce(updated);
+        }
+    }
+
+    @Test
+    void shouldGoBackByPublishingTheJobsOfANewerBackup(@TempDir Path backups) throws IOException {
+        try (JobServers servers = servers(1)) {
+            servers.startAll(TestDaemon.jar());
+            open.addAll(JobServers.publish(servers.get(0), JOBS, JobMigrationIT::ordered));
+            open.addAll(JobServers.publish(servers.get(0), JOBS, i -> Message.of("j", "plain:" + i)));
+            JobServers.stop(servers.all());
+            Path backup = backups.resolve("0");
+            run(TestDaemon.jar(), "backup", parent.resolve("0"), backup);
+            loseDirectory(0);
+            servers.startAll(Release.V0_5.jar());
+
+            String port = String.valueOf(servers.get(0).appPort());
+            try (Program cli = new Program(Program.ofJar(List.of("cli", "-p", port, "JOBS", "REPUBLISH", "w", backup.toString())))) {
+                cli.awaitSuccess();
+            }
 
             assertOpenJobsRunOnce(servers.get(0));
         }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,6 +27,7 @@ final class JobServers implements AutoCloseable {
     private final TestDaemon[] nodes;
     private final Map<String, String> settings;
     private final String peers;
+    private TestDaemon sidecar;
 
     JobServers(int count, Map<String, String> settings) {
         this.settings = settings;
@@ -73,9 +75,9 @@ final class JobServers implements AutoCloseable {
         MeshState.awaitFull(MixedMesh.LIMIT, all());
     }
 
-    /** The caller closes the sidecar. */
     TestDaemon startSidecar(Path jar) {
-        return start(builder("sidecar").environment("NEXUSD_NODE_ROLE", "sidecar"), jar);
+        sidecar = start(builder("sidecar").environment("NEXUSD_NODE_ROLE", "sidecar"), jar);
+        return sidecar;
     }
 
     /** Stops servers at the same moment, and waits for their orderly end. */
@@ -135,6 +137,6 @@ final class JobServers implements AutoCloseable {
 
     @Override
     public void close() {
-        Stream.of(nodes).filter(node -> node != null).forEach(TestDaemon::close);
+        Stream.concat(Stream.of(nodes), Stream.of(sidecar)).filter(Objects::nonNull).forEach(TestDaemon::close);
     }
 }

@@ -19,8 +19,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Failed and delayed jobs in a mesh of two current nodes and one of release 0.3.0. */
+/** Jobs in a mesh of current nodes and a released one. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class MixedJobsIT {
@@ -97,6 +99,27 @@ class MixedJobsIT {
         }
     }
 
+    @ParameterizedTest(name = "{0}, killed {1}")
+    @CsvSource({"V0_2, false", "V0_3, false", "V0_3, true", "V0_4, true", "V0_5, true"})
+    void shouldTakeTheJobsOfAnOlderNode(Release release, boolean isKilled) {
+        try (MixedMesh mesh = new MixedMesh(TestDaemon.jar(), release.jar());
+                NexusdClient current = connect(mesh.node(0));
+                NexusdClient older = connect(mesh.node(1))) {
+            mesh.awaitFull();
+            older.subscribe(worker("w"), job -> {}).close();
+            older.publish("w", "now");
+            if (isKilled) {
+                mesh.node(1).kill();
+            } else {
+                mesh.node(1).terminate();
+                assertThat(mesh.node(1).exitCode(MixedMesh.LIMIT)).isZero();
+            }
+            List<String> done = new CopyOnWriteArrayList<>();
+            current.subscribe(worker("w"), job -> done.add(job.text()));
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).containsExactly("now"));
+        }
+    }
+
     @Test
     void shouldGiveAnOlderNodeNoJobThatItWouldRunTooEarly() {
         try (MixedMesh mesh = new MixedMesh(TestDaemon.jar(), Release.V0_3.jar());
@@ -107,14 +130,16 @@ class MixedJobsIT {
             assertThat(current.publish(Message.of("w", "tomorrow").delay(Duration.ofDays(1)))
                             .copies())
                     .isEqualTo(1);
-            assertThat(current.publish("w", "now").copies()).isEqualTo(2);
+            current.publish("w", "now");
+            List<String> done = new CopyOnWriteArrayList<>();
+            older.subscribe(worker("w"), job -> done.add(job.text()));
+            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).containsExactly("now"));
+            JobServers.awaitFigure(mesh.node(0), "w", "running", 0);
             mesh.node(0).terminate();
             assertThat(mesh.node(0).exitCode(MixedMesh.LIMIT)).isZero();
             assertThat(mesh.node(0).logLines())
                     .anyMatch(line -> line.contains("no member has taken over what=jobs count=1"));
-            List<String> done = new CopyOnWriteArrayList<>();
-            older.subscribe(worker("w"), job -> done.add(job.text()));
-            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done).containsExactly("now"));
+            assertThat(done).containsExactly("now");
         }
     }
 }

@@ -43,9 +43,9 @@ class RollingJobsUpgradeIT {
                 "NEXUSD_JOBS_DEDUP_WINDOW_MS", "3600000",
                 "NEXUSD_JOBS_BACKLOG_BYTES", hasDisks ? "64K" : "16M");
         Path released = Release.V0_5.jar();
-        try (JobServers servers = new JobServers(SERVERS, settings);
-                TestDaemon sidecar = servers.startSidecar(released)) {
+        try (JobServers servers = new JobServers(SERVERS, settings)) {
             (hasDisks ? servers.withDisks(parent) : servers).startAll(released);
+            TestDaemon sidecar = servers.startSidecar(released);
             Set<String> confirmed = new HashSet<>(JobServers.publish(sidecar.awaitReady(), BACKLOG, RollingJobsUpgradeIT::ordered));
             for (TestDaemon server : servers.all()) {
                 confirmed.addAll(JobServers.publish(server, BACKLOG, i -> Message.of("j", server.appPort() + ":" + i)));

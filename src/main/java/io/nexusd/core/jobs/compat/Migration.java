@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Turns the rows of jobs of format 1 into segments while the node runs. Each page is deleted in the commit that writes its jobs, so a kill
+ * Turns the rows of jobs of format 1 into segments while the node runs. Each page is deleted right after its jobs are written, so a kill
  * loses nothing, and the migration needs little room. In doubt a job is kept, and may run twice. Does no I/O. Not thread-safe.
  */
 final class Migration {
@@ -129,6 +129,18 @@ final class Migration {
         return hasRuns() && !isCleared;
     }
 
+    /** Whether jobs of a lost volume may be among the replicas here. */
+    boolean isAdopting() {
+        return !volumes.all().isEmpty() && volumes.all().stream().anyMatch(volume -> volume.hasReplicasHere && volumes.isLost(volume));
+    }
+
+    /** Whether the ids of a lost volume are among the replicas here. */
+    boolean isAdoptingIds() {
+        return !replicas.isEmpty() && volumes.all().stream()
+                .filter(volumes::isLost)
+                .anyMatch(volume -> replicas.values().stream().anyMatch(head -> head.getHasKeys() && head.getVolume().equals(volume.id)));
+    }
+
     /** Whether nothing of format 1 is left that this class has to deal with. */
     boolean isIdle() {
         return runs.isEmpty() && replicas.isEmpty() && generation == 0;
@@ -196,8 +208,9 @@ final class Migration {
                 return;
             }
             onPage.accept(page.get());
-            disk.delete(table, key, 0, page.get().get(page.get().size() - 1).number());
+            // This writes the heads of the segments, which must precede the deletion.
             parts.store().durability().await(Durability.Scope.ADDITIONS, outcome -> isWaiting = false);
+            disk.delete(table, key, 0, page.get().get(page.get().size() - 1).number());
         }));
     }
 
@@ -249,8 +262,10 @@ final class Migration {
                 return;
             }
             // Outdated replicas must not keep the segments of their owner off a full disk.
-            if (volume.hasReplicasHere && volume.node != null && peers.has(volume.node, Capability.SEGMENTS)
-                    && (volume.hello.getReplicated() || (volume.isMerged() && !disk.takesReplicas()))) {
+            boolean isMigrated = volume.node != null
+                    && peers.has(volume.node, Capability.SEGMENTS)
+                    && (volume.hello.getReplicated() || (volume.isMerged() && !disk.takesReplicas()));
+            if (volume.hasReplicasHere && (isMigrated || volume.isSuperseded)) {
                 onReplicasObsolete(volume);
                 findRuns(volume, run -> disk.delete(run.storedTable(), run.storedKey(), 0, Long.MAX_VALUE));
                 return;

@@ -22,10 +22,12 @@ import io.nexusd.proto.jobs.KeyParcel;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +50,9 @@ public final class OlderReleases implements OlderKeys {
     /** By the serial of a parcel with ids, its receiver and what gets the answer. */
     private final Map<Long, Map.Entry<NodeId, Consumer<Boolean>>> parcels = new LinkedHashMap<>();
 
+    /** The processes that were holders when a directory of format 1 was last in use. */
+    private final Set<String> foundHolders = new HashSet<>();
+
     private long lastParcel;
     private boolean isStarted;
 
@@ -58,7 +63,7 @@ public final class OlderReleases implements OlderKeys {
         Arrivals arrivals = new Arrivals(parts, room, attempts);
         takeovers = new Takeovers(parts.disk());
         owners = new OlderOwners(parts, arrivals, takeovers);
-        spill = new OlderSpill(peers, holders);
+        spill = new OlderSpill(parts, holders, rules);
         volumes = new OlderVolumes(parts, rules);
         migration = new Migration(parts, arrivals, takeovers, volumes);
     }
@@ -80,6 +85,9 @@ public final class OlderReleases implements OlderKeys {
     public void onRestored(String directory, List<Extent> extents) {
         volumes.onRestored(directory, migration.generation());
         migration.onRestored(extents);
+        if (wasUsed()) {
+            holders.get().claims().forEach(claim -> foundHolders.add(claim.holder().getNode()));
+        }
         peers.members(Capability.VOLUMES).forEach(volumes::onReset);
     }
 
@@ -129,11 +137,18 @@ public final class OlderReleases implements OlderKeys {
             case PARCEL_TAKEN -> Optional.ofNullable(parcels.remove(note.getSerial())).ifPresent(sent -> sent.getValue().accept(note.getParcelTaken()));
             case FETCH -> {
                 // This node sends no ordered job to an older holder, and takes the group when it has a replica.
-                boolean hasJobs = holders.get().hasOrderedJobs(holders.get().attend(claim.group));
-                answer.getFetchedBuilder().setUnsettled(hasJobs).setClearThrough(Long.MAX_VALUE).setPageEnd(Long.MAX_VALUE);
+                spill.onFetch(note.getFetch().getGroup());
+                boolean isUnsettled = holders.get().hasOrderedJobs(holders.get().attend(claim.group)) || awaitsOrderedJobs(claim.group);
+                answer.getFetchedBuilder()
+                        .setUnsettled(isUnsettled)
+                        .setClearThrough(Long.MAX_VALUE)
+                        .setPageEnd(Long.MAX_VALUE)
+                        // The holder may not have met a server that has returned with its jobs.
+                        .addAllSources(NodeId.values(volumes.members()));
                 peers.send(from, KeyHolders.note(claim, answer));
             }
             case FETCHED -> spill.onFetched(from, note.getSerial(), note.getFetched());
+            case SPILL_ENDED -> spill.onEnded(note.getSpillEnded());
             case SPILL_FOUND -> spill.begin(note.getSpillFound());
             default -> {}
         }
@@ -176,6 +191,16 @@ public final class OlderReleases implements OlderKeys {
         return spill.isFetching(name);
     }
 
+    @Override
+    public boolean awaitsOrderedJobs(String name) {
+        return spill.awaitsServer(name) || migration.isAdopting();
+    }
+
+    @Override
+    public boolean awaitsIds(KeyClaim claim) {
+        return volumes.expectsKeys() || migration.isAdoptingIds() || (foundHolders.contains(claim.holder().getNode()) && volumes.expectsHolder(claim.holder()));
+    }
+
     /** Whether an owner has sent a mark here that covers a sequence number. */
     public boolean hasMark(UUID mark, long sequence) {
         return !owners.owners(copies -> Optional.ofNullable(copies.ids.get(IdTable.MARKS, mark, peers.clock().nowNs()))
@@ -203,6 +228,7 @@ public final class OlderReleases implements OlderKeys {
     /** A member is new, or notes to or from it may have been lost. */
     public void onReset(NodeId member) {
         volumes.onReset(member);
+        spill.onReset(member);
         giveUpParcels(member);
     }
 
@@ -214,6 +240,7 @@ public final class OlderReleases implements OlderKeys {
     /** A member was removed. To be called before the table of peers forgets it. */
     public void onDown(NodeId member) {
         owners.takeOver(member);
+        spill.onDown(member, volumes.isRetiring(member));
         volumes.onDown(member).ifPresent(migration::onReplicasObsolete);
         giveUpParcels(member);
     }
@@ -236,6 +263,7 @@ public final class OlderReleases implements OlderKeys {
     /** To be called about once a second. */
     public void tick() {
         owners.tick();
+        spill.tick();
         migration.tick();
         if (!volumes.isIdle()) {
             volumes.tick(!migration.hasRuns() && parts.replication().isOnTwoDisks());

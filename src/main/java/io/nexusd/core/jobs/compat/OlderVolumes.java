@@ -10,6 +10,7 @@ import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Hint;
+import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.StoredVolume;
 import io.nexusd.proto.jobs.VolumeHello;
 import io.nexusd.proto.jobs.VolumeNote;
@@ -50,6 +51,9 @@ final class OlderVolumes {
     /** Whether the jobs of this directory are migrated, and have their second copies as segments. */
     private boolean isReplicated;
 
+    /** Whether this directory has rows of format 1, and is not the volume that the others know. */
+    private boolean isRestored;
+
     private boolean hasWarned;
     private long startedNs;
 
@@ -80,7 +84,11 @@ final class OlderVolumes {
         // A backup, or a directory that release 0.4 has used since, is not the volume that the others know.
         boolean continues = own.hasLast() && (generation == 0 || own.getGeneration() == generation);
         ownId = continues ? own.getLast().getVolume() : directory;
-        own = continues ? own : StoredVolume.getDefaultInstance();
+        isRestored = !continues && generation > 0;
+        if (own.hasLast() && !continues) {
+            own = StoredVolume.getDefaultInstance();
+            disk.delete(Table.VOLUMES, "", 0, 0);
+        }
     }
 
     void onStarted() {
@@ -100,6 +108,15 @@ final class OlderVolumes {
 
     Collection<Volume> all() {
         return byId.values();
+    }
+
+    /** The members that have a volume. */
+    List<NodeId> members() {
+        return peers.members(Capability.VOLUMES).stream().filter(this::stores).toList();
+    }
+
+    boolean isRetiring(NodeId member) {
+        return of(member).filter(volume -> volume.hello.getRetiring()).isPresent();
     }
 
     private Optional<Volume> of(NodeId member) {
@@ -131,6 +148,7 @@ final class OlderVolumes {
                 .setTakenThrough(volume.filter(known -> known.lastTakenHint > known.confirmedHint).map(known -> known.lastTakenHint).orElse(0L))
                 .setReplicated(isReplicated)
                 .setRetiring(peers.isRetiring())
+                .setRestored(isRestored)
                 // An owner then does not wait for this node to store its replicas.
                 .setFailing(true)
                 .build();
@@ -156,7 +174,11 @@ final class OlderVolumes {
         if (!byId.containsKey(hello.getVolume())) {
             byId.values().stream()
                     .filter(former -> former.node == null && former.row.getName().equals(peers.name(from)))
-                    .forEach(former -> former.isReplaced = true);
+                    .forEach(former -> {
+                        former.isReplaced = true;
+                        // Replicas in a directory that has gone on may be newer than a backup, but those in another backup are not.
+                        former.isSuperseded = isRestored && hello.getRestored();
+                    });
         }
         Volume volume = byId.computeIfAbsent(hello.getVolume(), id -> new Volume(id, StoredVolume.getDefaultInstance(), 0));
         // A greeting is dropped if its sender is no member yet.
@@ -168,6 +190,7 @@ final class OlderVolumes {
         volume.hello = hello;
         volume.wasMet = true;
         volume.isReplaced = false;
+        volume.isSuperseded = false;
         greet(from);
         hints.send(volume, isReplicated);
     }
@@ -207,6 +230,24 @@ final class OlderVolumes {
         return byId.values().stream().filter(volume -> volume.node == null && !volume.isMerged() && volume.mayBeAhead()).toList();
     }
 
+    /** Whether a volume that may have the latest keys is still waited for. */
+    boolean expectsKeys() {
+        return !byId.isEmpty() && isWithinHolderWait() && !missing().isEmpty();
+    }
+
+    /** Whether the node of a claim of release 0.4 or 0.5 had a data directory, and is still waited for. */
+    boolean expectsHolder(KeyHolder claim) {
+        String name = claim.getDirectoriesMap().get(claim.getNode());
+        return name != null
+                && isWithinHolderWait()
+                && !name.equals(peers.name(peers.self()))
+                && peers.members(Capability.JOBS).stream().map(peers::name).noneMatch(name::equals);
+    }
+
+    private boolean isWithinHolderWait() {
+        return peers.clock().nowNs() - startedNs < rules.get().keys().holderWaitNs();
+    }
+
     List<String> missingNames() {
         return missing().stream().map(volume -> volume.row.getName()).toList();
     }
@@ -216,6 +257,7 @@ final class OlderVolumes {
         boolean wasLost = !volume.wasMet && !volume.mayBeAhead() && peers.clock().sinceNs(volume.row.getLast().getEndedAt()) >= RESTART_NS;
         long awayNs = peers.clock().nowNs() - volume.awaySinceNs;
         return volume.node == null
+                && !volume.isSuperseded
                 && (volume.isReplaced || awayNs >= (wasLost ? NotePeers.PATIENCE_NS : Math.max(RESTART_NS, rules.get().keys().holderWaitNs())));
     }
 

@@ -19,6 +19,9 @@ final class Volume {
     boolean wasMet;
     boolean isReplaced;
 
+    /** Whether a backup with its jobs has replaced it. */
+    boolean isSuperseded;
+
     /** The numbers of the hints for it: the last, the last about its own jobs, and the last that it has applied. */
     long lastHint;
 

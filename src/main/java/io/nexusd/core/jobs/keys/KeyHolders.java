@@ -26,6 +26,7 @@ import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class KeyHolders {
  this.rules = rules;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
         store.segments().onOrderedJobs(this::attend);
-        store.keyQueues().setIncomplete(name -> whereabouts.ordered(name).areIncomplete() || older.hasOrderedRows(name) || older.isFetching(name));
+        store.keyQueues().setIncomplete(name -> whereabouts.ordered(name).areIncomplete() || older.hasOrderedRows(name) || older.isFetching(name) || older.awaitsOrderedJobs(name));
         replication.setHolders(name -> Optional.ofNullable(claims.get(name)).map(claim -> claim.node));
         ids.onStray(this::onStray);
     }
@@ -99,6 +100,17 @@ public final class KeyHolders {
 
     public KeyClaim claim(String group) {
         return claims.computeIfAbsent(group, name -> new KeyClaim(name, peers.clock().nowNs()));
+    }
+
+    public Collection<KeyClaim> claims() {
+        return claims.values();
+    }
+
+    /** Has the holder ask the members for their ordered jobs again before it starts any. */
+    public void recheck(String group) {
+        KeyClaim claim = attend(group);
+        claim.isComplete = false;
+        apply(claim);
     }
 
     /** Has the holder of a group found, because this node has got keys for it. */
@@ -158,6 +170,7 @@ public final class KeyHolders {
             KeyState.Builder state = state(claim);
             // A node of an older release would otherwise begin without the ordered jobs.
             state.setHasKeys(state.getHasKeys() || (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)));
+            state.setHasOrderedJobs(state.getHasOrderedJobs() || older.awaitsOrderedJobs(claim.group));
             peers.waves().answer(from, received, note(claim, KeyNote.newBuilder().setSerial(note.getSerial()).setState(state)));
         } else if (note.hasState()) {
             polls.onAnswer(from, note.getSerial(), note.getState());
@@ -167,7 +180,7 @@ public final class KeyHolders {
     private KeyState.Builder state(KeyClaim claim) {
         Whereabouts.Ordered ordered = whereabouts.ordered(claim.group);
         KeyState.Builder state = KeyState.newBuilder()
-                .setHasKeys(hasIds(claim) || ordered.isUnread())
+                .setHasKeys(hasIds(claim) || ordered.isUnread() || older.awaitsIds(claim))
                 .setHasOrderedJobs(hasOrderedJobs(claim))
                 .setKnewHolder(true);
         if (ordered.lastNumber() > 0) {
@@ -254,7 +267,8 @@ public final class KeyHolders {
                 && (peers.joining().isSettled(true) || peers.joining().isLeftAlone())
                 // A node that only the members know may be the holder.
                 && !(claim.node == null && peers.joining().expectsNamed())
-                && !servers.mayBeStarting()) {
+                && !servers.mayBeStarting()
+                && !older.awaitsIds(claim)) {
             inquire(claim);
         }
         return !isNeeded;

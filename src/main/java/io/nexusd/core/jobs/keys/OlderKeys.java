@@ -18,6 +18,12 @@ public interface OlderKeys {
 
     boolean isFetching(String name);
 
+    /** Whether ordered jobs under a name may be on an absent disk of release 0.5, or among its replicas here. */
+    boolean awaitsOrderedJobs(String name);
+
+    /** Whether the ids of a group may be in an absent directory of format 1, or among its replicas here. */
+    boolean awaitsIds(KeyClaim claim);
+
     /** Sends at least one id to a holder of an older release. The reply is whether that has them all. */
     void sendIds(KeyClaim claim, List<IdTable.Entry> ids, Consumer<Boolean> reply);
 }
