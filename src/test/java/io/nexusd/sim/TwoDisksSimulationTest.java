@@ -8,7 +8,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.admin.GetGroupsRequest;
 import io.nexusd.proto.admin.GetGroupsResponse;
@@ -88,14 +87,15 @@ class TwoDisksSimulationTest {
         List<String> due = Stream.of(ordered, put(0, 1, 2, DEDUP_ID, "d"), put(0, 100, 2))
                 .flatMap(List::stream)
                 .toList();
-        List<String> delayed = put(0, 50, 2, DELAY_MS, 40_000);
+        List<String> delayed = put(0, 50, 2, DELAY_MS, 100_000);
 
         lose(lost);
         if (isPowerLoss) {
             sim.nodes().forEach(SimNode::vanish);
             sim.up((lost + 1) % 3, (lost + 2) % 3);
         }
-        sim.run(ofSeconds(10));
+        // After a power loss, the nodes wait a minute for one that may have run longer.
+        sim.run(ofSeconds(70));
 
         JobDesk other = desk((lost + 1) % 3);
         assertThat(other.take("w", "j/#"))
@@ -219,9 +219,7 @@ class TwoDisksSimulationTest {
         assertThat(silent(first)).containsExactly("n" + last.index());
         sim.up(last.index());
         assertThat(desk(first).take("w", "j/#")).isEmpty();
-        for (Table table : List.of(Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.JOB_REPLICAS, Table.HINTS)) {
-            assertThat(sim.nodes()).as("%s", table).allMatch(node -> node.disk().rows(table) == 0);
-        }
+        assertThat(sim.nodes()).allMatch(node -> node.storedJobs() == 0);
     }
 
     @Test
@@ -392,7 +390,8 @@ class TwoDisksSimulationTest {
 
         sim.node(first).start();
         sim.run(ofSeconds(3));
-        sim.up(3 - first);
+        // The two wait a minute for the third node, which may have run longer.
+        sim.up(3 - first).run(ofSeconds(60));
 
         assertThat(desk(first)
                         .client()

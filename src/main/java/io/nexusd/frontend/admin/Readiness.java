@@ -15,6 +15,7 @@ final class Readiness {
     private boolean firstRoundDone;
     private boolean draining;
     private boolean awaitsRules;
+    private boolean readsJobs;
     private Isolation isolation = Isolation.NONE;
     private List<String> stuckLoops = List.of();
 
@@ -32,6 +33,10 @@ final class Readiness {
 
     void awaitsRules(boolean awaits) {
         awaitsRules = awaits;
+    }
+
+    void readsJobs(boolean reads) {
+        readsJobs = reads;
     }
 
     void isolated(Isolation now) {
@@ -59,6 +64,9 @@ final class Readiness {
         }
         if (!firstRoundDone) {
             reasons.add("first discovery round is not complete");
+        }
+        if (readsJobs) {
+            reasons.add("stored jobs are being read");
         }
         if (awaitsRules) {
             reasons.add("no server has sent the access rules");

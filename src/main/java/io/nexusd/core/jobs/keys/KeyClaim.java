@@ -45,6 +45,9 @@ public final class KeyClaim {
     long nextInquiryNs;
     int inquiries;
 
+    /** For how many ticks its ordered jobs have waited for missing ones. */
+    int stalledTicks;
+
     KeyClaim(String group, long nowNs) {
         this.group = group;
         retryNs = nowNs;
@@ -59,7 +62,7 @@ public final class KeyClaim {
             node = new NodeId(stated.getNode());
             isReady = false;
             isComplete = false;
- unsentIds = null;
+            unsentIds = null;
             awaited = List.of();
             inquiries = 0;
             nextInquiryNs = nowNs;
@@ -75,11 +78,7 @@ public final class KeyClaim {
     }
 
     Bytes row() {
-        return Bytes.wrap(StoredKeyHolder.newBuilder()
-                .setHolder(holder)
-                
-                .build()
-                .toByteArray());
+        return Bytes.wrap(StoredKeyHolder.newBuilder().setHolder(holder).build().toByteArray());
     }
 
     public KeyHolder holder() {
@@ -89,5 +88,4 @@ public final class KeyClaim {
     public boolean isReady() {
         return isReady;
     }
-
 }

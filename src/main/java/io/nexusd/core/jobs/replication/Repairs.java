@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 
 /** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
 final class Repairs {
+    /** New jobs wait behind the repairs on a link, so these get a larger window only in a drain. */
     private static final long WINDOW_BYTES = 2L * 1024 * 1024;
+
+    private static final int DRAIN_WINDOWS = 3;
 
     /** A node that is about to end offers its only copies again after this time. */
     private static final long RETRY_NS = 250_000_000L;
@@ -29,7 +32,13 @@ final class Repairs {
     /** Whether the jobs that are only on the disk wait for a server that is about to return with their copies. */
     private boolean isDeferred;
 
-    Repairs(NotePeers peers, JobDisk disk, JobEffects effects, SegmentReader reader, Syncs syncs, SegmentSender sender) {
+    Repairs(
+            NotePeers peers,
+            JobDisk disk,
+            JobEffects effects,
+            SegmentReader reader,
+            Syncs syncs,
+            SegmentSender sender) {
         this.peers = peers;
         this.disk = disk;
         this.effects = effects;
@@ -52,7 +61,10 @@ final class Repairs {
         if (hasOnlyCopies()) {
             return link.hasRoom() || link.sinceDeclinedNs() >= RETRY_NS;
         }
-        return link.hasRoom() && (link.hasDiskRoom() || !needsDisk(segment) || !peers.placement().hasDisk(link.node));
+        return link.hasRoom()
+                && (link.hasDiskRoom()
+                        || !needsDisk(segment)
+                        || !peers.placement().hasDisk(link.node));
     }
 
     private boolean needsDisk(Segment segment) {
@@ -66,12 +78,15 @@ final class Repairs {
         }
         link.isRepairDue = false;
         for (SegmentSync sync : List.copyOf(link.behind)) {
-            if (link.repairBytes >= WINDOW_BYTES) {
+            if (link.repairBytes >= (peers.isDraining(peers.self()) ? DRAIN_WINDOWS : 1) * WINDOW_BYTES) {
                 return;
             }
             if (sync.missing().isEmpty()) {
                 link.behind.remove(sync);
-            } else if (sync.isCompared && !sync.isRepairing && takes(link, sync.segment) && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
+            } else if (sync.isCompared
+                    && !sync.isRepairing
+                    && takes(link, sync.segment)
+                    && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
                 begin(link, sync);
             }
         }
@@ -82,7 +97,9 @@ final class Repairs {
         BitSet slots = (BitSet) sync.missing().clone();
         slots.andNot(sync.unconfirmed);
         if ((isDeferred && syncs.isOwner(sync) && !link.node.equals(sync.heir)) || disk.isFailing()) {
-            sync.missing().stream().filter(slot -> segment.inMemory(slot) == null).forEach(slots::clear);
+            sync.missing().stream()
+                    .filter(slot -> segment.inMemory(slot) == null)
+                    .forEach(slots::clear);
         }
         if (slots.isEmpty()) {
             return;

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.store;
 import io.nexusd.core.cluster.MeshClock;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -34,7 +35,10 @@ final class OrderedChoice {
     void choose(DiskBacklog.OfGroup group, Paging.Page page) {
         KeyQueues keys = store.keyQueues();
         Pause pause = pauses.get(group.group);
-        if (page.isFull() || (pause != null && pause.backlogRevision() == store.backlog().revision() && pause.jobBytes() == keys.jobBytes())) {
+        if (page.isFull()
+                || (pause != null
+                        && pause.backlogRevision() == store.backlog().revision()
+                        && pause.jobBytes() == keys.jobBytes())) {
             return;
         }
         if (pause != null && pause.untilNs() - clock.nowNs() > 0) {
@@ -42,14 +46,16 @@ final class OrderedChoice {
             return;
         }
         // With a full memory, only the keys that have nothing to run get a job.
-        long quota = keys.jobBytes() > room.limit() + room.margin() / 2 ? 1 : Math.max(1, room.limit() / KEY_DIVISOR);
+        long quota = keys.jobBytes() > room.limit() + room.margin() / 2 ? 1 : keyBytes();
         Map<Integer, Long> bytes = keys.bytesByKey(group.name, group.group);
         // A key is refilled from half of its part on, so that a read brings several of its jobs.
         bytes.replaceAll((key, size) -> size > quota / 2 ? quota : size);
         long looked = bytes.size();
         for (OwnedSegment owned : group.segments) {
             BitSet slots = owned.segment.isOrdered() ? owned.waiting : new BitSet();
-            for (int slot = slots.nextSetBit(0); slot >= 0 && !page.isFull(); slot = slots.nextSetBit(slot + 1), looked++) {
+            for (int slot = slots.nextSetBit(0);
+                    slot >= 0 && !page.isFull();
+                    slot = slots.nextSetBit(slot + 1), looked++) {
                 int key = owned.segment.index().keyHash(slot);
                 if (bytes.getOrDefault(key, 0L) < quota) {
                     bytes.merge(key, owned.segment.jobBytes(), Long::sum);
@@ -61,7 +67,26 @@ final class OrderedChoice {
                 return;
             }
         }
-        pauses.put(group.group, new Pause(clock.nowNs() + looked * PAUSE_NS_PER_JOB, store.backlog().revision(), keys.jobBytes()));
+        pauses.put(
+                group.group,
+                new Pause(
+                        clock.nowNs() + looked * PAUSE_NS_PER_JOB,
+                        store.backlog().revision(),
+                        keys.jobBytes()));
+    }
+
+    private long keyBytes() {
+        return Math.max(1, room.limit() / KEY_DIVISOR);
+    }
+
+    /** Takes the last jobs of long keys out of the memory, while ordered jobs exceed the limit. */
+    void shed() {
+        KeyQueues keys = store.keyQueues();
+        for (Job job : keys.jobBytes() > room.limit() + room.margin() ? keys.beyond(keyBytes()) : List.<Job>of()) {
+            if (keys.jobBytes() > room.limit() && job.owned.segment.isOnDisk(job.slot)) {
+                store.unload(job);
+            }
+        }
     }
 
     /** Whether a group has had to pause since the last call. */
