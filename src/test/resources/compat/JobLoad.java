@@ -10,6 +10,7 @@ import java.util.function.UnaryOperator;
 /**
  * Written against release 0.5.0; the argument is the address of a node. Publishes jobs with and without keys on the topic j, and works on
  * them slowly. Prints "confirmed TEXT", "refused TEXT REASON" and "done TEXT". A line of input stops the publishers and speeds the worker up.
+ * A publisher also stops at its first refusal.
  */
 public class JobLoad {
     private static volatile boolean isFinishing;
@@ -45,6 +46,7 @@ public class JobLoad {
                 Thread.sleep(50);
             } catch (RuntimeException | InterruptedException e) {
                 System.out.println("refused " + text + " " + e);
+                return;
             }
         }
     }

@@ -13,6 +13,8 @@ import io.nexusd.testkit.Program;
 import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -247,10 +249,12 @@ class JobMigrationIT {
             open.addAll(JobServers.publish(servers.get(0), 10_000, i -> Message.of("j", "large:" + i + padding)));
             servers.get(0).kill();
 
-            TestDaemon interrupted = servers.start(0, TestDaemon.jar());
+            TestDaemon interrupted = servers.start(0, TestDaemon.jar()).awaitServing();
             await().atMost(MixedMesh.LIMIT)
                     .pollInterval(Duration.ofMillis(5))
-                    .until(() -> interrupted.logLines().stream().anyMatch(line -> line.contains(MIGRATED)));
+                    .until(() -> new JsonObject(interrupted.body("/api/v1/groups"))
+                            .getJsonArray("groups", new JsonArray()).stream()
+                            .anyMatch(group -> ((JsonObject) group).getLong("backlog") > JOBS));
             interrupted.kill();
 
             servers.start(0, TestDaemon.jar()).awaitReady().awaitLogged(MIGRATED);

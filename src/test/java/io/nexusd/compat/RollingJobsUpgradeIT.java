@@ -86,7 +86,9 @@ class RollingJobsUpgradeIT {
 
     private static void awaitProgress(Program load) {
         for (String prefix : List.of("confirmed load", "done ")) {
-            load.awaitLines(prefix, load.lines(prefix).size() + 20);
+            int count = load.lines(prefix).size() + 20;
+            await(prefix).atMost(MixedMesh.LIMIT).until(() -> load.lines(prefix).size() >= count || !load.lines("refused ").isEmpty());
         }
+        assertThat(load.lines("refused ")).isEmpty();
     }
 }

@@ -38,9 +38,6 @@ import java.util.function.Predicate;
 final class Migration {
     private static final int PAGE_BYTES = 512 * 1024;
 
-    /** Added to the key of the replicas of an owner, it gives that of their ids. */
-    private static final String IDS = "/ids";
-
     /** The jobs that are needed first come first. */
     private static final List<Table> TABLES =
             List.of(Table.JOBS, Table.ORDERED_JOBS, Table.SPILLED_JOBS, Table.DELAYED_JOBS, Table.FAILED_JOBS);
@@ -291,7 +288,7 @@ final class Migration {
             RememberedIds ids = RowStates.parse(row, RememberedIds.parser());
             arrivals.addIds(ids.getGroup(), IdTable.decode(ids, disk.rowMs(), peers.clock().nowNs()));
         });
-        migrate(Table.JOB_REPLICAS, key, takeJobs, () -> migrate(Table.JOB_REPLICAS, key + IDS, takeIds, () -> {
+        migrate(Table.JOB_REPLICAS, key, takeJobs, () -> migrate(Table.JOB_REPLICAS, key + StoredCopies.IDS, takeIds, () -> {
             Optional.ofNullable(replicas.get(key)).ifPresent(head -> {
                 takeovers.add(head.getOwner(), head.getThrough());
                 head.getTakeoversMap().forEach(takeovers::add);
@@ -322,9 +319,7 @@ final class Migration {
         replicas.entrySet().removeIf(entry -> {
             boolean deletes = isObsolete.test(entry.getValue());
             if (deletes) {
-                disk.delete(Table.REPLICA_OWNERS, entry.getKey(), 0, 0);
-                disk.delete(Table.JOB_REPLICAS, entry.getKey(), 0, Long.MAX_VALUE);
-                disk.delete(Table.JOB_REPLICAS, entry.getKey() + IDS, 0, Long.MAX_VALUE);
+                StoredCopies.delete(disk, entry.getKey());
             }
             return deletes;
         });

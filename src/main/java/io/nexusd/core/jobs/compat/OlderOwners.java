@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.compat;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
@@ -19,22 +20,27 @@ import io.nexusd.proto.notes.Wire.Note;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Stands by for owners of older releases, and takes their jobs when they drain or die. No job goes the other way. Does no I/O. Not thread-safe. */
 final class OlderOwners {
+    private final JobParts parts;
     private final NotePeers peers;
     private final JobStore store;
     private final JobDisk disk;
     private final JobEffects effects;
     private final Arrivals arrivals;
     private final Takeovers takeovers;
+    private final OlderVolumes volumes;
     private final Map<NodeId, StandbyCopies> byOwner = new LinkedHashMap<>();
     private long roomBytes = Long.MAX_VALUE;
     private long reserveBytes;
 
-    OlderOwners(JobParts parts, Arrivals arrivals, Takeovers takeovers) {
+    OlderOwners(JobParts parts, Arrivals arrivals, Takeovers takeovers, OlderVolumes volumes) {
+        this.parts = parts;
+        this.volumes = volumes;
         peers = parts.peers();
         store = parts.store();
         disk = parts.disk();
@@ -54,23 +60,60 @@ final class OlderOwners {
     }
 
     void onCopy(NodeId owner, Wire.Copy note, List<JobCopy> jobs) {
-        if (peers.isMember(owner)) {
-            boolean isKept = !isSidecarOfServers()
-                    && byOwner.computeIfAbsent(owner, first -> new StandbyCopies()).apply(note, jobs, roomBytes, peers.clock().nowNs());
-            peers.send(owner, Note.newBuilder().setCopied(Wire.Verdict.newBuilder().setSerial(note.getSerial()).setAccepted(isKept)));
+        if (!peers.isMember(owner)) {
+            return;
         }
+        Wire.Verdict.Builder verdict = Wire.Verdict.newBuilder().setSerial(note.getSerial());
+        if (isSidecarOfServers()) {
+            answerCopy(owner, verdict);
+            return;
+        }
+        StandbyCopies copies = byOwner.computeIfAbsent(owner, first -> new StandbyCopies());
+        verdict.setAccepted(copies.apply(note, jobs, roomBytes, peers.clock().nowNs()));
+        if (note.getVolume().isEmpty()) {
+            answerCopy(owner, verdict);
+            return;
+        }
+        boolean isWritten = write(owner, note, copies, verdict.getAccepted());
+        if (verdict.getAccepted() && note.getReceipt() != 0) {
+            answerCopy(owner, Wire.Verdict.newBuilder().setReceipt(note.getReceipt()));
+        }
+        disk.whenCommitted(failure -> answerCopy(owner, verdict.setStored(isWritten && failure.isEmpty())));
+    }
+
+    /** Returns whether all jobs of a note have rows. With {@code jobs.min-copies} 2, an owner spills only beside a standby that stores them. */
+    private boolean write(NodeId owner, Wire.Copy note, StandbyCopies copies, boolean isAccepted) {
+        if (!volumes.keepReplicas(owner, note.getVolume())) {
+            return false;
+        }
+        if (copies.stored == null) {
+            copies.stored = new StoredCopies(parts, owner, note.getVolume());
+        }
+        boolean isWritten = copies.stored.complete(copies) && isAccepted && disk.takesReplicas();
+        List<JobCopy> spilled = JobCodec.decode(note.getSpilled(), peers.clock().nowNs());
+        for (int i = 0; i < spilled.size(); i++) {
+            // A row that takes the place of a copy is written in any case.
+            if (isWritten || copies.jobs.containsKey(spilled.get(i).id())) {
+                copies.stored.putSpilled(Table.withId(note.getSpilledTables(i)).orElseThrow(), note.getSpilledRows(i), spilled.get(i));
+            }
+        }
+        return isWritten;
+    }
+
+    private void answerCopy(NodeId owner, Wire.Verdict.Builder verdict) {
+        peers.send(owner, Note.newBuilder().setCopied(verdict));
     }
 
     void onDiscard(NodeId owner) {
-        byOwner.remove(owner);
+        Optional.ofNullable(byOwner.remove(owner)).ifPresent(StandbyCopies::deleteRows);
     }
 
     void onTakeovers(Wire.Takeovers note) {
         note.getThroughByOwnerMap().forEach(takeovers::add);
         StandbyCopies copies = note.getDrained().isEmpty() ? null : byOwner.get(new NodeId(note.getDrained()));
-        if (copies != null && copies.serial > 0 && copies.serial < note.getReplicatedThrough()) {
+        if (copies != null && copies.serial > 0 && copies.serial < note.getReplicatedThrough() && (note.getStored() || copies.stored == null)) {
             // Another standby has all jobs of that owner.
-            byOwner.remove(new NodeId(note.getDrained()));
+            onDiscard(new NodeId(note.getDrained()));
         } else if (copies != null) {
             JobCodec.decodeIds(note.getHandedList()).forEach(copies::remove);
         }
@@ -85,6 +128,7 @@ final class OlderOwners {
             copies.takeovers.forEach(takeovers::add);
             takeovers.add(owner.value(), copies.storedThrough);
             effects.moved(Move.TAKEN_OVER, peers.name(owner), copies.jobs.size());
+            store.durability().awaitSuccess(copies::deleteRows);
         }
     }
 

@@ -62,9 +62,9 @@ public final class OlderReleases implements OlderKeys {
         this.holders = holders;
         Arrivals arrivals = new Arrivals(parts, room, attempts);
         takeovers = new Takeovers(parts.disk());
-        owners = new OlderOwners(parts, arrivals, takeovers);
-        spill = new OlderSpill(parts, holders, rules);
         volumes = new OlderVolumes(parts, rules);
+        owners = new OlderOwners(parts, arrivals, takeovers, volumes);
+        spill = new OlderSpill(parts, holders, rules);
         migration = new Migration(parts, arrivals, takeovers, volumes);
     }
 

@@ -8,9 +8,11 @@ import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.store.JobParts;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.Hint;
 import io.nexusd.proto.jobs.KeyHolder;
+import io.nexusd.proto.jobs.Sighting;
 import io.nexusd.proto.jobs.StoredVolume;
 import io.nexusd.proto.jobs.VolumeHello;
 import io.nexusd.proto.jobs.VolumeNote;
@@ -115,6 +117,23 @@ final class OlderVolumes {
         return peers.members(Capability.VOLUMES).stream().filter(this::stores).toList();
     }
 
+    /** Notes that this directory gets replicas of the volume of a member. Returns false if that member has not named the volume yet. */
+    boolean keepReplicas(NodeId member, String id) {
+        Volume volume = byId.get(id);
+        if (volume == null || !member.equals(volume.node)) {
+            return false;
+        }
+        volume.hasReplicasHere = true;
+        if (!volume.row.hasLast()) {
+            volume.row = StoredVolume.newBuilder()
+                    .setName(peers.name(member))
+                    .setLast(Sighting.newBuilder().setVolume(id).setProcess(member.value()))
+                    .build();
+            disk.put(Table.VOLUMES, id, 0, Bytes.wrap(volume.row.toByteArray()), null);
+        }
+        return true;
+    }
+
     boolean isRetiring(NodeId member) {
         return of(member).filter(volume -> volume.hello.getRetiring()).isPresent();
     }
@@ -149,8 +168,7 @@ final class OlderVolumes {
                 .setReplicated(isReplicated)
                 .setRetiring(peers.isRetiring())
                 .setRestored(isRestored)
-                // An owner then does not wait for this node to store its replicas.
-                .setFailing(true)
+                .setFailing(disk.isFailing())
                 .build();
         if (!hello.equals(greeted.put(member, hello))) {
             peers.send(member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));

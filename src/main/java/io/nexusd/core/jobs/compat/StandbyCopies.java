@@ -8,6 +8,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.notes.Wire;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The copies that this node keeps in memory as the standby of one owner of an older release. Does no I/O. Not thread-safe. */
+/** The copies that this node keeps as the standby of one owner of an older release. Does no I/O. Not thread-safe. */
 final class StandbyCopies {
     final Map<JobId, JobCopy> jobs = new LinkedHashMap<>();
     final IdTable ids = new IdTable();
@@ -25,6 +26,9 @@ final class StandbyCopies {
 
     /** Those of the owner whose jobs are among the copies. */
     Map<String, Long> takeovers = Map.of();
+
+    /** Null while the copies are in memory alone. */
+    StoredCopies stored;
 
     boolean hasKeys;
     long serial = -1;
@@ -58,7 +62,13 @@ final class StandbyCopies {
             unconfirmed.remove(job.id());
             put(job);
         }
-        note.getIdsList().forEach(group -> IdTable.decode(group, 0, nowNs).forEach(id -> ids.put(id, nowNs)));
+        for (RememberedIds group : note.getIdsList()) {
+            List<IdTable.Entry> entries = IdTable.decode(group, 0, nowNs);
+            entries.forEach(id -> ids.put(id, nowNs));
+            if (stored != null) {
+                stored.putIds(group.getGroup(), entries);
+            }
+        }
         hasKeys |= !ids.names().isEmpty();
         JobCodec.decodeIds(note.getReplacedList()).forEach(this::remove);
         if (note.getComplete()) {
@@ -72,14 +82,26 @@ final class StandbyCopies {
         JobCopy before = jobs.put(job.id(), job);
         jobBytes += Job.noteBytes(job) - (before == null ? 0 : Job.noteBytes(before));
         hasKeys |= OrderKey.of(job.message()) != null;
+        if (stored != null) {
+            stored.put(job);
+        }
     }
 
     void remove(JobId id) {
         JobCopy job = jobs.remove(id);
         jobBytes -= job == null ? 0 : Job.noteBytes(job);
+        if (stored != null) {
+            stored.remove(id);
+        }
+    }
+
+    void deleteRows() {
+        if (stored != null) {
+            stored.delete();
+        }
     }
 
     long bytes() {
-        return jobBytes + ids.bytes();
+        return jobBytes + ids.bytes() + (stored == null ? 0 : stored.bytes());
     }
 }

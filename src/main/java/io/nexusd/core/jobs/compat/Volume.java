@@ -8,8 +8,8 @@ import io.nexusd.proto.jobs.VolumeHello;
 final class Volume {
     final String id;
 
-    /** The default instance for a volume that the directory of this node has not known. */
-    final StoredVolume row;
+    /** The default instance for a volume that the directory of this node has no row about. */
+    StoredVolume row;
 
     /** Null while it is away. */
     NodeId node;
