@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -66,7 +67,7 @@ class JobMigrationIT {
     }
 
     /** Stores each kind of job that a release has, in memory and beyond it. */
-    private void fill(Release release, JobServers servers) {
+    private void fill(Release release, List<TestDaemon> servers) {
         TestDaemon first = servers.get(0);
         if (release != Release.V0_3) {
             // Release 0.4 keeps ordered jobs in memory only.
@@ -82,7 +83,7 @@ class JobMigrationIT {
             cli(first, "GROUPS", "PAUSE", "paused");
             JobServers.publish(first, 1, i -> Message.of("paused", "held"));
         }
-        for (TestDaemon server : servers.all()) {
+        for (TestDaemon server : servers) {
             open.addAll(JobServers.publish(server, JOBS, i -> Message.of("j", server.appPort() + ":" + i)));
         }
     }
@@ -125,7 +126,7 @@ class JobMigrationIT {
     void shouldKeepAllAfterTheServersHaveEndedTogether(Release release, boolean areKilled) {
         try (JobServers servers = servers(release == Release.V0_5 ? 3 : 2)) {
             servers.startAll(release.jar());
-            fill(release, servers);
+            fill(release, servers.all());
             if (areKilled) {
                 JobServers.kill(servers.all());
             } else {
@@ -144,7 +145,7 @@ class JobMigrationIT {
     void shouldKeepAllOfABackup(Release release, @TempDir Path backups) throws IOException {
         try (JobServers servers = servers(release == Release.V0_5 ? 2 : 1)) {
             servers.startAll(release.jar());
-            fill(release, servers);
+            fill(release, servers.all());
             for (int i = 0; i < servers.all().size(); i++) {
                 run(release.jar(), "backup", parent.resolve("" + i), backups.resolve("" + i));
             }
@@ -174,7 +175,7 @@ class JobMigrationIT {
     void shouldTakeTheJobsOfALostDirectoryFromTheirReplicas() throws IOException {
         try (JobServers servers = servers(2)) {
             servers.startAll(Release.V0_5.jar());
-            fill(Release.V0_5, servers);
+            fill(Release.V0_5, servers.all());
             JobServers.kill(servers.all());
             loseDirectory(0);
 
@@ -220,6 +221,24 @@ class JobMigrationIT {
     }
 
     @Test
+    void shouldKeepTheJobsOfAnOlderServerOnItsDisk() throws IOException {
+        try (JobServers servers = servers(2)) {
+            servers.start(0, Release.V0_5.jar());
+            servers.start(1, TestDaemon.jar()).awaitReady();
+            servers.get(0).awaitReady();
+            MeshState.awaitFull(MixedMesh.LIMIT, servers.all());
+            fill(Release.V0_5, List.of(servers.get(0)));
+            JobServers.awaitFigure(servers.get(0), "w", "single_copy", 0);
+            JobServers.kill(servers.all());
+            loseDirectory(0);
+
+            servers.startAll(TestDaemon.jar());
+
+            assertAllIsKept(Release.V0_5, servers.get(0));
+        }
+    }
+
+    @Test
     void shouldGoBackByPublishingTheJobsOfANewerBackup(@TempDir Path backups) throws IOException {
         try (JobServers servers = servers(1)) {
             servers.startAll(TestDaemon.jar());
@@ -242,11 +261,13 @@ class JobMigrationIT {
 
     @Test
     void shouldContinueAMigrationAfterAKill() {
-        String padding = ":" + "x".repeat(4000);
-        try (JobServers servers = servers(1)) {
+        String padding = ":" + "x".repeat(16_000);
+        Map<String, String> settings = new HashMap<>(SETTINGS);
+        settings.put("NEXUSD_JOBS_BACKLOG_BYTES", "4M");
+        try (JobServers servers = new JobServers(1, settings).withDisks(parent)) {
             servers.startAll(Release.V0_5.jar());
-            fill(Release.V0_5, servers);
-            open.addAll(JobServers.publish(servers.get(0), 10_000, i -> Message.of("j", "large:" + i + padding)));
+            fill(Release.V0_5, servers.all());
+            open.addAll(JobServers.publish(servers.get(0), 2500, i -> Message.of("j", "large:" + i + padding)));
             servers.get(0).kill();
 
             TestDaemon interrupted = servers.start(0, TestDaemon.jar()).awaitServing();

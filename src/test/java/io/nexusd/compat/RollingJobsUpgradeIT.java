@@ -35,7 +35,7 @@ class RollingJobsUpgradeIT {
 
     /** The settings are those of the production example, and the defaults. */
     @ParameterizedTest(name = "disks {0}, jobs.min-copies {1}")
-    @CsvSource({"true, 2", "false, 1"})
+    @CsvSource({"true, 2", "false, 1", "false, 2", "true, 1"})
     void shouldRunEachJobOnceAndEachKeyInOrder(boolean hasDisks, String minCopies, @TempDir Path parent) {
         Map<String, String> settings = Map.of(
                 "NEXUSD_JOBS_GROUPS", "w/j",
@@ -46,16 +46,18 @@ class RollingJobsUpgradeIT {
         try (JobServers servers = new JobServers(SERVERS, settings)) {
             (hasDisks ? servers.withDisks(parent) : servers).startAll(released);
             TestDaemon sidecar = servers.startSidecar(released);
-            Set<String> confirmed = new HashSet<>(JobServers.publish(sidecar.awaitReady(), BACKLOG, RollingJobsUpgradeIT::ordered));
+            // The server that is replaced first holds the keys.
+            Set<String> confirmed = new HashSet<>(JobServers.publish(servers.get(0), BACKLOG, RollingJobsUpgradeIT::ordered));
             for (TestDaemon server : servers.all()) {
                 confirmed.addAll(JobServers.publish(server, BACKLOG, i -> Message.of("j", server.appPort() + ":" + i)));
             }
 
             try (Program load = new Program(Program.java(
-                    "-cp", released.toString(), "src/test/resources/compat/JobLoad.java", "127.0.0.1:" + sidecar.appPort()))) {
+                    "-cp", released.toString(), "src/test/resources/compat/JobLoad.java", "127.0.0.1:" + sidecar.awaitReady().appPort()))) {
                 awaitProgress(load);
                 for (int i = 0; i < SERVERS; i++) {
                     JobServers.stop(List.of(servers.get(i)));
+                    awaitProgress(load);
                     servers.start(i, TestDaemon.jar()).awaitReady();
                     awaitProgress(load);
                 }
@@ -85,7 +87,7 @@ class RollingJobsUpgradeIT {
     }
 
     private static void awaitProgress(Program load) {
-        for (String prefix : List.of("confirmed load", "done ")) {
+        for (String prefix : List.of("confirmed load", "confirmed key0", "done ")) {
             int count = load.lines(prefix).size() + 20;
             await(prefix).atMost(MixedMesh.LIMIT).until(() -> load.lines(prefix).size() >= count || !load.lines("refused ").isEmpty());
         }

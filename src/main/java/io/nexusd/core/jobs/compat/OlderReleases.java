@@ -128,7 +128,7 @@ public final class OlderReleases implements OlderKeys {
         Consumer<Boolean> reply = isTaken -> peers.send(from, KeyHolders.note(claim, answer.setParcelTaken(isTaken)));
         switch (note.getKindCase()) {
             case PARCEL -> {
-                if (holders.get().isOwn(claim)) {
+                if (holders.get().isOwn(claim) && !holders.get().yieldsToOlderServer()) {
                     owners.onKeys(from, note.getParcel(), jobs, reply);
                 } else {
                     reply.accept(false);

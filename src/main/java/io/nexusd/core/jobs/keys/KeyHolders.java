@@ -175,8 +175,11 @@ public final class KeyHolders {
         KeyClaim claim = learn(note.getHolder());
         if (note.hasInquiry()) {
             KeyState.Builder state = state(claim);
-            // A node of an older release would otherwise begin without the ordered jobs.
-            state.setHasKeys(state.getHasKeys() || (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)));
+            // A holder of an older release would otherwise start later jobs. One that fetches spilled jobs can accept new ones meanwhile.
+            if (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)) {
+                groups.named(claim.group).forEach(group -> state.addSpilled(group.key));
+                state.setHasKeys(state.getHasKeys() || !peers.has(from, Capability.ORDERED_SPILL) || !peers.placement().hasDisk(from));
+            }
             state.setHasOrderedJobs(state.getHasOrderedJobs() || older.awaitsOrderedJobs(claim.group));
             peers.waves().answer(from, received, note(claim, KeyNote.newBuilder().setSerial(note.getSerial()).setState(state)));
         } else if (note.hasState()) {
@@ -277,6 +280,9 @@ public final class KeyHolders {
         if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || hasWorseDisk())) {
             successor(claim).ifPresent(node -> appoint(claim, node));
         }
+        if (isOwn(claim) && yieldsToOlderServer()) {
+            peers.placement().owners(claim.group).stream().findFirst().ifPresent(node -> appoint(claim, node));
+        }
         if (claim.node != null && peers.isMember(claim.node)) {
             claim.awaited = List.of();
             return passOn(claim);
@@ -296,6 +302,11 @@ public final class KeyHolders {
             inquire(claim);
         }
         return !isNeeded;
+    }
+
+    /** Whether new jobs need a second copy, which only a server of release 0.5 can give them. */
+    public boolean yieldsToOlderServer() {
+        return peers.placement().isOnlyNewServer() && rules.get().needsStandby() && !replication.canCopy();
     }
 
     /** Gives the keys to a holder that runs, and returns whether none are left. The ordered jobs move with their segments. */
