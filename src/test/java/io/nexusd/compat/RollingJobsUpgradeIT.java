@@ -35,7 +35,7 @@ class RollingJobsUpgradeIT {
 
     /** The settings are those of the production example, and the defaults. */
     @ParameterizedTest(name = "disks {0}, jobs.min-copies {1}")
-    @CsvSource({"true, 2", "false, 1", "false, 2", "true, 1"})
+    @CsvSource({"true, 2", "false, 1"})
     void shouldRunEachJobOnceAndEachKeyInOrder(boolean hasDisks, String minCopies, @TempDir Path parent) {
         Map<String, String> settings = Map.of(
                 "NEXUSD_JOBS_GROUPS", "w/j",

@@ -525,6 +525,7 @@ public final class JobNode {
         store.tick();
         replication.tick(group -> groups.get(group) != null);
         paging.tick();
+ clockSteps.tick();
         older.tick();
         pauses.tick();
         retention.tick(rules, disk.isOn());
@@ -595,7 +596,6 @@ public final class JobNode {
     /** The memory of the table of groups. */
     public long groupBytes() {
         return groups.bytes()
-                + replication.overheadBytes()
                 + pauses.bytes()
                 + pollers.bytes()
                 + leaseCalls.bytes()

@@ -10,17 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.intake.Acceptance;
-import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
-import io.nexusd.proto.jobs.KeyNote;
-import io.nexusd.proto.jobs.KeyParcel;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Census;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,7 +193,7 @@ class KeyMeshTest {
         holder.work();
         mesh.skip(5 * MINUTE);
         assertThat(holder.node.bytes() + standby.node.copyBytes()).isZero();
-        assertThat(standby.disk.rows(Table.JOB_REPLICAS)).isEmpty();
+        assertThat(standby.disk.rows(Table.JOB_IDS)).isEmpty();
         assertThat(holder.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
     }
 
@@ -208,24 +206,9 @@ class KeyMeshTest {
                                 GROUP,
                                 Packed.of(standby.message("j/1", DEDUP_ID, "1").withId(withId)),
                                 JobStatus.NEW),
-                        JobStore.Entry.AT_ONCE);
+                        JobStore.Entry.AT_ONCE, false);
         standby.census(Census.newBuilder().setAction(Action.PURGE));
         assertThat(holder.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
-    }
-
-    @Test
-    void shouldDeclineKeysUnlessItIsTheHolder() {
-        standby.node.onNote(
-                holder.id,
-                KeyHolders.note(
-                        holder.node.keyed().holders().claim("w"),
-                        KeyNote.newBuilder().setSerial(77).setParcel(KeyParcel.getDefaultInstance())));
-        mesh.settle();
-        assertThat(holder.received)
-                .map(note -> note.getKeys().getNote())
-                .filteredOn(KeyNote::hasParcelTaken)
-                .map(KeyNote::getParcelTaken)
-                .containsExactly(false);
     }
 
     @Test
@@ -234,7 +217,8 @@ class KeyMeshTest {
         holder.disk.hangs = true;
         List<Acceptance> answer = standby.submit("j/1", ORDER_KEY, "k");
         mesh.beginDrain(holder);
-        assertThat(standby.node.open()).isZero();
+        assertThat(answer).isEmpty();
+        assertThat(holder.node.isHandedOver()).isFalse();
         holder.disk.hangs = false;
         ordered = List.of(standby.await(answer).messageId());
         assertKept(standby);
@@ -292,23 +276,24 @@ class KeyMeshTest {
                 .contains("deduplication ids");
     }
 
-    /** The holder has gone on without a standby that was silent for a moment. */
     @Test
     void shouldAwaitTheDiskOfAHolderThatHadGivenUpItsStandby() {
         standby.isFrozen = true;
         TestPeers.setLinked(holder.peers, standby.id, false);
         holder.wake();
-        String unreplicated = holder.publish(1, ORDER_KEY, "k").get(0);
+        List<String> jobs = new ArrayList<>(ordered);
+        jobs.addAll(holder.publish(1, ORDER_KEY, "k"));
         standby.thaw();
         mesh.kill(holder);
+        List<Acceptance> later = standby.submit("j/later", ORDER_KEY, "k");
         mesh.pass(10 * SECOND);
-        assertThat(standby.work()).isEmpty();
+        List<String> done = new ArrayList<>(standby.work());
 
         mesh.restart(holder);
+        jobs.add(standby.await(later).messageId());
         mesh.pass(10 * SECOND);
-        assertThat(standby.work())
-                .hasSize(ordered.size() + 1)
-                .containsSequence(ordered)
-                .endsWith(unreplicated);
+        done.addAll(standby.work());
+
+        assertThat(done).isEqualTo(jobs);
     }
 }

@@ -1,149 +1,122 @@
 package io.nexusd.core.jobs.segment;
 
-import static io.nexusd.core.jobs.segment.Parts.A;
-import static io.nexusd.core.jobs.segment.Parts.B;
-import static io.nexusd.core.jobs.segment.Parts.C;
-import static io.nexusd.core.jobs.segment.Parts.body;
-import static io.nexusd.core.jobs.segment.Parts.merged;
-import static io.nexusd.core.jobs.segment.Parts.status;
+import static io.nexusd.core.jobs.JobFixture.DAY;
+import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.jobs.Restarted;
+import io.nexusd.model.NodeId;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Optional;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table of the store A, which has admitted one job. */
-class SegmentTableTest {
-    private static final SegmentId ID = new SegmentId("group", "process", 0);
-    private static final Assignment FIRST = new Assignment(0, A, List.of(B));
-    private static final Assignment MOVED = FIRST.next(B, List.of(C));
+class SegmentTableTest extends SegmentFixture {
+    private static final NodeId PEER = new NodeId("peer");
 
-    private final SegmentTable table = new SegmentTable(A);
-
-    @BeforeEach
-    void admit() {
-        assertThat(table.merge(ID, withJob(FIRST))).contains(withJob(FIRST));
+    @Test
+    void shouldOrderAssignmentsByEpochOwnerAndReplica() {
+        assertThat(List.of(
+                        Assignment.UNKNOWN,
+                        new Assignment(1, PEER, Optional.of(SELF)),
+                        OWN,
+                        new Assignment(1, SELF, Optional.of(PEER)),
+                        OWN.next(PEER, Optional.empty())))
+                .isSorted()
+                .satisfies(all -> assertThat(new TreeSet<>(all)).hasSize(5));
+        assertThatThrownBy(() -> OWN.next(PEER, Optional.of(PEER))).hasMessageContaining("is also the replica");
     }
 
     @Test
-    void shouldCountOnlyAcknowledgedCopies() {
-        assertThat(table.copies(ID, 0)).isZero();
-        acknowledge(withJob(FIRST), A, A);
-        acknowledge(new Segment(FIRST), B);
-        assertThat(table.copies(ID, 0)).isOne();
-
-        acknowledge(withJob(FIRST), B);
-        assertThat(table.copies(ID, 0)).isEqualTo(2);
+    void shouldDeleteTheRowsOfAJobInTheCommitOfItsEnd() {
+        Segment segment = written(0, 2);
+        table.update(segment, 0, 1, failed());
+        table.end(segment, 0);
+        assertThat(disk.rows(Table.SEGMENT_JOBS)).hasSize(3);
+        commit();
+        assertThat(disk.rows(Table.SEGMENT_JOBS)).hasSize(1);
+        assertThat(restart().table.get(segment.id).hasEnded(0)).isTrue();
     }
 
     @Test
-    void shouldReleaseOnceAllStoresOfTheNextAssignmentHaveAcknowledged() {
-        table.merge(ID, new Segment(MOVED));
-        assertThat(table.release(ID)).isFalse();
-        acknowledge(withJob(MOVED), B);
-        assertThat(table.release(ID)).isFalse();
-
-        acknowledge(withJob(MOVED), C);
-        assertThat(table.release(ID)).isTrue();
-        assertThat(table.open().get(ID)).isEqualTo(new Segment(MOVED));
-        assertThat(table.release(ID)).isFalse();
+    void shouldKeepAJobInMemoryUntilItHasARow() {
+        Segment segment = written(0, 0);
+        int slot = table.admit(segment, job());
+        table.uncache(segment, slot);
+        table.update(segment, slot, 1, failed());
+        assertThat(table.bodyBytes()).isEqualTo(JOB_BYTES);
+        assertThat(disk.rows(Table.SEGMENT_JOBS)).isEmpty();
+        table.write(segment, slot);
+        table.uncache(segment, slot);
+        assertThat(table.bodyBytes()).isZero();
+        assertThat(restart().jobs()).singleElement().matches(job -> job.status().isFailed());
     }
 
     @Test
-    void shouldNotReleaseToASingleStore() {
-        Assignment alone = FIRST.next(B, List.of());
-        table.merge(ID, new Segment(alone));
-        acknowledge(withJob(alone), B, C);
-
-        assertThat(table.release(ID)).isFalse();
+    void shouldFinishOnlyAClosedSegmentAndLeaveOneRow() {
+        Segment segment = written(0, 1);
+        table.end(segment, 0);
+        assertThat(List.of(segment.hasOpenJobs(), segment.isFinished())).containsOnly(false);
+        table.close(segment);
+        assertThat(segment.isFinished()).isTrue();
+        table.finish(segment);
+        assertThat(table.get(segment.id)).isNull();
+        assertThat(restart().table.finished().contains(segment.id)).isTrue();
+        assertThat(List.of(Table.SEGMENTS, Table.SEGMENT_JOBS)).allMatch(each -> disk.rows(each).isEmpty());
     }
 
     @Test
-    void shouldNotReleaseWhileItIsAssigned() {
-        acknowledge(withJob(FIRST), A, B, C);
+    void shouldReleaseTheJobsOfOneSegmentWithoutEndingThem() {
+        Segment released = written(0, 2);
+        written(1, 1);
+        table.release(released);
+        assertThat(released.hasJobs()).isFalse();
+        Restarted next = restart();
+        assertThat(next.table.get(released.id).missingJobs()).isEqualTo(2);
+        assertThat(next.jobs()).hasSize(1);
+    }
 
-        assertThat(table.release(ID)).isFalse();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWriteWhatAFullDiskHasMissed(boolean isOwner) {
+        Segment segment = table.obtain(new SegmentId(SERIES, 0), OWN.next(isOwner ? SELF : PEER, Optional.empty()));
+        disk.full.add("");
+        table.merge(segment, new Item(0, 0, job()), false);
+        assertThat(table.writeOverflow()).isEmpty();
+        assertThat(segment.digest().isOnDisk()).isFalse();
+        disk.full.clear();
+        assertThat(table.writeOverflow()).containsExactly(segment);
+        assertThat(table.writeOverflow()).isEmpty();
+        assertThat(disk.rows(Table.SEGMENT_REPLICAS)).hasSize(1);
+        assertThat(table.bodyBytes()).isEqualTo(isOwner ? JOB_BYTES : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 30", "false, 1"})
+    void shouldForgetOldEndsButNoJob(boolean hasDisk, int days) {
+        disk.isOn = hasDisk;
+        Segment kept = written(0, 1);
+        Segment empty = written(1, 0);
+        table.finish(written(2, 0));
+        assertBeyond(days * DAY, () -> table.expire().contains(empty));
+        assertThat(table.all()).containsExactly(kept);
+        assertThat(table.finished().isEmpty()).isTrue();
+        assertThat(disk.rows(Table.FINISHED_SEGMENTS)).isEmpty();
     }
 
     @Test
-    void shouldNotReleaseForAcknowledgementsUnderAnotherAssignment() {
-        table.merge(ID, new Segment(MOVED));
-        acknowledge(withJob(MOVED), C);
-        acknowledge(withJob(FIRST), B);
-        assertThat(table.release(ID)).isFalse();
-
-        acknowledge(withJob(MOVED.next(A, List.of(C))), B);
-        assertThat(table.release(ID)).isFalse();
-    }
-
-    @Test
-    void shouldNotReleaseForAcknowledgementsThatLackABodyOrAStatus() {
-        Segment retried = withJob(FIRST);
-        retried.update(0, status(new Revision(1, 1)));
-        table.merge(ID, retried);
-        table.merge(ID, new Segment(MOVED));
-        acknowledge(merged(retried, new Segment(MOVED)), B);
-
-        acknowledge(new Segment(MOVED), C);
-        assertThat(table.release(ID)).isFalse();
-        acknowledge(withJob(MOVED), C);
-        assertThat(table.release(ID)).isFalse();
-    }
-
-    @Test
-    void shouldTakeOnlyTheHeadOfASegmentOfOtherStores() {
-        SegmentId other = new SegmentId("group", "process", 1);
-        Segment part = withJob(MOVED);
-        part.end(5);
-
-        assertThat(table.merge(other, part)).contains(part.head());
-        assertThat(table.merge(other, withJob(FIRST))).isEmpty();
-        assertThat(table.hasEnded(other, 5)).isTrue();
-    }
-
-    @Test
-    void shouldDeleteAJobWhoseSegmentAnotherStoreHasFinished() {
-        SegmentTable other = new SegmentTable(B);
-        other.merge(ID, finished());
-
-        table.merge(other.finished());
-
-        assertThat(table.open()).isEmpty();
-        assertThat(table.merge(ID, withJob(MOVED.next(A, List.of(B))))).isEmpty();
-        assertThat(table.hasEnded(ID, 0)).isTrue();
-    }
-
-    @Test
-    void shouldRememberTheEndsOfTenMillionJobsInAFewBytes() {
-        int segments = 10_000;
-        for (int index = 1; index < segments; index++) {
-            table.merge(new SegmentId("group", "process", index), finished());
-        }
-
-        assertThat(table.finished().bytes()).isBetween(1L, 100L);
-        assertThat(table.hasEnded(ID, 0)).isFalse();
-        assertThat(table.hasEnded(new SegmentId("group", "process", 1), 0)).isTrue();
-        assertThat(table.hasEnded(new SegmentId("group", "process", segments), 0))
-                .isFalse();
-        assertThat(table.hasEnded(new SegmentId("group", "another process", 1), 0))
-                .isFalse();
-    }
-
-    private void acknowledge(Segment content, StoreId... stores) {
-        for (StoreId store : stores) {
-            table.onStored(ID, store, content.digest());
-        }
-    }
-
-    private static Segment withJob(Assignment assignment) {
-        Segment part = new Segment(assignment);
-        part.add(0, body(0));
-        return part;
-    }
-
-    private static Segment finished() {
-        Segment part = new Segment(FIRST);
-        part.close(0);
-        return part;
+    void shouldKeepTheAgeOfEndsThroughARestart() {
+        written(0, 0);
+        table.finish(written(1, 0));
+        pass(29 * DAY);
+        SegmentTable next = restart().table;
+        assertThat(next.finished().changedWithin(ns(29 * DAY) - 1)).isEmpty();
+        assertBeyond(DAY, () -> !next.expire().isEmpty());
+        assertThat(next.finished().isEmpty()).isTrue();
     }
 }
