@@ -32,14 +32,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Turns the rows of jobs of format 1 into segments while the node runs. Each page is deleted in the commit that writes its jobs, so a kill
+ * Turns the rows of jobs of format 1 into segments while the node runs. Each page is deleted right after its jobs are written, so a kill
  * loses nothing, and the migration needs little room. In doubt a job is kept, and may run twice. Does no I/O. Not thread-safe.
  */
 final class Migration {
     private static final int PAGE_BYTES = 512 * 1024;
-
-    /** Added to the key of the replicas of an owner, it gives that of their ids. */
-    private static final String IDS = "/ids";
 
     /** The jobs that are needed first come first. */
     private static final List<Table> TABLES =
@@ -129,6 +126,18 @@ final class Migration {
         return hasRuns() && !isCleared;
     }
 
+    /** Whether jobs of a lost volume may be among the replicas here. */
+    boolean isAdopting() {
+        return !volumes.all().isEmpty() && volumes.all().stream().anyMatch(volume -> volume.hasReplicasHere && volumes.isLost(volume));
+    }
+
+    /** Whether the ids of a lost volume are among the replicas here. */
+    boolean isAdoptingIds() {
+        return !replicas.isEmpty() && volumes.all().stream()
+                .filter(volumes::isLost)
+                .anyMatch(volume -> replicas.values().stream().anyMatch(head -> head.getHasKeys() && head.getVolume().equals(volume.id)));
+    }
+
     /** Whether nothing of format 1 is left that this class has to deal with. */
     boolean isIdle() {
         return runs.isEmpty() && replicas.isEmpty() && generation == 0;
@@ -196,8 +205,9 @@ final class Migration {
                 return;
             }
             onPage.accept(page.get());
-            disk.delete(table, key, 0, page.get().get(page.get().size() - 1).number());
+            // This writes the heads of the segments, which must precede the deletion.
             parts.store().durability().await(Durability.Scope.ADDITIONS, outcome -> isWaiting = false);
+            disk.delete(table, key, 0, page.get().get(page.get().size() - 1).number());
         }));
     }
 
@@ -249,8 +259,10 @@ final class Migration {
                 return;
             }
             // Outdated replicas must not keep the segments of their owner off a full disk.
-            if (volume.hasReplicasHere && volume.node != null && peers.has(volume.node, Capability.SEGMENTS)
-                    && (volume.hello.getReplicated() || (volume.isMerged() && !disk.takesReplicas()))) {
+            boolean isMigrated = volume.node != null
+                    && peers.has(volume.node, Capability.SEGMENTS)
+                    && (volume.hello.getReplicated() || (volume.isMerged() && !disk.takesReplicas()));
+            if (volume.hasReplicasHere && (isMigrated || volume.isSuperseded)) {
                 onReplicasObsolete(volume);
                 findRuns(volume, run -> disk.delete(run.storedTable(), run.storedKey(), 0, Long.MAX_VALUE));
                 return;
@@ -276,7 +288,7 @@ final class Migration {
             RememberedIds ids = RowStates.parse(row, RememberedIds.parser());
             arrivals.addIds(ids.getGroup(), IdTable.decode(ids, disk.rowMs(), peers.clock().nowNs()));
         });
-        migrate(Table.JOB_REPLICAS, key, takeJobs, () -> migrate(Table.JOB_REPLICAS, key + IDS, takeIds, () -> {
+        migrate(Table.JOB_REPLICAS, key, takeJobs, () -> migrate(Table.JOB_REPLICAS, key + StoredCopies.IDS, takeIds, () -> {
             Optional.ofNullable(replicas.get(key)).ifPresent(head -> {
                 takeovers.add(head.getOwner(), head.getThrough());
                 head.getTakeoversMap().forEach(takeovers::add);
@@ -307,9 +319,7 @@ final class Migration {
         replicas.entrySet().removeIf(entry -> {
             boolean deletes = isObsolete.test(entry.getValue());
             if (deletes) {
-                disk.delete(Table.REPLICA_OWNERS, entry.getKey(), 0, 0);
-                disk.delete(Table.JOB_REPLICAS, entry.getKey(), 0, Long.MAX_VALUE);
-                disk.delete(Table.JOB_REPLICAS, entry.getKey() + IDS, 0, Long.MAX_VALUE);
+                StoredCopies.delete(disk, entry.getKey());
             }
             return deletes;
         });

@@ -8,8 +8,8 @@ import io.nexusd.proto.jobs.VolumeHello;
 final class Volume {
     final String id;
 
-    /** The default instance for a volume that the directory of this node has not known. */
-    final StoredVolume row;
+    /** The default instance for a volume that the directory of this node has no row about. */
+    StoredVolume row;
 
     /** Null while it is away. */
     NodeId node;
@@ -18,6 +18,9 @@ final class Volume {
     long awaySinceNs;
     boolean wasMet;
     boolean isReplaced;
+
+    /** Whether a backup with its jobs has replaced it. */
+    boolean isSuperseded;
 
     /** The numbers of the hints for it: the last, the last about its own jobs, and the last that it has applied. */
     long lastHint;

@@ -26,6 +26,7 @@ import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,10 +89,7 @@ public final class KeyHolders {
         this.rules = rules;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
         store.segments().onOrderedJobs(this::attend);
-        store.keyQueues()
-                .setIncomplete(name -> whereabouts.ordered(name).areIncomplete()
-                        || older.hasOrderedRows(name)
-                        || older.isFetching(name));
+        store.keyQueues().setIncomplete(name -> whereabouts.ordered(name).areIncomplete() || older.hasOrderedRows(name) || older.isFetching(name) || older.awaitsOrderedJobs(name));
         replication.setHolders(name -> Optional.ofNullable(claims.get(name)).map(claim -> claim.node));
         ids.onStray(this::onStray);
     }
@@ -109,6 +107,17 @@ public final class KeyHolders {
     public KeyClaim claim(String group) {
         return claims.computeIfAbsent(
                 group, name -> new KeyClaim(name, peers.clock().nowNs()));
+    }
+
+    public Collection<KeyClaim> claims() {
+        return claims.values();
+    }
+
+    /** Has the holder ask the members for their ordered jobs again before it starts any. */
+    public void recheck(String group) {
+        KeyClaim claim = attend(group);
+        claim.isComplete = false;
+        apply(claim);
     }
 
     /** Has the holder of a group found, because this node has got keys for it. */
@@ -166,18 +175,13 @@ public final class KeyHolders {
         KeyClaim claim = learn(note.getHolder());
         if (note.hasInquiry()) {
             KeyState.Builder state = state(claim);
-            // A node of an older release would otherwise begin without the ordered jobs.
-            state.setHasKeys(
-                    state.getHasKeys() || (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)));
-            peers.waves()
-                    .answer(
-                            from,
-                            received,
-                            note(
-                                    claim,
-                                    KeyNote.newBuilder()
-                                            .setSerial(note.getSerial())
-                                            .setState(state)));
+            // A holder of an older release would otherwise start later jobs. One that fetches spilled jobs can accept new ones meanwhile.
+            if (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)) {
+                groups.named(claim.group).forEach(group -> state.addSpilled(group.key));
+                state.setHasKeys(state.getHasKeys() || !peers.has(from, Capability.ORDERED_SPILL) || !peers.placement().hasDisk(from));
+            }
+            state.setHasOrderedJobs(state.getHasOrderedJobs() || older.awaitsOrderedJobs(claim.group));
+            peers.waves().answer(from, received, note(claim, KeyNote.newBuilder().setSerial(note.getSerial()).setState(state)));
         } else if (note.hasState()) {
             polls.onAnswer(from, note.getSerial(), note.getState());
         }
@@ -186,7 +190,7 @@ public final class KeyHolders {
     private KeyState.Builder state(KeyClaim claim) {
         Whereabouts.Ordered ordered = whereabouts.ordered(claim.group);
         KeyState.Builder state = KeyState.newBuilder().addAllStranded(servers.stranded())
-                .setHasKeys(hasIds(claim) || ordered.isUnread())
+                .setHasKeys(hasIds(claim) || ordered.isUnread() || older.awaitsIds(claim))
                 .setHasOrderedJobs(hasOrderedJobs(claim))
                 .setKnewHolder(true);
         if (ordered.lastNumber() > 0) {
@@ -276,6 +280,9 @@ public final class KeyHolders {
         if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || hasWorseDisk())) {
             successor(claim).ifPresent(node -> appoint(claim, node));
         }
+        if (isOwn(claim) && yieldsToOlderServer()) {
+            peers.placement().owners(claim.group).stream().findFirst().ifPresent(node -> appoint(claim, node));
+        }
         if (claim.node != null && peers.isMember(claim.node)) {
             claim.awaited = List.of();
             return passOn(claim);
@@ -290,10 +297,16 @@ public final class KeyHolders {
                 && (peers.joining().isSettled(true) || peers.joining().isLeftAlone())
                 // A node that only the members know may be the holder.
                 && !(claim.node == null && peers.joining().expectsNamed())
-                && !servers.mayBeStarting()) {
+                && !servers.mayBeStarting()
+                && !older.awaitsIds(claim)) {
             inquire(claim);
         }
         return !isNeeded;
+    }
+
+    /** Whether new jobs need a second copy, which only a server of release 0.5 can give them. */
+    public boolean yieldsToOlderServer() {
+        return peers.placement().isOnlyNewServer() && rules.get().needsStandby() && !replication.canCopy();
     }
 
     /** Gives the keys to a holder that runs, and returns whether none are left. The ordered jobs move with their segments. */
