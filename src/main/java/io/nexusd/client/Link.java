@@ -11,7 +11,6 @@ import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.grpc.ServiceNames;
 import io.nexusd.transport.grpc.StreamHeartbeat;
 import io.nexusd.transport.grpc.StreamTokens;
-import io.nexusd.transport.http2.FrameAssembly;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientConnection;
@@ -86,7 +85,6 @@ final class Link {
         this.connector = connector;
         this.connection = connection;
         this.daemon = daemon;
-        FrameAssembly.apply(connection);
         activity = ConnectionActivity.of(connection);
         connection.goAwayHandler(goAway -> {
             if (goAway.getDebugData() != null && goAway.getDebugData().length() > 0) {

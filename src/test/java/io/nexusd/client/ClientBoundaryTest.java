@@ -30,7 +30,7 @@ class ClientBoundaryTest {
             "transport.grpc",
                     "CallEndHandler ClientCall GrpcDeframer GrpcFrames GzipMessage PartialMessage ServiceNames SpareArray StatusTexts StreamHeartbeat StreamTokens",
             "transport.http2",
-                    "Bypassable ConnectionWrites DataFrames DirectWrites FrameAssembly IdleSocket LoneWrites StreamWritability",
+                    "Bypassable ConnectionWrites DataFrames DirectWrites IdleSocket LoneWrites StreamWritability",
             "transport.tls", "ClientKey ClientTls KeyStores TlsEngines TlsFailures");
 
     private static final Pattern USE =

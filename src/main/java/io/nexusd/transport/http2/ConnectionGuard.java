@@ -58,7 +58,6 @@ public final class ConnectionGuard extends ChannelDuplexHandler implements Bypas
     private final long openedNs = System.nanoTime();
     private final Http2FrameScanner frames = new Http2FrameScanner();
     private final SplitHeader splitHeader = new SplitHeader();
-    private final SplitData splitData = new SplitData();
     private final UnfinishedRequests unfinished;
     private final ControlFrameBudget budget;
     private final ConnectionWatch watch;
@@ -167,12 +166,6 @@ public final class ConnectionGuard extends ChannelDuplexHandler implements Bypas
         if (identifiedBy > 0) {
             keepHttp1(context, bytes.readRetainedSlice(identifiedBy));
         }
-        if (splitData.isOpen() && bytes.isReadable()) {
-            context.fireChannelRead(splitData.headerFor(bytes));
-        }
-        if (http2 != null && frames.incompleteDataBytes() > 0) {
-            splitData.cut(bytes, frames, http2.decoder().localSettings().maxFrameSize());
-        }
         splitHeader.cut(bytes, frames);
         context.fireChannelRead(bytes);
     }
@@ -222,7 +215,7 @@ public final class ConnectionGuard extends ChannelDuplexHandler implements Bypas
         }
         Http2Connection connection = http2.connection();
         // The data of calls that do not read: flow control counts it until it is consumed.
-        return (splitData.isOpen() ? 0 : frames.unfinishedBytes())
+        return frames.unfinishedBytes()
                 + connection.local().flowController().unconsumedBytes(connection.connectionStream());
     }
 

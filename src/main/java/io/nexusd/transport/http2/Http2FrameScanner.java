@@ -148,8 +148,7 @@ final class Http2FrameScanner {
         }
     }
 
-    /** The stream of the last frame. */
-    int stream() {
+    private int stream() {
         return (header[5] & 0x7F) << 24 | (header[6] & 0xFF) << 16 | (header[7] & 0xFF) << 8 | header[8] & 0xFF;
     }
 
@@ -170,13 +169,6 @@ final class Http2FrameScanner {
     /** The number of bytes of a frame header at the end of the last bytes, if it is incomplete; otherwise 0. */
     int incompleteHeaderBytes() {
         return headerFilled < HEADER_BYTES ? headerFilled : 0;
-    }
-
-    /** The payload so far of an incomplete DATA frame without flags; 0 if the last bytes did not end in one. */
-    int incompleteDataBytes() {
-        return headerFilled == HEADER_BYTES && header[TYPE_OFFSET] == DATA && header[4] == 0
-                ? payloadBytes - payloadLeft
-                : 0;
     }
 
     /** Announces that the next bytes begin with the incomplete header of the last ones. */
