@@ -43,10 +43,9 @@ final class ConfirmedPublishes {
         PublishConfirmed publish = new PublishConfirmed(burst.envelopes().get(index), waitMs);
         return bus.request(Routing.PUBLISH_CONFIRMED, publish).onSuccess(confirmed -> {
             burst.onPublished(index, confirmed.published());
-            burst.result(index)
-                    .receipts(confirmed.receipts().stream()
-                            .map(PublishRules::receipt)
-                            .toList());
+            burst.onReceipts(
+                    index,
+                    confirmed.receipts().stream().map(PublishRules::receipt).toList());
         });
     }
 }
