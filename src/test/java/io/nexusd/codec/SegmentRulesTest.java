@@ -48,7 +48,8 @@ class SegmentRulesTest {
                 everywhere(SERIES + "owner: 'a' replica: 'b' size: 1024 ended: " + FULL_SET + " offered: " + FULL_SET),
                 Stream.of(
                         "received: true",
-                        part(HEAD + " statuses { slot: 0 } statuses { slot: 1023 } predecessors { " + HEAD + " slot: 1023 }"),
+                        part(HEAD + " statuses { slot: 0 } statuses { slot: 1023 } predecessors { " + HEAD
+                                + " slot: 1023 }"),
                         "compare { digests { " + HEAD + " bodies: " + FULL_SET + " } }",
                         "compare { finished { " + SERIES + NO_INDEXES + " } }"));
     }

@@ -112,12 +112,14 @@ class JobMigrationIT {
         List<String> done = new CopyOnWriteArrayList<>();
         try (NexusdClient client = JobServers.connect(node)) {
             client.subscribe(worker("w", "j").concurrency(8), job -> done.add(job.text()));
-            await().atMost(MixedMesh.LIMIT).untilAsserted(() -> assertThat(done.size()).isGreaterThanOrEqualTo(open.size()));
+            await().atMost(MixedMesh.LIMIT)
+                    .untilAsserted(() -> assertThat(done.size()).isGreaterThanOrEqualTo(open.size()));
             JobServers.awaitFigure(node, "w", "backlog", 0);
             JobServers.awaitFigure(node, "w", "running", 0);
         }
         assertThat(done.size()).isEqualTo(open.size());
-        assertThat(done.stream().sorted().toList()).isEqualTo(open.stream().sorted().toList());
+        assertThat(done.stream().sorted().toList())
+                .isEqualTo(open.stream().sorted().toList());
         JobServers.assertKeysInOrder(done);
     }
 
@@ -162,7 +164,8 @@ class JobMigrationIT {
     }
 
     private static void run(Path jar, String command, Path from, Path to) {
-        try (Program program = new Program(Program.java("-jar", jar.toString(), command, from.toString(), to.toString()))) {
+        try (Program program =
+                new Program(Program.java("-jar", jar.toString(), command, from.toString(), to.toString()))) {
             program.awaitSuccess();
         }
     }
@@ -251,7 +254,8 @@ class JobMigrationIT {
             servers.startAll(Release.V0_5.jar());
 
             String port = String.valueOf(servers.get(0).appPort());
-            try (Program cli = new Program(Program.ofJar(List.of("cli", "-p", port, "JOBS", "REPUBLISH", "w", backup.toString())))) {
+            try (Program cli = new Program(
+                    Program.ofJar(List.of("cli", "-p", port, "JOBS", "REPUBLISH", "w", backup.toString())))) {
                 cli.awaitSuccess();
             }
 
@@ -275,7 +279,7 @@ class JobMigrationIT {
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> new JsonObject(interrupted.body("/api/v1/groups"))
                             .getJsonArray("groups", new JsonArray()).stream()
-                            .anyMatch(group -> ((JsonObject) group).getLong("backlog") > JOBS));
+                                    .anyMatch(group -> ((JsonObject) group).getLong("backlog") > JOBS));
             interrupted.kill();
 
             servers.start(0, TestDaemon.jar()).awaitReady().awaitLogged(MIGRATED);

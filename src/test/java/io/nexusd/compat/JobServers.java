@@ -35,7 +35,8 @@ final class JobServers implements AutoCloseable {
         List<Integer> ports = Stream.generate(FreePort::tcp).limit(count).toList();
         peers = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         for (int i = 0; i < count; i++) {
-            builders.add(builder("server-" + i).environment("NEXUSD_MESH_PORT", ports.get(i).toString()));
+            builders.add(builder("server-" + i)
+                    .environment("NEXUSD_MESH_PORT", ports.get(i).toString()));
         }
     }
 
@@ -50,14 +51,17 @@ final class JobServers implements AutoCloseable {
     /** Gives each server the directory with its index as the name, in a parent. */
     JobServers withDisks(Path parent) {
         for (int i = 0; i < nodes.length; i++) {
-            builders.get(i).environment("NEXUSD_DATA_DIR", parent.resolve(String.valueOf(i)).toString());
+            builders.get(i)
+                    .environment(
+                            "NEXUSD_DATA_DIR", parent.resolve(String.valueOf(i)).toString());
         }
         return this;
     }
 
     private static TestDaemon start(TestDaemon.Builder builder, Path jar) {
         // The class archive fits the current jar only.
-        return builder.command(jar.equals(TestDaemon.jar()) ? List.of() : Program.java("-jar", jar.toString())).start();
+        return builder.command(jar.equals(TestDaemon.jar()) ? List.of() : Program.java("-jar", jar.toString()))
+                .start();
     }
 
     TestDaemon start(int index, Path jar) {
@@ -106,11 +110,19 @@ final class JobServers implements AutoCloseable {
 
     /** Publishes messages of more than 256 bytes, and returns their texts once all are confirmed. */
     static List<String> publish(TestDaemon node, int count, IntFunction<Message> byNumber) {
-        List<Message> messages = IntStream.range(0, count).mapToObj(byNumber).map(message -> message.header("padding", "x".repeat(256))).toList();
+        List<Message> messages = IntStream.range(0, count)
+                .mapToObj(byNumber)
+                .map(message -> message.header("padding", "x".repeat(256)))
+                .toList();
         try (NexusdClient client = connect(node)) {
-            messages.stream().map(client::publishAsync).toList().forEach(confirmed -> confirmed.toCompletableFuture().join());
+            messages.stream()
+                    .map(client::publishAsync)
+                    .toList()
+                    .forEach(confirmed -> confirmed.toCompletableFuture().join());
         }
-        return messages.stream().map(message -> new String(message.payload(), UTF_8)).toList();
+        return messages.stream()
+                .map(message -> new String(message.payload(), UTF_8))
+                .toList();
     }
 
     /** Waits until a figure of a group, summed over the mesh, has a value. */
@@ -131,12 +143,15 @@ final class JobServers implements AutoCloseable {
         done.stream()
                 .filter(text -> text.startsWith("key"))
                 .map(text -> text.split(":", -1))
-                .collect(Collectors.groupingBy(parts -> parts[0], Collectors.mapping(parts -> Integer.valueOf(parts[1]), Collectors.toList())))
+                .collect(Collectors.groupingBy(
+                        parts -> parts[0], Collectors.mapping(parts -> Integer.valueOf(parts[1]), Collectors.toList())))
                 .forEach((key, numbers) -> assertThat(numbers).as(key).isSorted());
     }
 
     @Override
     public void close() {
-        Stream.concat(Stream.of(nodes), Stream.of(sidecar)).filter(Objects::nonNull).forEach(TestDaemon::close);
+        Stream.concat(Stream.of(nodes), Stream.of(sidecar))
+                .filter(Objects::nonNull)
+                .forEach(TestDaemon::close);
     }
 }

@@ -38,22 +38,30 @@ class RollingJobsUpgradeIT {
     @CsvSource({"true, 2", "false, 1"})
     void shouldRunEachJobOnceAndEachKeyInOrder(boolean hasDisks, String minCopies, @TempDir Path parent) {
         Map<String, String> settings = Map.of(
-                "NEXUSD_JOBS_GROUPS", "w/j",
-                "NEXUSD_JOBS_MIN_COPIES", minCopies,
-                "NEXUSD_JOBS_DEDUP_WINDOW_MS", "3600000",
-                "NEXUSD_JOBS_BACKLOG_BYTES", hasDisks ? "64K" : "16M");
+                "NEXUSD_JOBS_GROUPS",
+                "w/j",
+                "NEXUSD_JOBS_MIN_COPIES",
+                minCopies,
+                "NEXUSD_JOBS_DEDUP_WINDOW_MS",
+                "3600000",
+                "NEXUSD_JOBS_BACKLOG_BYTES",
+                hasDisks ? "64K" : "16M");
         Path released = Release.V0_5.jar();
         try (JobServers servers = new JobServers(SERVERS, settings)) {
             (hasDisks ? servers.withDisks(parent) : servers).startAll(released);
             TestDaemon sidecar = servers.startSidecar(released);
             // The server that is replaced first holds the keys.
-            Set<String> confirmed = new HashSet<>(JobServers.publish(servers.get(0), BACKLOG, RollingJobsUpgradeIT::ordered));
+            Set<String> confirmed =
+                    new HashSet<>(JobServers.publish(servers.get(0), BACKLOG, RollingJobsUpgradeIT::ordered));
             for (TestDaemon server : servers.all()) {
                 confirmed.addAll(JobServers.publish(server, BACKLOG, i -> Message.of("j", server.appPort() + ":" + i)));
             }
 
             try (Program load = new Program(Program.java(
-                    "-cp", released.toString(), "src/test/resources/compat/JobLoad.java", "127.0.0.1:" + sidecar.awaitReady().appPort()))) {
+                    "-cp",
+                    released.toString(),
+                    "src/test/resources/compat/JobLoad.java",
+                    "127.0.0.1:" + sidecar.awaitReady().appPort()))) {
                 awaitProgress(load);
                 for (int i = 0; i < SERVERS; i++) {
                     JobServers.stop(List.of(servers.get(i)));
@@ -65,12 +73,15 @@ class RollingJobsUpgradeIT {
                 load.awaitLines("stopped", 1);
                 confirmed.addAll(load.lines("confirmed "));
                 await().atMost(MixedMesh.LIMIT)
-                        .untilAsserted(() -> assertThat(missing(confirmed, load.lines("done "))).isEmpty());
+                        .untilAsserted(() -> assertThat(missing(confirmed, load.lines("done ")))
+                                .isEmpty());
                 JobServers.awaitFigure(servers.get(0), "w", "backlog", 0);
 
                 List<String> done = load.lines("done ");
                 assertThat(load.lines("refused ")).isEmpty();
-                assertThat(done.size() - confirmed.size()).as("repeated jobs").isLessThanOrEqualTo(SERVERS * CONCURRENCY);
+                assertThat(done.size() - confirmed.size())
+                        .as("repeated jobs")
+                        .isLessThanOrEqualTo(SERVERS * CONCURRENCY);
                 JobServers.assertKeysInOrder(done);
             }
             try (NexusdClient client = JobServers.connect(sidecar)) {
@@ -89,7 +100,10 @@ class RollingJobsUpgradeIT {
     private static void awaitProgress(Program load) {
         for (String prefix : List.of("confirmed load", "confirmed key0", "done ")) {
             int count = load.lines(prefix).size() + 20;
-            await(prefix).atMost(MixedMesh.LIMIT).until(() -> load.lines(prefix).size() >= count || !load.lines("refused ").isEmpty());
+            await(prefix)
+                    .atMost(MixedMesh.LIMIT)
+                    .until(() -> load.lines(prefix).size() >= count
+                            || !load.lines("refused ").isEmpty());
         }
         assertThat(load.lines("refused ")).isEmpty();
     }

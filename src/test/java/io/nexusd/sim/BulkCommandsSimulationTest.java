@@ -44,7 +44,8 @@ class BulkCommandsSimulationTest {
     }
 
     static Stream<Arguments> options() {
-        return Stream.of(Option.values()).flatMap(option -> Stream.of(Arguments.of(option, false), Arguments.of(option, true)));
+        return Stream.of(Option.values())
+                .flatMap(option -> Stream.of(Arguments.of(option, false), Arguments.of(option, true)));
     }
 
     /** The group "old" has its keys on the second server, and "new" will have its keys on the first. */
@@ -108,7 +109,8 @@ class BulkCommandsSimulationTest {
         a.take("new", "j/#");
         List<String> jobs = publish(Option.DELAY);
         for (String group : List.of("old", "new")) {
-            assertThat(a.act("RetryJobs", JobDesk.all(group).setState(JobState.STATE_DELAYED)).getJobs())
+            assertThat(a.act("RetryJobs", JobDesk.all(group).setState(JobState.STATE_DELAYED))
+                            .getJobs())
                     .isEqualTo(jobs.size());
         }
 
@@ -133,7 +135,8 @@ class BulkCommandsSimulationTest {
         sim.awaitClosely("the second move", () -> back.status() != null);
         assertThat(back.status().isOk()).isTrue();
 
-        assertThat(Stream.concat(listed("old").stream(), listed("new").stream())).containsAll(jobs);
+        assertThat(Stream.concat(listed("old").stream(), listed("new").stream()))
+                .containsAll(jobs);
         move("old", "new");
         assertThat(listed("new")).containsExactlyInAnyOrderElementsOf(jobs);
     }
@@ -158,14 +161,17 @@ class BulkCommandsSimulationTest {
 
     /** Subscribes a worker that keeps its first jobs until {@link #finish}. */
     private GrpcSubscription busyWorker() {
-        return b.client().subscribe(JobDesk.worker("old", "j/#").setMaxInFlight(3).setAckTimeoutMs(0));
+        return b.client()
+                .subscribe(JobDesk.worker("old", "j/#").setMaxInFlight(3).setAckTimeoutMs(0));
     }
 
     private List<String> finish(GrpcSubscription worker) {
         List<Message> running = List.copyOf(worker.messages());
-        b.client().acknowledge(AckRequest.newBuilder()
-                .setSubscriptionId(worker.id())
-                .addAllDeliveryIds(running.stream().map(Message::getDeliveryId).toList()));
+        b.client()
+                .acknowledge(AckRequest.newBuilder()
+                        .setSubscriptionId(worker.id())
+                        .addAllDeliveryIds(
+                                running.stream().map(Message::getDeliveryId).toList()));
         b.client().unsubscribe(worker.id());
         return running.stream().map(Message::getMessageId).toList();
     }
@@ -254,13 +260,17 @@ class BulkCommandsSimulationTest {
         sim.node(1).start();
         sim.awaitMesh().run(ofSeconds(5));
         sim.node(1).stop();
-        IntStream.range(0, 10).forEach(i -> a.client().publish(job(Option.NONE).putHeaders(JobHeaders.DELAY_MS, "600000")));
+        IntStream.range(0, 10)
+                .forEach(i -> a.client().publish(job(Option.NONE).putHeaders(JobHeaders.DELAY_MS, "600000")));
         sim.node(0).stop();
         sim.up(0);
-        assertThat(sim.runUntil(() -> sim.node(0).metric("nexusd_jobs_delayed") == 10, ofSeconds(90))).isTrue();
+        assertThat(sim.runUntil(() -> sim.node(0).metric("nexusd_jobs_delayed") == 10, ofSeconds(90)))
+                .isTrue();
         assertThat(listed("old")).hasSize(10);
 
-        assertThat(a.act("DeleteJobs", JobDesk.all("old").setState(JobState.STATE_DELAYED)).getJobs()).isEqualTo(10);
+        assertThat(a.act("DeleteJobs", JobDesk.all("old").setState(JobState.STATE_DELAYED))
+                        .getJobs())
+                .isEqualTo(10);
 
         assertThat(listed("old")).isEmpty();
     }

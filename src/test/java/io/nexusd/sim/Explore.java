@@ -37,14 +37,10 @@ public final class Explore implements Callable<Integer> {
     @Option(
             names = "--steps",
             split = ",",
-            description =
-                    "The faults to draw from; by default all: ${COMPLETION-CANDIDATES}.")
+            description = "The faults to draw from; by default all: ${COMPLETION-CANDIDATES}.")
     private Set<Step> steps;
 
-    @Option(
-            names = "--harsh",
-            description =
-                    "Draws all faults, whatever --steps says.")
+    @Option(names = "--harsh", description = "Draws all faults, whatever --steps says.")
     private boolean isHarsh;
 
     @Option(names = "--fail-fast", description = "Ends at the first seed that fails.")

@@ -32,7 +32,9 @@ enum PlantedFault {
     MOVE_IGNORES_A_RUNNING_KEY("core/jobs/operations/JobTask", "place, isKeyBusy(job));", "place, false);"),
     IDS_HAVE_NO_REPLICA("core/jobs/replication/IdStore", "replicate.accept(written);", ""),
     HOLDER_BEGINS_BEFORE_THE_HANDOVER(
-            "core/jobs/keys/KeyHolders", "claim.isComplete = claim.isReady && !haveOthersKeys;", "claim.isComplete = true;"),
+            "core/jobs/keys/KeyHolders",
+            "claim.isComplete = claim.isReady && !haveOthersKeys;",
+            "claim.isComplete = true;"),
     RETRY_RELEASES_ITS_KEY(
             "core/jobs/store/KeyQueues",
             "wanted == State.CLOSED ||",

@@ -92,7 +92,8 @@ class RefusedPublishSimulationTest {
         start("z");
         desk(0).take("z", "orders/#");
 
-        Publisher publisher = publisher(SIDECAR, kind).publish("orders/new", 1000).awaitAnswers();
+        Publisher publisher =
+                publisher(SIDECAR, kind).publish("orders/new", 1000).awaitAnswers();
 
         int confirmed = publisher.confirmed().size();
         assertThat(confirmed).isBetween(100, 999);
@@ -101,7 +102,10 @@ class RefusedPublishSimulationTest {
                 .hasSize(confirmed)
                 .containsExactlyInAnyOrderElementsOf(desk(0).take("z", "orders/#"));
         // No room stays promised to the refused publishes.
-        assertThat(publisher(SIDECAR, "plain").publish("orders/new", 100).awaitAnswers().confirmed())
+        assertThat(publisher(SIDECAR, "plain")
+                        .publish("orders/new", 100)
+                        .awaitAnswers()
+                        .confirmed())
                 .hasSize(100);
         desk(0).take("m", "+/new");
         desk(0).take("z", "orders/#");
@@ -136,7 +140,9 @@ class RefusedPublishSimulationTest {
 
         publisher.publish("orders/new", 300, 1000).awaitConfirmed();
 
-        sim.awaitClosely("all jobs", () -> workers.stream().allMatch(worker -> worker.done().size() == 310));
+        sim.awaitClosely(
+                "all jobs",
+                () -> workers.stream().allMatch(worker -> worker.done().size() == 310));
         assertThat(workers).allSatisfy(worker -> assertThat(worker.done()).isEqualTo(publisher.publications()));
     }
 }

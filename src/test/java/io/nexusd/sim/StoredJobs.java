@@ -33,7 +33,7 @@ final class StoredJobs implements SimDisk.Observer {
     @Override
     public void onChange(Entry before, Entry after) {
         count += (isJob(after) ? 1 : 0) - (isJob(before) ? 1 : 0);
- Publication added = jobIn(after);
+        Publication added = jobIn(after);
         if (added != null) {
             rows.merge(added, 1, Integer::sum);
         }
@@ -48,11 +48,11 @@ final class StoredJobs implements SimDisk.Observer {
     }
 
     /** The rows of jobs, also of those that the ledger does not know. */
- int count() {
- return count;
- }
+    int count() {
+        return count;
+    }
 
- Set<Publication> jobs() {
+    Set<Publication> jobs() {
         return rows.keySet();
     }
 

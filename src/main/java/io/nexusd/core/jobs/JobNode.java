@@ -525,7 +525,7 @@ public final class JobNode {
         store.tick();
         replication.tick(group -> groups.get(group) != null);
         paging.tick();
- clockSteps.tick();
+        clockSteps.tick();
         older.tick();
         pauses.tick();
         retention.tick(rules, disk.isOn());

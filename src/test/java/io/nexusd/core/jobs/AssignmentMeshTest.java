@@ -49,11 +49,15 @@ class AssignmentMeshTest {
     private void assertAssigned(MeshNode expectedOwner, MeshNode expectedReplica) {
         mesh.pass(2 * SECOND);
         for (MeshNode each : List.of(expectedOwner, expectedReplica)) {
-            assertThat(assignment(each)).extracting(Assignment::owner, Assignment::replica).containsExactly(expectedOwner.id, Optional.of(expectedReplica.id));
+            assertThat(assignment(each))
+                    .extracting(Assignment::owner, Assignment::replica)
+                    .containsExactly(expectedOwner.id, Optional.of(expectedReplica.id));
         }
         assertThat(mesh.open()).isEqualTo(jobs.size());
         for (MeshNode each : mesh.nodes) {
-            assertThat(each.stored()).as("the jobs of %s", each.id).isEqualTo(assignment(expectedOwner).names(each.id) ? jobs.size() : 0);
+            assertThat(each.stored())
+                    .as("the jobs of %s", each.id)
+                    .isEqualTo(assignment(expectedOwner).names(each.id) ? jobs.size() : 0);
         }
     }
 
@@ -194,6 +198,8 @@ class AssignmentMeshTest {
     void shouldFinishAnIdleSegmentEverywhere() {
         owner.work();
         mesh.pass(70 * SECOND);
-        assertThat(mesh.nodes).allMatch(each -> each.segments().all().isEmpty() && !each.segments().finished().isEmpty());
+        assertThat(mesh.nodes)
+                .allMatch(each -> each.segments().all().isEmpty()
+                        && !each.segments().finished().isEmpty());
     }
 }

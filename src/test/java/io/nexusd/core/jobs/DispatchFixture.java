@@ -24,7 +24,7 @@ public abstract class DispatchFixture extends JobFixture {
     protected final Pauses pauses = new Pauses(peers, groups, disk, key -> {});
     protected final Grants grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
     protected final Leases leases = new Leases(peers, workers, attempts, effects);
-    
+
     protected Job leasedTo(NodeId node) {
         Job job = admit(job());
         store.lease(job, node, 0);

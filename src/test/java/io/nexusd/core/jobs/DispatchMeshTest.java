@@ -206,7 +206,10 @@ class DispatchMeshTest {
         standby.isFrozen = true;
         owner.node
                 .store()
-                .admit(new JobCopy(GROUP, Packed.of(owner.message("j/1")), JobStatus.NEW), JobStore.Entry.AT_ONCE, false);
+                .admit(
+                        new JobCopy(GROUP, Packed.of(owner.message("j/1")), JobStatus.NEW),
+                        JobStore.Entry.AT_ONCE,
+                        false);
         mesh.beginDrain(owner);
         owner.node.proceed(DrainPhase.LAST_ATTEMPT);
         mesh.pass(2 * SECOND);

@@ -196,12 +196,16 @@ public final class FakeDisk implements JobDisk {
     public void select(Storage.Select wanted, Consumer<Optional<List<Row>>> reply) {
         reads.add(wanted.maxBytes());
         List<Row> page = wanted.ranges().stream()
-                .flatMap(range -> of(range.table(), range.key()).subMap(range.from(), true, range.to(), true).values().stream())
+                .flatMap(range ->
+                        of(range.table(), range.key()).subMap(range.from(), true, range.to(), true).values().stream())
                 .limit(wanted.maxBytes() == Integer.MAX_VALUE ? Long.MAX_VALUE : 3)
-                .map(row -> wanted.hasMessages() ? row : new Row(row.table(), row.key(), row.number(), row.state(), Optional.empty()))
+                .map(row -> wanted.hasMessages()
+                        ? row
+                        : new Row(row.table(), row.key(), row.number(), row.state(), Optional.empty()))
                 .toList();
         Table table = wanted.ranges().get(0).table();
-        callbacks.add(() -> reply.accept(Optional.of(page).filter(rows -> !isFailing() && !unreadable.contains(table))));
+        callbacks.add(
+                () -> reply.accept(Optional.of(page).filter(rows -> !isFailing() && !unreadable.contains(table))));
     }
 
     /** The keys that have rows of jobs. */
@@ -219,7 +223,9 @@ public final class FakeDisk implements JobDisk {
 
     /** Loses the committed rows of a table that meet a condition. */
     public void lose(Table table, Predicate<Row> isLost) {
-        tables.getOrDefault(table, Map.of()).values().forEach(rows -> rows.values().removeIf(isLost));
+        tables.getOrDefault(table, Map.of())
+                .values()
+                .forEach(rows -> rows.values().removeIf(isLost));
         commits++;
     }
 

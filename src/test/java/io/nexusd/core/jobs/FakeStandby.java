@@ -54,7 +54,10 @@ public final class FakeStandby {
     boolean answer() {
         List<SegmentNote> requests = lags
                 ? List.of()
-                : inbox.get().stream().filter(Note::hasSegments).map(note -> note.getSegments().getNote()).toList();
+                : inbox.get().stream()
+                        .filter(Note::hasSegments)
+                        .map(note -> note.getSegments().getNote())
+                        .toList();
         for (SegmentNote request : requests) {
             boolean hasDisk = peers.placement().hasDisk(ID);
             Stored.Builder answer = Stored.newBuilder()
@@ -66,7 +69,13 @@ public final class FakeStandby {
             if (request.hasMerge() && !isDeclining) {
                 merges.add(request.getMerge());
             }
-            replication.onNote(ID, SegmentNote.newBuilder().setSerial(request.getSerial()).setStored(answer).build(), List.of());
+            replication.onNote(
+                    ID,
+                    SegmentNote.newBuilder()
+                            .setSerial(request.getSerial())
+                            .setStored(answer)
+                            .build(),
+                    List.of());
         }
         return !requests.isEmpty();
     }

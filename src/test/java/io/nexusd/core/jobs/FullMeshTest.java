@@ -321,7 +321,6 @@ class FullMeshTest {
                 .hasSizeGreaterThanOrEqualTo((int) (replicaBytes / JOB_BYTES));
     }
 
-    
     @Test
     void shouldMergeTheJobsThatATakerHasPassedOnWithThoseOfTheirOwner() {
         mesh.rules.backlogBytes = (long) BACKLOG_JOBS * JOB_BYTES;

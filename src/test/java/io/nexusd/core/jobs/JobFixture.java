@@ -86,7 +86,7 @@ public abstract class JobFixture {
             (to, note) -> sent.computeIfAbsent(to, first -> new ArrayList<>()).add(note));
     protected final FakeDisk disk = new FakeDisk(() -> BOOT_MS + nowNs / 1_000_000);
     protected final RecordedEffects effects = new RecordedEffects();
-    
+
     protected final TestRules rules = new TestRules();
     protected final JobPost post = new JobPost(peers);
     protected final GroupTable groups = new GroupTable(clock, disk);
@@ -315,7 +315,12 @@ public abstract class JobFixture {
         Head head = new Head(id, new Assignment(2, SELF, Optional.empty()), jobs.size(), new BitSet(), offered);
         SegmentPart.Builder part = SegmentPart.newBuilder().setHead(SegmentCodec.encode(head));
         IntStream.range(0, jobs.size()).forEach(slot -> part.addSlots(slot).addRevisions(0));
-        replication.onNote(former, SegmentNote.newBuilder().setMerge(Merge.newBuilder().addParts(part)).build(), jobs);
+        replication.onNote(
+                former,
+                SegmentNote.newBuilder()
+                        .setMerge(Merge.newBuilder().addParts(part))
+                        .build(),
+                jobs);
         replication.onDown(former);
         TestPeers.remove(peers, former);
         readPages(() -> {});
@@ -324,9 +329,15 @@ public abstract class JobFixture {
     /** Another node becomes the owner of the segment of a job. */
     protected void disown(Job job, NodeId owner) {
         Segment segment = job.place().segment();
-        Head head = new Head(segment.id, segment.assignment().next(owner, Optional.empty()), 0, new BitSet(), new BitSet());
+        Head head =
+                new Head(segment.id, segment.assignment().next(owner, Optional.empty()), 0, new BitSet(), new BitSet());
         SegmentPart.Builder part = SegmentPart.newBuilder().setHead(SegmentCodec.encode(head));
-        replication.onNote(owner, SegmentNote.newBuilder().setMerge(Merge.newBuilder().addParts(part)).build(), List.of());
+        replication.onNote(
+                owner,
+                SegmentNote.newBuilder()
+                        .setMerge(Merge.newBuilder().addParts(part))
+                        .build(),
+                List.of());
     }
 
     /** The jobs of a group as the next process would read them from the disk. */

@@ -206,7 +206,8 @@ class KeyMeshTest {
                                 GROUP,
                                 Packed.of(standby.message("j/1", DEDUP_ID, "1").withId(withId)),
                                 JobStatus.NEW),
-                        JobStore.Entry.AT_ONCE, false);
+                        JobStore.Entry.AT_ONCE,
+                        false);
         standby.census(Census.newBuilder().setAction(Action.PURGE));
         assertThat(holder.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
     }

@@ -286,13 +286,16 @@ final class MeshNode {
     long replicas() {
         return segments().all().stream()
                 .filter(segment -> disk.isOn && !segment.assignment().owner().equals(id))
-                .mapToLong(segment -> segment.bodies().stream().filter(segment::isOnDisk).count())
+                .mapToLong(segment ->
+                        segment.bodies().stream().filter(segment::isOnDisk).count())
                 .sum();
     }
 
     /** The number of jobs that other nodes have sent with their bodies. */
     int jobsReceived() {
-        return received.stream().mapToInt(note -> note.getSegments().getJobs().getMessagesCount()).sum();
+        return received.stream()
+                .mapToInt(note -> note.getSegments().getJobs().getMessagesCount())
+                .sum();
     }
 
     /** The names of the nodes that an operator is told may have further jobs. */

@@ -92,7 +92,7 @@ class OneOwnerMeshTest {
         MeshNode standby = mesh.withDisk("c");
         MeshNode next = mesh.withDisk("d");
         draining.publish(5);
-        
+
         MeshNode busy = mesh.sidecar("s");
         busy.worker(GROUP, 1);
         assertThat(busy.running()).hasSize(1);
@@ -115,7 +115,7 @@ class OneOwnerMeshTest {
         MeshNode owner = mesh.withDisk("a");
         MeshNode standby = mesh.withDisk("b");
         owner.publish(10);
-        
+
         standby.isFrozen = true;
         assertThat(owner.work()).hasSize(8);
         mesh.pass(SECOND);
@@ -306,11 +306,9 @@ class OneOwnerMeshTest {
         heir.publish(8);
         MeshNode draining = mesh.withDisk("c");
         draining.publish(5);
-        mesh.afterInput = node -> heir.isFrozen |=
-                heir.node.open() > 8 ;
+        mesh.afterInput = node -> heir.isFrozen |= heir.node.open() > 8;
         mesh.beginDrain(draining);
         assertThat(heir.node.open()).isEqualTo(13);
-        
 
         mesh.disconnect(heir);
         mesh.pass(SECOND);

@@ -69,9 +69,8 @@ class OrderedSpillMeshTest {
     void shouldRunThemInOrderAndForgetTheSpill() {
         assertThat(holder.figures().getBlocked()).isEqualTo(19);
         assertThat(standby.replicas()).isEqualTo(20);
-        
+
         assertRunInOrder(standby, GROUP);
-        
     }
 
     @Test
@@ -81,7 +80,6 @@ class OrderedSpillMeshTest {
         mesh.pass(4 * SECOND);
         assertThat(standby.received).isEmpty();
         assertThat(holder.disk.reads).isEmpty();
-        
     }
 
     @Test

@@ -61,7 +61,7 @@ class RandomSegmentsTest {
     private final Set<String> done = new HashSet<>();
     private final Map<String, Position> positions = new HashMap<>();
     private final Map<MeshNode, Set<String>> knownEnds = new HashMap<>();
-    
+
     private final List<MeshNode> ended = new ArrayList<>();
     private final List<String> story = new ArrayList<>();
     private Random random;
@@ -99,8 +99,13 @@ class RandomSegmentsTest {
             last.addAll(work(any(), 8));
             mesh.pass(SECOND);
         }
-        assertThat(last).as("the last jobs after %s", story).doesNotHaveDuplicates().noneMatch(settled::contains);
-        assertThat(confirmed).as("the confirmed jobs after %s:%n%s", story, mesh).allMatch(done::contains);
+        assertThat(last)
+                .as("the last jobs after %s", story)
+                .doesNotHaveDuplicates()
+                .noneMatch(settled::contains);
+        assertThat(confirmed)
+                .as("the confirmed jobs after %s:%n%s", story, mesh)
+                .allMatch(done::contains);
         assertThat(mesh.open()).as("open after %s", story).isZero();
         mesh.pass(10 * SECOND);
         assertThat(mesh.nodes).as("the disks after %s:%n%s", story, mesh).allMatch(node -> node.stored() == 0);
@@ -110,7 +115,9 @@ class RandomSegmentsTest {
     /** Checks after each input that a process neither forgets an end nor has such a job for its workers. */
     private void watch(MeshNode node) {
         for (Job job : node.node.store().all()) {
-            positions.computeIfAbsent(job.message().messageId(), id -> new Position(job.place().segment().id, job.place().slot()));
+            positions.computeIfAbsent(
+                    job.message().messageId(),
+                    id -> new Position(job.place().segment().id, job.place().slot()));
         }
         Set<String> ends = knownEnds.computeIfAbsent(node, first -> new HashSet<>());
         for (String id : done) {
@@ -120,7 +127,8 @@ class RandomSegmentsTest {
                 throw new AssertionError(node.id + " has forgotten the end of " + id + " after " + story);
             }
         }
-        if (node.node.store().all().stream().anyMatch(job -> ends.contains(job.message().messageId()))) {
+        if (node.node.store().all().stream()
+                .anyMatch(job -> ends.contains(job.message().messageId()))) {
             throw new AssertionError(node.id + " has a job that it knows to have ended after " + story);
         }
     }
@@ -131,8 +139,13 @@ class RandomSegmentsTest {
 
     private void assertOnASoundDisk() {
         Set<String> kept = new HashSet<>(done);
-        disks().filter(disk -> !disk.equals(faulty)).flatMap(FakeDisk::committed).map(Envelope::messageId).forEach(kept::add);
-        assertThat(confirmed.stream().filter(id -> !kept.contains(id))).as("on no sound disk after %s", story).isEmpty();
+        disks().filter(disk -> !disk.equals(faulty))
+                .flatMap(FakeDisk::committed)
+                .map(Envelope::messageId)
+                .forEach(kept::add);
+        assertThat(confirmed.stream().filter(id -> !kept.contains(id)))
+                .as("on no sound disk after %s", story)
+                .isEmpty();
     }
 
     private void take(Step step) {
@@ -195,13 +208,17 @@ class RandomSegmentsTest {
     }
 
     private void publish(MeshNode node) {
-        String[] headers = random.nextInt(3) == 0 ? new String[] {JobHeaders.ORDER_KEY, "k" + random.nextInt(3)} : new String[0];
+        String[] headers =
+                random.nextInt(3) == 0 ? new String[] {JobHeaders.ORDER_KEY, "k" + random.nextInt(3)} : new String[0];
         List<List<Acceptance>> answers = new ArrayList<>();
         for (int i = random.nextInt(1, 12); i > 0 && mesh.nodes.contains(node); i--) {
             answers.add(node.submit("j/1", headers));
         }
         mesh.pass(100);
-        answers.stream().flatMap(List::stream).filter(answer -> answer.copies().disks() == 2).forEach(answer -> confirmed.add(answer.messageId()));
+        answers.stream()
+                .flatMap(List::stream)
+                .filter(answer -> answer.copies().disks() == 2)
+                .forEach(answer -> confirmed.add(answer.messageId()));
     }
 
     private List<String> work(MeshNode node, int jobs) {

@@ -41,6 +41,7 @@ class RandomVolumesTest {
     private final List<String> story = new ArrayList<>();
     private final TwoDisksWatch watch = new TwoDisksWatch();
     private SplittableRandom random;
+
     static LongStream seeds() {
         return Seeds.of(200);
     }
@@ -89,9 +90,7 @@ class RandomVolumesTest {
                 done.add(worker.end(Result.DONE, 0));
             }
         }
-        assertThat(done)
-                .as("done after %s", story)
-                .containsExactlyInAnyOrderElementsOf(open);
+        assertThat(done).as("done after %s", story).containsExactlyInAnyOrderElementsOf(open);
         mesh.check();
     }
 

@@ -64,7 +64,7 @@ class RemovalTest {
                         "JobRetention.evictGroups",
                         "Room.reclaim",
                         "DiskRoom.reserve",
-"DiskRoom.free");
+                        "DiskRoom.free");
     }
 
     @Test

@@ -72,7 +72,7 @@ class RestartMeshTest {
                 .addGroups(GROUP)
                 .addIds(jobs.get(0)));
         assertThat(deleted.getChanged()).isEqualTo(1);
-        
+
         mesh.pass(70 * SECOND);
 
         assertThat(former.work()).containsExactlyInAnyOrderElementsOf(jobs.subList(1, jobs.size()));
@@ -338,7 +338,7 @@ class RestartMeshTest {
             taker.publish("later");
         }
         mesh.kill(owner, taker);
-        
+
         mesh.rules.backlogBytes /= 4;
         MeshNode restoring = mesh.restart(taker);
         restoring.worker("$share/l/later", 0);
@@ -357,7 +357,6 @@ class RestartMeshTest {
         assertThat(last.work()).isEmpty();
     }
 
-    
     @Test
     void shouldNotBringBackAnyOfManyJobsThatHaveEndedAtATaker() {
         mesh.rules.backlogBytes *= 8;

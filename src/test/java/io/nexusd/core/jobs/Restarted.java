@@ -23,7 +23,8 @@ public final class Restarted implements SegmentReader.Listener {
         this.disk = disk;
         table = new SegmentTable(new NodeId("next"), clock, disk);
         reader = new SegmentReader(table, disk, this);
-        List.of(Table.FINISHED_SEGMENTS, Table.SEGMENTS).forEach(each -> disk.rows(each).forEach(table::restore));
+        List.of(Table.FINISHED_SEGMENTS, Table.SEGMENTS)
+                .forEach(each -> disk.rows(each).forEach(table::restore));
         reader.restore(disk.jobExtents());
     }
 

@@ -199,7 +199,8 @@ class SecondDiskTest {
         standby.isFrozen = true;
         third.isFrozen = true;
 
-        store.admit(new JobCopy(GROUP, Packed.of(owner.message("j/spilled")), JobStatus.NEW), JobStore.Entry.AT_ONCE, true);
+        store.admit(
+                new JobCopy(GROUP, Packed.of(owner.message("j/spilled")), JobStatus.NEW), JobStore.Entry.AT_ONCE, true);
         if (isPurged) {
             store.purge(GROUP, Removal.DELETED);
         }

@@ -278,7 +278,7 @@ class SubmissionMeshTest {
         owner.disk.hangs = false;
         assertThat(reason(sidecar.await(answer))).isEqualTo("broken disk");
         owner.disk.setFailing(false);
-        
+
         assertThat(sidecar.publish("j/1", DEDUP_ID, "1").isDuplicate()).isFalse();
         assertThat(sidecar.publish("j/1", DEDUP_ID, "1").isDuplicate()).isTrue();
     }

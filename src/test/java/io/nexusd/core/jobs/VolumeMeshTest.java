@@ -273,7 +273,7 @@ class VolumeMeshTest {
         standby.disk.hangs = true;
         assertThat(third.census(Census.newBuilder().setAction(Action.PURGE)).silent())
                 .containsExactlyInAnyOrder("a", "b");
-        
+
         standby.disk.hangs = false;
         mesh.settle();
         assertThat(replicas()).isZero();

@@ -25,9 +25,9 @@ class BoundsTest {
             "jobs/groups/Workers.WORKER_BYTES",
             "jobs/operations/GroupCensus.MAX_OPEN",
             "jobs/replication/IdStore.PAGE",
-"jobs/replication/ReplicaChoice.QUICK_BYTES",
+            "jobs/replication/ReplicaChoice.QUICK_BYTES",
             "jobs/segment/Segment.JOBS",
-"jobs/segment/SegmentRows.ROWS_OF_SEGMENT",
+            "jobs/segment/SegmentRows.ROWS_OF_SEGMENT",
             "jobs/service/JobMeters.MAX_GROUPS",
             "jobs/service/JobService.STRANDED_PER_TICK",
             "jobs/store/ErrorTexts.MIN_LIMIT_BYTES",
@@ -81,8 +81,8 @@ class BoundsTest {
             return Stream.concat(
                             files.map(file -> core.relativize(file).toString().replace('\\', '/'))
                                     .filter(name -> name.endsWith(".java") && !name.contains("package-info"))
- // Random runs have no older nodes.
- .filter(name -> !name.startsWith("jobs/compat/"))
+                                    // Random runs have no older nodes.
+                                    .filter(name -> !name.startsWith("jobs/compat/"))
                                     .map(name -> name.substring(0, name.indexOf('.'))),
                             Stream.of("cluster/Standby", "cluster/Transfer"))
                     .toList();

@@ -55,7 +55,10 @@ final class HintExchange {
 
     /** Sends the next page. The hints that delete the replicas of migrated jobs wait until those {@code areReplicated} again. */
     void send(Volume volume, boolean areReplicated) {
-        if (volume.isSendingHints || volume.lastHint <= volume.confirmedHint || !volume.hello.getKnowsYou() || disk.isFailing()) {
+        if (volume.isSendingHints
+                || volume.lastHint <= volume.confirmedHint
+                || !volume.hello.getKnowsYou()
+                || disk.isFailing()) {
             return;
         }
         volume.isSendingHints = true;
@@ -70,7 +73,9 @@ final class HintExchange {
             }
             volume.isSendingHints = hints.getHintsCount() > 0 && volume.node != null;
             if (volume.isSendingHints) {
-                peers.send(volume.node, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHints(hints)));
+                peers.send(
+                        volume.node,
+                        Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHints(hints)));
             }
         }));
     }
@@ -113,7 +118,11 @@ final class HintExchange {
         }
         Hint hint = first.taken().element();
         long lastRow = hint.getRowsCount() == 0 ? hint.getThroughRow() : hint.getRows(hint.getRowsCount() - 1);
-        long after = hint.getRowsList().stream().filter(one -> one > row).findFirst().map(next -> next - 1).orElse(row);
+        long after = hint.getRowsList().stream()
+                .filter(one -> one > row)
+                .findFirst()
+                .map(next -> next - 1)
+                .orElse(row);
         Run run = Run.of(hint, "");
         disk.read(run.table(), run.group(), after, PAGE_BYTES, page -> {
             isWaiting = false;
@@ -121,7 +130,9 @@ final class HintExchange {
                 rows.stream()
                         .filter(one -> one.number() <= lastRow && names(hint, one))
                         .forEach(one -> disk.delete(one.table(), one.key(), one.number(), one.number()));
-                row = rows.isEmpty() ? Long.MAX_VALUE : rows.get(rows.size() - 1).number();
+                row = rows.isEmpty()
+                        ? Long.MAX_VALUE
+                        : rows.get(rows.size() - 1).number();
                 if (row >= lastRow) {
                     first.taken().remove();
                     row = 0;
@@ -144,7 +155,9 @@ final class HintExchange {
         Volume volume = note.volume();
         volume.appliedHint = Math.max(volume.appliedHint, note.through());
         if (volume.node != null) {
-            peers.send(volume.node, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setApplied(note.through())));
+            peers.send(
+                    volume.node,
+                    Note.newBuilder().setVolumes(VolumeNote.newBuilder().setApplied(note.through())));
         }
     }
 

@@ -128,14 +128,18 @@ final class Migration {
 
     /** Whether jobs of a lost volume may be among the replicas here. */
     boolean isAdopting() {
-        return !volumes.all().isEmpty() && volumes.all().stream().anyMatch(volume -> volume.hasReplicasHere && volumes.isLost(volume));
+        return !volumes.all().isEmpty()
+                && volumes.all().stream().anyMatch(volume -> volume.hasReplicasHere && volumes.isLost(volume));
     }
 
     /** Whether the ids of a lost volume are among the replicas here. */
     boolean isAdoptingIds() {
-        return !replicas.isEmpty() && volumes.all().stream()
-                .filter(volumes::isLost)
-                .anyMatch(volume -> replicas.values().stream().anyMatch(head -> head.getHasKeys() && head.getVolume().equals(volume.id)));
+        return !replicas.isEmpty()
+                && volumes.all().stream()
+                        .filter(volumes::isLost)
+                        .anyMatch(volume -> replicas.values().stream()
+                                .anyMatch(head ->
+                                        head.getHasKeys() && head.getVolume().equals(volume.id)));
     }
 
     /** Whether nothing of format 1 is left that this class has to deal with. */
@@ -175,10 +179,15 @@ final class Migration {
         }
         isAsking = true;
         polls.ask(
-                peers.placement().jobOwners(Capability.STORAGE).stream().filter(member -> !predecessors.contains(member.value())).toList(),
+                peers.placement().jobOwners(Capability.STORAGE).stream()
+                        .filter(member -> !predecessors.contains(member.value()))
+                        .toList(),
                 id -> {
-                    polls.onAnswer(peers.self(), id, takeovers.takenFrom(predecessors).build());
-                    return Note.newBuilder().setReturned(Wire.Returned.newBuilder().setId(id).addAllOwners(predecessors)).build();
+                    polls.onAnswer(
+                            peers.self(), id, takeovers.takenFrom(predecessors).build());
+                    return Note.newBuilder()
+                            .setReturned(Wire.Returned.newBuilder().setId(id).addAllOwners(predecessors))
+                            .build();
                 },
                 (one, other) -> one.toBuilder()
                         .setThrough(Math.max(one.getThrough(), other.getThrough()))
@@ -224,16 +233,20 @@ final class Migration {
                 continue;
             }
             JobCopy job = rows.job(run.group(), row.state(), row);
-            hint.addRows(row.number()).addNumbers(OlderRows.stamp(run.table(), row.message().orElseThrow()));
+            hint.addRows(row.number())
+                    .addNumbers(OlderRows.stamp(run.table(), row.message().orElseThrow()));
             if (!run.volume().isEmpty() || !isTaken(row, job)) {
                 arrivals.add(job, run.table() == Table.JOBS);
                 jobs++;
             }
         }
         parts.effects().moved(Move.MIGRATED, "", jobs);
-        volumes.all().stream().filter(volume -> volume.id.equals(run.volume())).forEach(volume -> volumes.hints.add(volume, hint.build()));
+        volumes.all().stream()
+                .filter(volume -> volume.id.equals(run.volume()))
+                .forEach(volume -> volumes.hints.add(volume, hint.build()));
         // The groups take turns.
-        List<Run> ofGroup = runs.stream().filter(other -> other.group().equals(run.group())).toList();
+        List<Run> ofGroup =
+                runs.stream().filter(other -> other.group().equals(run.group())).toList();
         runs.removeAll(ofGroup);
         runs.addAll(ofGroup);
     }
@@ -241,7 +254,8 @@ final class Migration {
     private boolean isTaken(Row row, JobCopy job) {
         long ownThrough = taken.getOwnThrough();
         boolean isCovered = row.number() <= taken.getThrough()
-                || (row.number() <= ownThrough && row.number() >> OlderRows.COUNTER_BITS == ownThrough >> OlderRows.COUNTER_BITS);
+                || (row.number() <= ownThrough
+                        && row.number() >> OlderRows.COUNTER_BITS == ownThrough >> OlderRows.COUNTER_BITS);
         return (row.table() == Table.JOBS && isCovered) || takenJobs.contains(job.id());
     }
 
@@ -275,26 +289,37 @@ final class Migration {
 
     /** Takes the jobs of a lost volume, first those that it had in memory. */
     private void adopt(Volume lost) {
-        String key = replicas.keySet().stream().filter(one -> replicas.get(one).getVolume().equals(lost.id)).findFirst().orElse(null);
+        String key = replicas.keySet().stream()
+                .filter(one -> replicas.get(one).getVolume().equals(lost.id))
+                .findFirst()
+                .orElse(null);
         if (key == null) {
             findRuns(lost, runs::add);
             return;
         }
         Consumer<List<Row>> takeJobs = page -> {
-            page.stream().filter(row -> row.message().isPresent()).forEach(row -> arrivals.add(rows.replica(row), true));
+            page.stream()
+                    .filter(row -> row.message().isPresent())
+                    .forEach(row -> arrivals.add(rows.replica(row), true));
             parts.effects().moved(Move.TAKEN_OVER, lost.row.getName(), page.size());
         };
         Consumer<List<Row>> takeIds = page -> page.forEach(row -> {
             RememberedIds ids = RowStates.parse(row, RememberedIds.parser());
-            arrivals.addIds(ids.getGroup(), IdTable.decode(ids, disk.rowMs(), peers.clock().nowNs()));
+            arrivals.addIds(
+                    ids.getGroup(),
+                    IdTable.decode(ids, disk.rowMs(), peers.clock().nowNs()));
         });
-        migrate(Table.JOB_REPLICAS, key, takeJobs, () -> migrate(Table.JOB_REPLICAS, key + StoredCopies.IDS, takeIds, () -> {
-            Optional.ofNullable(replicas.get(key)).ifPresent(head -> {
-                takeovers.add(head.getOwner(), head.getThrough());
-                head.getTakeoversMap().forEach(takeovers::add);
-                deleteReplicas(head::equals);
-            });
-        }));
+        migrate(
+                Table.JOB_REPLICAS,
+                key,
+                takeJobs,
+                () -> migrate(Table.JOB_REPLICAS, key + StoredCopies.IDS, takeIds, () -> {
+                    Optional.ofNullable(replicas.get(key)).ifPresent(head -> {
+                        takeovers.add(head.getOwner(), head.getThrough());
+                        head.getTakeoversMap().forEach(takeovers::add);
+                        deleteReplicas(head::equals);
+                    });
+                }));
     }
 
     /** Passes on each run with replicas of the spilled jobs of a volume. */

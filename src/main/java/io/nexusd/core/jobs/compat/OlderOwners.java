@@ -94,7 +94,8 @@ final class OlderOwners {
         for (int i = 0; i < spilled.size(); i++) {
             // A row that takes the place of a copy is written in any case.
             if (isWritten || copies.jobs.containsKey(spilled.get(i).id())) {
-                copies.stored.putSpilled(Table.withId(note.getSpilledTables(i)).orElseThrow(), note.getSpilledRows(i), spilled.get(i));
+                copies.stored.putSpilled(
+                        Table.withId(note.getSpilledTables(i)).orElseThrow(), note.getSpilledRows(i), spilled.get(i));
             }
         }
         return isWritten;
@@ -111,7 +112,10 @@ final class OlderOwners {
     void onTakeovers(Wire.Takeovers note) {
         note.getThroughByOwnerMap().forEach(takeovers::add);
         StandbyCopies copies = note.getDrained().isEmpty() ? null : byOwner.get(new NodeId(note.getDrained()));
-        if (copies != null && copies.serial > 0 && copies.serial < note.getReplicatedThrough() && (note.getStored() || copies.stored == null)) {
+        if (copies != null
+                && copies.serial > 0
+                && copies.serial < note.getReplicatedThrough()
+                && (note.getStored() || copies.stored == null)) {
             // Another standby has all jobs of that owner.
             onDiscard(new NodeId(note.getDrained()));
         } else if (copies != null) {
@@ -134,12 +138,15 @@ final class OlderOwners {
 
     /** This node will not be there when the owners that are out of reach count as dead. */
     void takeOverSilent() {
-        owners(copies -> true).stream().filter(owner -> !peers.isReachable(owner)).forEach(this::takeOver);
+        owners(copies -> true).stream()
+                .filter(owner -> !peers.isReachable(owner))
+                .forEach(this::takeOver);
     }
 
     /** A node of release 0.2 hands all its jobs to its standby. */
     void onTakeOver(NodeId owner, long serial) {
-        boolean isTaken = !peers.isDraining(peers.self()) && byOwner.containsKey(owner) && byOwner.get(owner).serial == serial;
+        boolean isTaken =
+                !peers.isDraining(peers.self()) && byOwner.containsKey(owner) && byOwner.get(owner).serial == serial;
         if (isTaken) {
             takeOver(owner);
         }
@@ -150,7 +157,8 @@ final class OlderOwners {
         if (parcel.getDraining()) {
             peers.onDraining(owner);
         }
-        boolean mayTurnToSidecar = peers.placement().isAbove(owner) || (peers.placement().statesRank(owner) && peers.isDraining(owner));
+        boolean mayTurnToSidecar =
+                peers.placement().isAbove(owner) || (peers.placement().statesRank(owner) && peers.isDraining(owner));
         boolean isTaken = !peers.isDraining(peers.self())
                 && !parcel.getSurplus()
                 && (mayTurnToSidecar || !isSidecarOfServers())
@@ -169,14 +177,21 @@ final class OlderOwners {
                     store.setHold(job, parcel.getHoldMs(i));
                 }
             }
-            arrivals.addIds(parcel.getIds().getGroup(), IdTable.decode(parcel.getIds(), 0, peers.clock().nowNs()));
+            arrivals.addIds(
+                    parcel.getIds().getGroup(),
+                    IdTable.decode(parcel.getIds(), 0, peers.clock().nowNs()));
         }
         whenKept(isTaken, reply);
     }
 
     private boolean take(NodeId owner, List<JobCopy> jobs, boolean mayRun, boolean needsDisk) {
         StandbyCopies copies = byOwner.getOrDefault(owner, new StandbyCopies());
-        long bytes = disk.isOn() ? 0 : jobs.stream().filter(job -> !copies.jobs.containsKey(job.id())).mapToLong(Job::noteBytes).sum();
+        long bytes = disk.isOn()
+                ? 0
+                : jobs.stream()
+                        .filter(job -> !copies.jobs.containsKey(job.id()))
+                        .mapToLong(Job::noteBytes)
+                        .sum();
         if (!peers.isMember(owner) || (needsDisk && !disk.isOn()) || (bytes > 0 && bytes - reserveBytes > roomBytes)) {
             return false;
         }
@@ -199,7 +214,11 @@ final class OlderOwners {
     private void answer(NodeId owner, long serial, boolean isKept) {
         peers.send(
                 owner,
-                Note.newBuilder().setTookOver(Wire.Verdict.newBuilder().setSerial(serial).setAccepted(isKept).setOwnedBytes(store.bytes())));
+                Note.newBuilder()
+                        .setTookOver(Wire.Verdict.newBuilder()
+                                .setSerial(serial)
+                                .setAccepted(isKept)
+                                .setOwnedBytes(store.bytes())));
     }
 
     /** The processes that a node names have ended, although they may still be members. It deletes the rows that the answer covers. */
@@ -209,14 +228,25 @@ final class OlderOwners {
         Wire.Succeeded.Builder taken = takeovers.takenFrom(owners);
         store.durability().await(Durability.Scope.ADDITIONS, outcome -> {
             // The rows of a node with a disk are safer than jobs that are on no disk here.
-            boolean isSafe = outcome.isCommitted() && (disk.isOn() || !peers.placement().isAbove(from) || peers.has(from, Capability.SEGMENTS));
+            boolean isSafe = outcome.isCommitted()
+                    && (disk.isOn() || !peers.placement().isAbove(from) || peers.has(from, Capability.SEGMENTS));
             Wire.Succeeded.Builder answer = isSafe ? taken : Wire.Succeeded.newBuilder();
-            peers.waves().answer(from, question, Note.newBuilder().setSucceeded(answer.setId(question.getReturned().getId())));
+            peers.waves()
+                    .answer(
+                            from,
+                            question,
+                            Note.newBuilder()
+                                    .setSucceeded(
+                                            answer.setId(question.getReturned().getId())));
         });
     }
 
     List<NodeId> owners(Predicate<StandbyCopies> condition) {
-        return byOwner.isEmpty() ? List.of() : byOwner.keySet().stream().filter(owner -> condition.test(byOwner.get(owner))).toList();
+        return byOwner.isEmpty()
+                ? List.of()
+                : byOwner.keySet().stream()
+                        .filter(owner -> condition.test(byOwner.get(owner)))
+                        .toList();
     }
 
     /** To be called about once a second. */
@@ -225,6 +255,8 @@ final class OlderOwners {
     }
 
     long bytes() {
-        return byOwner.isEmpty() ? 0 : byOwner.values().stream().mapToLong(StandbyCopies::bytes).sum();
+        return byOwner.isEmpty()
+                ? 0
+                : byOwner.values().stream().mapToLong(StandbyCopies::bytes).sum();
     }
 }

@@ -36,7 +36,8 @@ import java.util.stream.Stream;
 /** The one entry to this package: routes the notes of older releases and the rows of format 1. Does no I/O. Not thread-safe. */
 public final class OlderReleases implements OlderKeys {
     /** The tables that {@link #restore} takes, in that order. */
-    public static final List<Table> TABLES = List.of(Table.PROCESSES, Table.TAKEOVERS, Table.VOLUMES, Table.HINTS, Table.REPLICA_OWNERS);
+    public static final List<Table> TABLES =
+            List.of(Table.PROCESSES, Table.TAKEOVERS, Table.VOLUMES, Table.HINTS, Table.REPLICA_OWNERS);
 
     private final JobParts parts;
     private final NotePeers peers;
@@ -56,7 +57,8 @@ public final class OlderReleases implements OlderKeys {
     private long lastParcel;
     private boolean isStarted;
 
-    public OlderReleases(JobParts parts, Room room, Attempts attempts, Supplier<KeyHolders> holders, Supplier<JobRules> rules) {
+    public OlderReleases(
+            JobParts parts, Room room, Attempts attempts, Supplier<KeyHolders> holders, Supplier<JobRules> rules) {
         this.parts = parts;
         peers = parts.peers();
         this.holders = holders;
@@ -86,7 +88,9 @@ public final class OlderReleases implements OlderKeys {
         volumes.onRestored(directory, migration.generation());
         migration.onRestored(extents);
         if (wasUsed()) {
-            holders.get().claims().forEach(claim -> foundHolders.add(claim.holder().getNode()));
+            holders.get()
+                    .claims()
+                    .forEach(claim -> foundHolders.add(claim.holder().getNode()));
         }
         peers.members(Capability.VOLUMES).forEach(volumes::onReset);
     }
@@ -134,11 +138,14 @@ public final class OlderReleases implements OlderKeys {
                     reply.accept(false);
                 }
             }
-            case PARCEL_TAKEN -> Optional.ofNullable(parcels.remove(note.getSerial())).ifPresent(sent -> sent.getValue().accept(note.getParcelTaken()));
+            case PARCEL_TAKEN ->
+                Optional.ofNullable(parcels.remove(note.getSerial()))
+                        .ifPresent(sent -> sent.getValue().accept(note.getParcelTaken()));
             case FETCH -> {
                 // This node sends no ordered job to an older holder, and takes the group when it has a replica.
                 spill.onFetch(note.getFetch().getGroup());
-                boolean isUnsettled = holders.get().hasOrderedJobs(holders.get().attend(claim.group)) || awaitsOrderedJobs(claim.group);
+                boolean isUnsettled = holders.get().hasOrderedJobs(holders.get().attend(claim.group))
+                        || awaitsOrderedJobs(claim.group);
                 answer.getFetchedBuilder()
                         .setUnsettled(isUnsettled)
                         .setClearThrough(Long.MAX_VALUE)
@@ -166,8 +173,12 @@ public final class OlderReleases implements OlderKeys {
                     reply.accept(!answers.contains(false));
                 }
             }));
-            KeyParcel.Builder parcel = KeyParcel.newBuilder().setIds(IdTable.encode(claim.group, page, 0, peers.clock().nowNs()));
-            peers.send(holder, KeyHolders.note(claim, KeyNote.newBuilder().setSerial(lastParcel).setParcel(parcel)));
+            KeyParcel.Builder parcel = KeyParcel.newBuilder()
+                    .setIds(IdTable.encode(claim.group, page, 0, peers.clock().nowNs()));
+            peers.send(
+                    holder,
+                    KeyHolders.note(
+                            claim, KeyNote.newBuilder().setSerial(lastParcel).setParcel(parcel)));
         }
     }
 
@@ -178,7 +189,8 @@ public final class OlderReleases implements OlderKeys {
 
     @Override
     public boolean hasOrderedRows(String name) {
-        return migration.hasRuns(run -> (run.table() == Table.JOBS || run.table() == Table.ORDERED_JOBS) && SharedFilter.nameOf(run.group()).equals(name));
+        return migration.hasRuns(run -> (run.table() == Table.JOBS || run.table() == Table.ORDERED_JOBS)
+                && SharedFilter.nameOf(run.group()).equals(name));
     }
 
     @Override
@@ -198,12 +210,15 @@ public final class OlderReleases implements OlderKeys {
 
     @Override
     public boolean awaitsIds(KeyClaim claim) {
-        return volumes.expectsKeys() || migration.isAdoptingIds() || (foundHolders.contains(claim.holder().getNode()) && volumes.expectsHolder(claim.holder()));
+        return volumes.expectsKeys()
+                || migration.isAdoptingIds()
+                || (foundHolders.contains(claim.holder().getNode()) && volumes.expectsHolder(claim.holder()));
     }
 
     /** Whether an owner has sent a mark here that covers a sequence number. */
     public boolean hasMark(UUID mark, long sequence) {
-        return !owners.owners(copies -> Optional.ofNullable(copies.ids.get(IdTable.MARKS, mark, peers.clock().nowNs()))
+        return !owners.owners(copies -> Optional.ofNullable(copies.ids.get(
+                                IdTable.MARKS, mark, peers.clock().nowNs()))
                         .filter(entry -> entry.high() >= sequence)
                         .isPresent())
                 .isEmpty();
@@ -221,7 +236,9 @@ public final class OlderReleases implements OlderKeys {
     /** The names of the nodes with jobs that no running node counts yet. */
     public Stream<String> away() {
         return migration.hasRuns()
-                ? Stream.concat(Stream.of(peers.name(peers.self())), volumes.missingNames().stream().filter(any -> migration.isWaitingForVolumes()))
+                ? Stream.concat(
+                        Stream.of(peers.name(peers.self())),
+                        volumes.missingNames().stream().filter(any -> migration.isWaitingForVolumes()))
                 : Stream.empty();
     }
 
@@ -233,7 +250,9 @@ public final class OlderReleases implements OlderKeys {
     }
 
     private void giveUpParcels(NodeId member) {
-        List<Long> lost = parcels.keySet().stream().filter(serial -> parcels.get(serial).getKey().equals(member)).toList();
+        List<Long> lost = parcels.keySet().stream()
+                .filter(serial -> parcels.get(serial).getKey().equals(member))
+                .toList();
         lost.forEach(serial -> parcels.remove(serial).getValue().accept(false));
     }
 

@@ -47,7 +47,11 @@ final class OlderRows {
     JobCopy job(String group, Bytes state, Row row) {
         Envelope message = row.message().orElseThrow();
         return RowStates.job(
-                group, message.headers().containsKey(SPILL_COUNT) ? message.without(SPILL_COUNT).sentBy(message.sender()) : message, status(state));
+                group,
+                message.headers().containsKey(SPILL_COUNT)
+                        ? message.without(SPILL_COUNT).sentBy(message.sender())
+                        : message,
+                status(state));
     }
 
     /** The job in the replica of a job that its owner had in memory. */
@@ -72,7 +76,8 @@ final class OlderRows {
         }
         long offsetMs = status.isFailed() ? -status.failedMs(clock.nowNs()) : status.delayMs(clock.nowNs());
         String lease = status.hasLease()
-                ? HexFormat.of().toHexDigits(status.lease().holder()) + HexFormat.of().toHexDigits(status.lease().durationMs())
+                ? HexFormat.of().toHexDigits(status.lease().holder())
+                        + HexFormat.of().toHexDigits(status.lease().durationMs())
                 : "";
         byte[] error = (lease + status.error()).getBytes(StandardCharsets.UTF_8);
         return Bytes.wrap(ByteBuffer.allocate(FIXED_BYTES + error.length)
@@ -85,7 +90,9 @@ final class OlderRows {
 
     /** What tells a row from another row with its number. */
     static long stamp(Table table, Envelope message) {
-        return table == Table.ORDERED_JOBS ? Long.parseLong(message.headers().getOrDefault(SPILL_COUNT, "0")) : message.number();
+        return table == Table.ORDERED_JOBS
+                ? Long.parseLong(message.headers().getOrDefault(SPILL_COUNT, "0"))
+                : message.number();
     }
 
     private JobStatus status(Bytes state) {
@@ -100,7 +107,8 @@ final class OlderRows {
         if (kind == LEASED) {
             return JobStatus.due(deliveries, offsetMs, error.substring(LEASE_DIGITS), clock.nowNs())
                     .with(new JobStatus.Lease(
-                            HexFormat.fromHexDigitsToLong(error, 0, HOLDER_DIGITS), HexFormat.fromHexDigits(error, HOLDER_DIGITS, LEASE_DIGITS)));
+                            HexFormat.fromHexDigitsToLong(error, 0, HOLDER_DIGITS),
+                            HexFormat.fromHexDigits(error, HOLDER_DIGITS, LEASE_DIGITS)));
         }
         return kind == FAILED
                 ? JobStatus.failed(deliveries, -offsetMs, error, clock.nowNs())

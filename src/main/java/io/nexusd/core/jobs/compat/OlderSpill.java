@@ -50,7 +50,7 @@ final class OlderSpill {
     private final Supplier<JobRules> rules;
     private final Supplier<KeyHolders> holders;
     private final Map<String, Fetch> byGroup = new LinkedHashMap<>();
-    
+
     /** The shared filters whose ordered jobs a holder of release 0.5 is fetching. */
     private final Set<String> fetchedByOlder = new HashSet<>();
 
@@ -73,7 +73,8 @@ final class OlderSpill {
     }
 
     boolean isFetching(String name) {
-        return !byGroup.isEmpty() && byGroup.keySet().stream().map(SharedFilter::nameOf).anyMatch(name::equals);
+        return !byGroup.isEmpty()
+                && byGroup.keySet().stream().map(SharedFilter::nameOf).anyMatch(name::equals);
     }
 
     /** A holder of release 0.5 has asked for the ordered jobs of a shared filter. */
@@ -90,11 +91,15 @@ final class OlderSpill {
 
     /** Whether ordered jobs under a name may be on the disk of a server that is away. */
     boolean awaitsServer(String name) {
-        return !absences.isEmpty() && absences.values().stream().anyMatch(absence -> absence.groupNames().contains(name));
+        return !absences.isEmpty()
+                && absences.values().stream()
+                        .anyMatch(absence -> absence.groupNames().contains(name));
     }
 
     private boolean maySpill(NodeId member) {
-        return peers.has(member, Capability.ORDERED_SPILL) && !peers.has(member, Capability.SEGMENTS) && !peers.placement().isSidecar(member);
+        return peers.has(member, Capability.ORDERED_SPILL)
+                && !peers.has(member, Capability.SEGMENTS)
+                && !peers.placement().isSidecar(member);
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
@@ -102,9 +107,12 @@ final class OlderSpill {
         if (isRetired || !maySpill(member) || !peers.placement().hasDisk(member)) {
             return;
         }
-        Set<String> names = Stream.concat(fetchedByOlder.stream(), byGroup.keySet().stream()).map(SharedFilter::nameOf).collect(Collectors.toSet());
+        Set<String> names = Stream.concat(fetchedByOlder.stream(), byGroup.keySet().stream())
+                .map(SharedFilter::nameOf)
+                .collect(Collectors.toSet());
         String server = peers.name(member);
-        if (peers.reachable().stream().anyMatch(other -> !other.equals(member) && peers.name(other).equals(server))) {
+        if (peers.reachable().stream()
+                .anyMatch(other -> !other.equals(member) && peers.name(other).equals(server))) {
             names.forEach(holders.get()::recheck);
         } else if (!names.isEmpty()) {
             absences.put(server, new Absence(names, peers.clock().nowNs()));
@@ -121,13 +129,15 @@ final class OlderSpill {
     }
 
     private void endAbsence(String server) {
-        Optional.ofNullable(absences.remove(server)).ifPresent(absence -> absence.groupNames().forEach(holders.get()::recheck));
+        Optional.ofNullable(absences.remove(server))
+                .ifPresent(absence -> absence.groupNames().forEach(holders.get()::recheck));
     }
 
     /** To be called about once a second. */
     void tick() {
         for (String server : List.copyOf(absences.keySet())) {
-            if (peers.clock().nowNs() - absences.get(server).sinceNs() >= rules.get().keys().holderWaitNs()) {
+            if (peers.clock().nowNs() - absences.get(server).sinceNs()
+                    >= rules.get().keys().holderWaitNs()) {
                 endAbsence(server);
             }
         }
@@ -172,7 +182,9 @@ final class OlderSpill {
         fetch.awaited.addAll(servers);
         KeyNote.Builder note = isDone
                 ? KeyNote.newBuilder().setSpillEnded(group)
-                : KeyNote.newBuilder().setSerial(fetch.serial).setFetch(SpillFetch.newBuilder().setGroup(group).setThrough(Long.MAX_VALUE));
+                : KeyNote.newBuilder()
+                        .setSerial(fetch.serial)
+                        .setFetch(SpillFetch.newBuilder().setGroup(group).setThrough(Long.MAX_VALUE));
         List<NodeId> receivers = isDone ? peers.placement().jobOwners(Capability.ORDERED_SPILL) : servers;
         receivers.forEach(server -> peers.send(server, KeyHolders.note(claim, note)));
         if (isDone) {

@@ -139,7 +139,9 @@ final class OlderVolumes {
     }
 
     private Optional<Volume> of(NodeId member) {
-        return byId.values().stream().filter(volume -> member.equals(volume.node)).findAny();
+        return byId.values().stream()
+                .filter(volume -> member.equals(volume.node))
+                .findAny();
     }
 
     private boolean stores(NodeId member) {
@@ -152,7 +154,9 @@ final class OlderVolumes {
 
     /** A member is new, or notes to or from it may have been lost. */
     void onReset(NodeId member) {
-        if (!ownId.isEmpty() && stores(member) && (!peers.has(member, Capability.SEGMENTS) || hasRows() || greeted.containsKey(member))) {
+        if (!ownId.isEmpty()
+                && stores(member)
+                && (!peers.has(member, Capability.SEGMENTS) || hasRows() || greeted.containsKey(member))) {
             greeted.put(member, VolumeHello.getDefaultInstance());
             of(member).ifPresent(volume -> volume.isSendingHints = false);
             greet(member);
@@ -164,19 +168,25 @@ final class OlderVolumes {
         VolumeHello hello = VolumeHello.newBuilder()
                 .setVolume(ownId)
                 .setKnowsYou(volume.isPresent())
-                .setTakenThrough(volume.filter(known -> known.lastTakenHint > known.confirmedHint).map(known -> known.lastTakenHint).orElse(0L))
+                .setTakenThrough(volume.filter(known -> known.lastTakenHint > known.confirmedHint)
+                        .map(known -> known.lastTakenHint)
+                        .orElse(0L))
                 .setReplicated(isReplicated)
                 .setRetiring(peers.isRetiring())
                 .setRestored(isRestored)
                 .setFailing(disk.isFailing())
                 .build();
         if (!hello.equals(greeted.put(member, hello))) {
-            peers.send(member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));
+            peers.send(
+                    member, Note.newBuilder().setVolumes(VolumeNote.newBuilder().setHello(hello)));
         }
     }
 
     void onNote(NodeId from, VolumeNote note) {
-        if (note.hasHello() && !ownId.isEmpty() && stores(from) && !note.getHello().getVolume().equals(ownId)) {
+        if (note.hasHello()
+                && !ownId.isEmpty()
+                && stores(from)
+                && !note.getHello().getVolume().equals(ownId)) {
             onHello(from, note.getHello());
         } else if (note.hasHints()) {
             of(from).ifPresent(volume -> hints.onHints(volume, note.getHints()));
@@ -191,14 +201,17 @@ final class OlderVolumes {
     private void onHello(NodeId from, VolumeHello hello) {
         if (!byId.containsKey(hello.getVolume())) {
             byId.values().stream()
-                    .filter(former -> former.node == null && former.row.getName().equals(peers.name(from)))
+                    .filter(former ->
+                            former.node == null && former.row.getName().equals(peers.name(from)))
                     .forEach(former -> {
                         former.isReplaced = true;
-                        // Replicas in a directory that has gone on may be newer than a backup, but those in another backup are not.
+                        // Replicas in a directory that has gone on may be newer than a backup, but those in another
+                        // backup are not.
                         former.isSuperseded = isRestored && hello.getRestored();
                     });
         }
-        Volume volume = byId.computeIfAbsent(hello.getVolume(), id -> new Volume(id, StoredVolume.getDefaultInstance(), 0));
+        Volume volume =
+                byId.computeIfAbsent(hello.getVolume(), id -> new Volume(id, StoredVolume.getDefaultInstance(), 0));
         // A greeting is dropped if its sender is no member yet.
         if (!from.equals(volume.node) || !hello.getKnowsYou()) {
             greeted.put(from, VolumeHello.getDefaultInstance());
@@ -221,7 +234,8 @@ final class OlderVolumes {
             volume.node = null;
             volume.awaySinceNs = peers.clock().nowNs();
         });
-        return found.filter(volume -> peers.isDraining(member) && !peers.has(member, Capability.SEGMENTS) && !volume.hello.getStranding());
+        return found.filter(volume ->
+                peers.isDraining(member) && !peers.has(member, Capability.SEGMENTS) && !volume.hello.getStranding());
     }
 
     /** Whether the other volumes have said which jobs of this directory they have taken, or were waited for long enough. */
@@ -231,8 +245,12 @@ final class OlderVolumes {
             return true;
         }
         List<Volume> missing = missing();
-        boolean isAhead = missing.size() > 1 || missing.stream().anyMatch(volume -> volume.row.getAhead() || own.getLast().getEndedAt() != 0);
-        boolean waits = !missing.isEmpty() && waitedNs < Math.min(rules.get().keys().holderWaitNs(), isAhead ? Long.MAX_VALUE : RESTART_NS);
+        boolean isAhead = missing.size() > 1
+                || missing.stream()
+                        .anyMatch(
+                                volume -> volume.row.getAhead() || own.getLast().getEndedAt() != 0);
+        boolean waits = !missing.isEmpty()
+                && waitedNs < Math.min(rules.get().keys().holderWaitNs(), isAhead ? Long.MAX_VALUE : RESTART_NS);
         if (waits && waitedNs >= NotePeers.PATIENCE_NS && !hasWarned) {
             hasWarned = true;
             effects.warn("stored jobs may wait for the data directory of " + String.join(" and ", missingNames())
@@ -241,11 +259,15 @@ final class OlderVolumes {
         return !waits
                 && !hints.isBusy()
                 && byId.values().stream().allMatch(volume -> volume.node == null || volume.isMerged())
-                && (waitedNs >= GREETING_NS || greeted.keySet().stream().allMatch(member -> of(member).isPresent()));
+                && (waitedNs >= GREETING_NS
+                        || greeted.keySet().stream()
+                                .allMatch(member -> of(member).isPresent()));
     }
 
     private List<Volume> missing() {
-        return byId.values().stream().filter(volume -> volume.node == null && !volume.isMerged() && volume.mayBeAhead()).toList();
+        return byId.values().stream()
+                .filter(volume -> volume.node == null && !volume.isMerged() && volume.mayBeAhead())
+                .toList();
     }
 
     /** Whether a volume that may have the latest keys is still waited for. */
@@ -272,18 +294,26 @@ final class OlderVolumes {
 
     /** Whether the replicas of a volume are all that is left of its jobs. */
     boolean isLost(Volume volume) {
-        boolean wasLost = !volume.wasMet && !volume.mayBeAhead() && peers.clock().sinceNs(volume.row.getLast().getEndedAt()) >= RESTART_NS;
+        boolean wasLost = !volume.wasMet
+                && !volume.mayBeAhead()
+                && peers.clock().sinceNs(volume.row.getLast().getEndedAt()) >= RESTART_NS;
         long awayNs = peers.clock().nowNs() - volume.awaySinceNs;
         return volume.node == null
                 && !volume.isSuperseded
-                && (volume.isReplaced || awayNs >= (wasLost ? NotePeers.PATIENCE_NS : Math.max(RESTART_NS, rules.get().keys().holderWaitNs())));
+                && (volume.isReplaced
+                        || awayNs
+                                >= (wasLost
+                                        ? NotePeers.PATIENCE_NS
+                                        : Math.max(
+                                                RESTART_NS, rules.get().keys().holderWaitNs())));
     }
 
     /** A run of this directory is about to be migrated, so that its replicas become obsolete. */
     void onMigrating(Run run) {
         byId.values().stream()
                 .filter(volume -> volume.row.getHasReplicas() && run.table().isSpill())
-                .forEach(volume -> hints.add(volume, run.hint().setThroughRow(Long.MAX_VALUE).build()));
+                .forEach(volume -> hints.add(
+                        volume, run.hint().setThroughRow(Long.MAX_VALUE).build()));
     }
 
     /** To be called about once a second. */

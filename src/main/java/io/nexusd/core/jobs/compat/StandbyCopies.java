@@ -48,7 +48,10 @@ final class StandbyCopies {
                 put(new JobCopy(job.group(), job.message(), outcome.status(), job.principal()));
             }
         }
-        long bytes = added.stream().filter(job -> !jobs.containsKey(job.id())).mapToLong(Job::noteBytes).sum();
+        long bytes = added.stream()
+                .filter(job -> !jobs.containsKey(job.id()))
+                .mapToLong(Job::noteBytes)
+                .sum();
         if (!(note.getFirst() || note.getSerial() == serial + 1) || (bytes > 0 && bytes > roomBytes)) {
             return false;
         }

@@ -50,7 +50,10 @@ final class StoredCopies {
         clock = parts.peers().clock();
         rows = new OlderRows(disk, clock);
         key = Long.toUnsignedString(clock.next(), Character.MAX_RADIX);
-        owner = StoredReplicas.newBuilder().setOwner(node.value()).setVolume(volume).build();
+        owner = StoredReplicas.newBuilder()
+                .setOwner(node.value())
+                .setVolume(volume)
+                .build();
     }
 
     void put(JobCopy job) {
@@ -85,7 +88,9 @@ final class StoredCopies {
         boolean hasExpiredIds = writtenIds > SPARE_IDS + 2 * copies.ids.bytes() / IdTable.ENTRY_BYTES;
         if ((isBehind || hasExpiredIds) && disk.takesReplicas()) {
             isBehind = false;
-            copies.jobs.values().stream().filter(job -> !numbers.containsKey(job.id())).forEach(this::put);
+            copies.jobs.values().stream()
+                    .filter(job -> !numbers.containsKey(job.id()))
+                    .forEach(this::put);
             long formerRows = lastRow;
             writtenIds = 0;
             copies.ids.groups().forEach(group -> putIds(group, copies.ids.of(group)));

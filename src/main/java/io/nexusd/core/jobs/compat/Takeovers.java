@@ -44,7 +44,9 @@ final class Takeovers {
     }
 
     private long through(Stream<String> owners) {
-        return owners.mapToLong(owner -> throughByOwner.getOrDefault(owner, 0L)).max().orElse(0);
+        return owners.mapToLong(owner -> throughByOwner.getOrDefault(owner, 0L))
+                .max()
+                .orElse(0);
     }
 
     /** Names the entry for the rows that a process has written itself, while it had not yet loaded all earlier ones. */

@@ -44,7 +44,10 @@ final class Volume {
 
     /** Whether it may have run after the last process of this directory. */
     boolean mayBeAhead() {
-        return !isReplaced && (row.getAhead() || row.getDraining() || (row.hasLast() && row.getLast().getEndedAt() == 0));
+        return !isReplaced
+                && (row.getAhead()
+                        || row.getDraining()
+                        || (row.hasLast() && row.getLast().getEndedAt() == 0));
     }
 
     /** Whether this node has learned which of its spilled jobs that volume has taken. */

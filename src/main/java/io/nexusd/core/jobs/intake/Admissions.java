@@ -200,7 +200,8 @@ public final class Admissions {
     }
 
     /** Makes room for a submitted job, whose order key may be empty; returns why there is none. */
-    Optional<String> reserve(Group group, JobCopy job, boolean hasId, String key, boolean isRequired, Promised promised) {
+    Optional<String> reserve(
+            Group group, JobCopy job, boolean hasId, String key, boolean isRequired, Promised promised) {
         int bytes = Job.bytes(job.message());
         long needed = room.spills() ? bytes : bytes + promised.bytes();
         long idLimit = rules.get().keys().limitBytes();
@@ -233,7 +234,9 @@ public final class Admissions {
     /** Whether a job can be stored at all, whatever the limits of its group are. */
     boolean canKeepPromise(JobCopy job) {
         int bytes = Job.bytes(job.message());
-        return room.spills() ? !disk.isRefusing() && !disk.isFailing() && room.hasRoomForIndex(bytes) : room.hasMemory(bytes);
+        return room.spills()
+                ? !disk.isRefusing() && !disk.isFailing() && room.hasRoomForIndex(bytes)
+                : room.hasMemory(bytes);
     }
 
     /** Whether a full group lets a message pass to its other receivers. */

@@ -55,7 +55,8 @@ public final class KeyFences {
         List<String> key = keyOf(message, options);
         Fence known = fences.get(key);
         if (!options.orderKey().isEmpty() && (known == null || number < known.number())) {
-            fences.put(key, new Fence(identify(message, options), number, behind(refusal), clock.nowNs(), clock.nowNs()));
+            fences.put(
+                    key, new Fence(identify(message, options), number, behind(refusal), clock.nowNs(), clock.nowNs()));
         }
     }
 
@@ -65,7 +66,9 @@ public final class KeyFences {
         if (fence == null || isOver(fence) || fence.job() == identify(message, options)) {
             return Optional.empty();
         }
-        fences.put(keyOf(message, options), new Fence(fence.job(), fence.number(), fence.refusal(), fence.sinceNs(), clock.nowNs()));
+        fences.put(
+                keyOf(message, options),
+                new Fence(fence.job(), fence.number(), fence.refusal(), fence.sinceNs(), clock.nowNs()));
         return Optional.of(fence.refusal());
     }
 

@@ -408,8 +408,9 @@ public final class Submitted {
 
         private Verdict add(Submission submission, JobCopy job) {
             String key = isKeyed ? OrderKey.statedIn(job.message()) : "";
-            Verdict verdict =
-                    stopped.containsKey(key) ? stopped.get(key) : !asks && keep(job) ? TAKEN : admit(submission, job, key);
+            Verdict verdict = stopped.containsKey(key)
+                    ? stopped.get(key)
+                    : !asks && keep(job) ? TAKEN : admit(submission, job, key);
             if (verdict.getKind() != Verdict.Kind.TAKEN && !key.isEmpty()) {
                 stopped.put(key, verdict);
             }

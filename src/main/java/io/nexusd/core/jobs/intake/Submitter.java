@@ -243,7 +243,8 @@ public final class Submitter {
 
     private void release(Item item) {
         if (item.promiser != null) {
-            released.computeIfAbsent(item.promiser, first -> Submissions.newBuilder().setKeyless(true))
+            released.computeIfAbsent(
+                            item.promiser, first -> Submissions.newBuilder().setKeyless(true))
                     .addReleased(item.promise);
             item.promiser = null;
         }
@@ -378,7 +379,9 @@ public final class Submitter {
             sendNext(outbox, receiver.get());
         } else if (outbox.lane.isKeyed() && peers.placement().isOutranked()) {
             // The servers choose the holder.
-            peers.placement().owners(name).stream().findFirst().ifPresent(server -> send(outbox, server, List.of(), false));
+            peers.placement().owners(name).stream()
+                    .findFirst()
+                    .ifPresent(server -> send(outbox, server, List.of(), false));
             outbox.retryNs = nowNs + RETRY_NS;
         }
     }
@@ -396,7 +399,11 @@ public final class Submitter {
         NodeId promiser = outbox.items.element().promiser;
         NodeId receiver = promiser != null && owners.contains(promiser) ? promiser : chosen;
         List<Item> next = unasked.isEmpty() || outbox.hasAsked
-                ? next(outbox, item -> item.promiser != null && !item.promiser.equals(receiver) && owners.contains(item.promiser))
+                ? next(
+                        outbox,
+                        item -> item.promiser != null
+                                && !item.promiser.equals(receiver)
+                                && owners.contains(item.promiser))
                 : List.of();
         if (!next.isEmpty()) {
             send(outbox, receiver, next, false);

@@ -89,7 +89,11 @@ public final class KeyHolders {
         this.rules = rules;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
         store.segments().onOrderedJobs(this::attend);
-        store.keyQueues().setIncomplete(name -> whereabouts.ordered(name).areIncomplete() || older.hasOrderedRows(name) || older.isFetching(name) || older.awaitsOrderedJobs(name));
+        store.keyQueues()
+                .setIncomplete(name -> whereabouts.ordered(name).areIncomplete()
+                        || older.hasOrderedRows(name)
+                        || older.isFetching(name)
+                        || older.awaitsOrderedJobs(name));
         replication.setHolders(name -> Optional.ofNullable(claims.get(name)).map(claim -> claim.node));
         ids.onStray(this::onStray);
     }
@@ -175,13 +179,24 @@ public final class KeyHolders {
         KeyClaim claim = learn(note.getHolder());
         if (note.hasInquiry()) {
             KeyState.Builder state = state(claim);
-            // A holder of an older release would otherwise start later jobs. One that fetches spilled jobs can accept new ones meanwhile.
+            // A holder of an older release would otherwise start later jobs. One that fetches spilled jobs can accept
+            // new ones meanwhile.
             if (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)) {
                 groups.named(claim.group).forEach(group -> state.addSpilled(group.key));
-                state.setHasKeys(state.getHasKeys() || !peers.has(from, Capability.ORDERED_SPILL) || !peers.placement().hasDisk(from));
+                state.setHasKeys(state.getHasKeys()
+                        || !peers.has(from, Capability.ORDERED_SPILL)
+                        || !peers.placement().hasDisk(from));
             }
             state.setHasOrderedJobs(state.getHasOrderedJobs() || older.awaitsOrderedJobs(claim.group));
-            peers.waves().answer(from, received, note(claim, KeyNote.newBuilder().setSerial(note.getSerial()).setState(state)));
+            peers.waves()
+                    .answer(
+                            from,
+                            received,
+                            note(
+                                    claim,
+                                    KeyNote.newBuilder()
+                                            .setSerial(note.getSerial())
+                                            .setState(state)));
         } else if (note.hasState()) {
             polls.onAnswer(from, note.getSerial(), note.getState());
         }
@@ -189,7 +204,8 @@ public final class KeyHolders {
 
     private KeyState.Builder state(KeyClaim claim) {
         Whereabouts.Ordered ordered = whereabouts.ordered(claim.group);
-        KeyState.Builder state = KeyState.newBuilder().addAllStranded(servers.stranded())
+        KeyState.Builder state = KeyState.newBuilder()
+                .addAllStranded(servers.stranded())
                 .setHasKeys(hasIds(claim) || ordered.isUnread() || older.awaitsIds(claim))
                 .setHasOrderedJobs(hasOrderedJobs(claim))
                 .setKnewHolder(true);
@@ -437,7 +453,8 @@ public final class KeyHolders {
     private void conclude(KeyClaim claim, KeyState others) {
         boolean haveOthersKeys = others.getHasKeys() || others.getHasOrderedJobs();
         if (!isOwn(claim)) {
-            if (!awaitsDirectories(claim, haveOthersKeys, others.getStrandedList()) && (hasKeys(claim) || !haveOthersKeys)) {
+            if (!awaitsDirectories(claim, haveOthersKeys, others.getStrandedList())
+                    && (hasKeys(claim) || !haveOthersKeys)) {
                 appoint(claim, peers.self());
             }
             return;

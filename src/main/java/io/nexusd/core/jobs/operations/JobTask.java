@@ -72,7 +72,12 @@ final class JobTask {
     private boolean isWaiting;
     private boolean isIncomplete;
 
-    JobTask(JobParts parts, JobChanges changes, TargetLookups lookups, JobCommand command, Predicate<String> isImporting) {
+    JobTask(
+            JobParts parts,
+            JobChanges changes,
+            TargetLookups lookups,
+            JobCommand command,
+            Predicate<String> isImporting) {
         this.parts = parts;
         this.changes = changes;
         this.lookups = lookups;
@@ -379,5 +384,4 @@ final class JobTask {
         }
         return busyKeys.contains(order.key());
     }
-
 }

@@ -103,7 +103,9 @@ final class TargetLookups {
             if (owner.equals(peers.self())) {
                 onLookup(owner, question.lookup);
             } else {
-                peers.send(owner, Note.newBuilder().setJobControl(JobControl.newBuilder().setLookup(question.lookup)));
+                peers.send(
+                        owner,
+                        Note.newBuilder().setJobControl(JobControl.newBuilder().setLookup(question.lookup)));
             }
         }
     }
@@ -126,7 +128,9 @@ final class TargetLookups {
         if (asker.equals(peers.self())) {
             onFound(asker, search.answer());
         } else {
-            peers.send(asker, Note.newBuilder().setJobControl(JobControl.newBuilder().setFound(search.answer())));
+            peers.send(
+                    asker,
+                    Note.newBuilder().setJobControl(JobControl.newBuilder().setFound(search.answer())));
         }
     }
 
@@ -157,7 +161,9 @@ final class TargetLookups {
     private boolean advanceSearch(Map.Entry<Asker, Served> entry) {
         Served served = entry.getValue();
         // After a freeze, a replica may own the jobs, and may have ended them.
-        if (!served.isAnswered() && !parts.freezes().isThawing() && !parts.replication().isRecovering()) {
+        if (!served.isAnswered()
+                && !parts.freezes().isThawing()
+                && !parts.replication().isRecovering()) {
             served.search().advance();
             if (served.search().isEnded()) {
                 answer(entry.getKey().node(), served.search());

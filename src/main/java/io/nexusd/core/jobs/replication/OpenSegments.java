@@ -54,7 +54,7 @@ final class OpenSegments {
             UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
             return new Open(Series.of(group, name.getMostSignificantBits(), isOrdered));
         });
-        
+
         SegmentSync last = open.sync;
         if (last != null
                 && (last.segment.size() == Segment.JOBS

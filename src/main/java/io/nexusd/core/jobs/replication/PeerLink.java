@@ -192,7 +192,9 @@ final class PeerLink {
     /** Whether its last answer may be outdated in a way that matters. */
     boolean needsProbe() {
         return !hasRoom()
-                || state.getSlow() || (peers.isDraining(node) && !isRetiring()) || hasDiskRoom() != peers.placement().hasDisk(node);
+                || state.getSlow()
+                || (peers.isDraining(node) && !isRetiring())
+                || hasDiskRoom() != peers.placement().hasDisk(node);
     }
 
     long sinceDeclinedNs() {

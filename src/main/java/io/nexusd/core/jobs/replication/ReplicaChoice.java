@@ -196,11 +196,14 @@ final class ReplicaChoice {
     /** A server with all jobs of a segment for which this node has found no room; null for none. */
     PeerLink fullerCopy(SegmentSync sync) {
         Segment segment = sync.segment;
-        if (segment.isOrdered() || segment.missingJobs() == 0 || peers.clock().nowNs() - sync.completeNs < NotePeers.PATIENCE_NS) {
+        if (segment.isOrdered()
+                || segment.missingJobs() == 0
+                || peers.clock().nowNs() - sync.completeNs < NotePeers.PATIENCE_NS) {
             return null;
         }
         return sync.reports.entrySet().stream()
-                .filter(report -> report.getValue().hasMore() && report.getValue().lacking() == 0)
+                .filter(report ->
+                        report.getValue().hasMore() && report.getValue().lacking() == 0)
                 .map(Map.Entry::getKey)
                 .filter(node -> links.isServer(node) && links.peek(node).isFit())
                 .min(Comparator.naturalOrder())

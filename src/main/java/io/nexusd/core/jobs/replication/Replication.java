@@ -358,7 +358,7 @@ public final class Replication {
     /** A drain has reached its handover, or a later phase. */
     public void proceed(DrainPhase phase) {
         if (assignments.setPhase(phase)) {
- links.all().forEach(link -> link.isHurried = phase == DrainPhase.LAST_ATTEMPT);
+            links.all().forEach(link -> link.isHurried = phase == DrainPhase.LAST_ATTEMPT);
             review();
             if (phase == DrainPhase.HANDOVER
                     && !(syncs.all().isEmpty() && table.finished().isEmpty())) {

@@ -161,7 +161,8 @@ final class SegmentReceiver {
     private BitSet successors(SegmentPart part) {
         BitSet slots = new BitSet();
         for (Predecessor predecessor : part.getPredecessorsList()) {
-            Segment segment = table.get(SegmentCodec.decode(predecessor.getHead()).id());
+            Segment segment =
+                    table.get(SegmentCodec.decode(predecessor.getHead()).id());
             slots.set(predecessor.getSuccessor(), segment != null && segment.has(predecessor.getSlot()));
         }
         return slots;
@@ -173,9 +174,11 @@ final class SegmentReceiver {
         for (int i = 0; i < copies.size(); i++) {
             SegmentSync sync = copies.get(i);
             BitSet successors = successors(merge.getParts(i));
- for (int slot : merge.getParts(i).getSlotsList()) {
+            for (int slot : merge.getParts(i).getSlotsList()) {
                 JobCopy job = each.next();
-                bytes += sync == null || successors.get(slot) || sync.segment.has(slot) || sync.segment.hasEnded(slot) ? 0 : Segment.bytes(job);
+                bytes += sync == null || successors.get(slot) || sync.segment.has(slot) || sync.segment.hasEnded(slot)
+                        ? 0
+                        : Segment.bytes(job);
             }
         }
         return bytes;

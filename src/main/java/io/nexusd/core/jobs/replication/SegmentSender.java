@@ -119,8 +119,9 @@ final class SegmentSender {
         List<SegmentSync> changed = List.copyOf(link.changed);
         link.changed.clear();
         for (SegmentSync sync : changed) {
-            boolean needsRoom = sync.predecessors.isEmpty() || !sync.unsent.stream().allMatch(sync.predecessors::containsKey);
- if (!sync.unsent.isEmpty() && ((needsRoom && !link.hasRoom()) || sync.isDeclined)) {
+            boolean needsRoom =
+                    sync.predecessors.isEmpty() || !sync.unsent.stream().allMatch(sync.predecessors::containsKey);
+            if (!sync.unsent.isEmpty() && ((needsRoom && !link.hasRoom()) || sync.isDeclined)) {
                 sync.unsent.clear();
                 sync.isDeclined = true;
                 syncs.isReviewDue = true;

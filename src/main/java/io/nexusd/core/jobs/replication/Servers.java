@@ -95,7 +95,8 @@ public final class Servers {
     void onRestored(boolean wasUsed) {
         isRestart = wasUsed || !own.getName().isEmpty();
         for (Server server : byDirectory.values()) {
-            server.hasRunLater = own.getPhase() == StoredServer.Phase.DRAINING && server.row.getPhase() == StoredServer.Phase.RUNNING;
+            server.hasRunLater = own.getPhase() == StoredServer.Phase.DRAINING
+                    && server.row.getPhase() == StoredServer.Phase.RUNNING;
         }
         own.setName(own.getName().isEmpty() ? peers.self().value() : own.getName())
                 .setHasPeers(own.getHasPeers() || !byDirectory.isEmpty());
@@ -195,7 +196,9 @@ public final class Servers {
                 .filter(server -> member.equals(server.node))
                 .findAny();
         found.ifPresent(server -> {
-            List<Server> justBefore = peers.isDraining(member) ? List.of() : away(other -> other.wasMet && isRestarting(other)).toList();
+            List<Server> justBefore = peers.isDraining(member)
+                    ? List.of()
+                    : away(other -> other.wasMet && isRestarting(other)).toList();
             server.row.setStranded(!justBefore.isEmpty());
             justBefore.forEach(other -> {
                 other.row.setStranded(true);
@@ -274,7 +277,8 @@ public final class Servers {
     /** Notes the drains, and ends the wait for missing servers. */
     void review() {
         // A process that ends during its wait has learned nothing, so the phase of the last one stays.
-        StoredServer.Phase phase = peers.isDraining(peers.self()) ? StoredServer.Phase.DRAINING : StoredServer.Phase.RUNNING;
+        StoredServer.Phase phase =
+                peers.isDraining(peers.self()) ? StoredServer.Phase.DRAINING : StoredServer.Phase.RUNNING;
         if (own.getPhase() != phase && isCurrent()) {
             own.setPhase(phase);
             storeOwn();
@@ -297,7 +301,7 @@ public final class Servers {
         }
         // One server that was lost together with this one has probably not run since.
         boolean hasRunLater = missing.size() > 1 || missing.get(0).hasRunLater;
-long limitNs = Math.min(rules.get().keys().holderWaitNs(), hasRunLater ? Long.MAX_VALUE : RESTART_NS);
+        long limitNs = Math.min(rules.get().keys().holderWaitNs(), hasRunLater ? Long.MAX_VALUE : RESTART_NS);
         long waitedNs = peers.clock().nowNs() - startedNs;
         if (waitedNs >= limitNs) {
             // The time stays, because this node has not seen the end.

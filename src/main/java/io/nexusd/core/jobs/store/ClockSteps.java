@@ -25,7 +25,7 @@ public final class ClockSteps {
     private final long startNumber;
     private boolean isDue;
     private boolean isReading;
- private boolean hasFailed;
+    private boolean hasFailed;
     private boolean wasSetBack;
 
     public ClockSteps(JobParts parts) {

@@ -206,9 +206,9 @@ public final class JobStore {
         }
         table.close(job, Transition.UNLOAD);
         if (!backlog().of(copy.group()).isCatchingUp) {
- replication.uncache(job.owned.segment, job.slot);
- }
- segments.onUnloaded(job.owned, job.slot, copy);
+            replication.uncache(job.owned.segment, job.slot);
+        }
+        segments.onUnloaded(job.owned, job.slot, copy);
         takeTwins(job).forEach(segments::onUnreserved);
     }
 

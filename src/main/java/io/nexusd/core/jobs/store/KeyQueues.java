@@ -121,7 +121,7 @@ public final class KeyQueues {
     private long revision;
     private long lastNumber;
     private long jobBytes;
- private long sizeChanges;
+    private long sizeChanges;
     private long indexBytes;
 
     KeyQueues(GroupTable groups, JobTable table, DiskBacklog backlog) {
@@ -364,7 +364,7 @@ public final class KeyQueues {
         queue.running += sign * mayRun(job.state);
         queue.bytes += size;
         jobBytes += size;
- sizeChanges++;
+        sizeChanges++;
         indexBytes += (long) sign * (JOB_BYTES + job.order.key().length() + (queue.jobs.isEmpty() ? QUEUE_BYTES : 0));
     }
 

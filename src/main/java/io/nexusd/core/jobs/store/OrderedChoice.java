@@ -71,7 +71,8 @@ final class OrderedChoice {
                 group.group,
                 new Pause(
                         clock.nowNs() + looked * PAUSE_NS_PER_JOB,
-                        store.backlog().revision(), keys.sizeChanges()));
+                        store.backlog().revision(),
+                        keys.sizeChanges()));
     }
 
     private long keyBytes() {

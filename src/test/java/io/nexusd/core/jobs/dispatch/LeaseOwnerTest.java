@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LeaseOwnerTest extends DispatchFixture {
-    
+
     private final LeaseOwner owner = new LeaseOwner(parts, attempts, grants, post);
     private final Job job = admit(job());
 
@@ -59,7 +59,11 @@ class LeaseOwnerTest extends DispatchFixture {
                         .build());
         settle();
         List<Note> answers = sentTo(peer).stream().filter(Note::hasLeases).toList();
-        return answers.get(answers.size() - 1).getLeases().getNote().getVerdicts().getVerdictsList();
+        return answers.get(answers.size() - 1)
+                .getLeases()
+                .getNote()
+                .getVerdicts()
+                .getVerdictsList();
     }
 
     @ParameterizedTest

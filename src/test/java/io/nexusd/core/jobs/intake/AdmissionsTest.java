@@ -18,8 +18,8 @@ class AdmissionsTest extends JobFixture {
     private static final JobOptions REQUIRED = new JobOptions(true, "", 0, "", "");
     private static final JobOptions DELAYED = new JobOptions(false, "", 1, "", "");
     private static final JobOptions KEYED = new JobOptions(false, "", 0, "id", "");
-    private final Admissions admissions = new Admissions(
-            groups, store, room, new DiskRoom(clock, groups, store, disk), effects, disk, rules);
+    private final Admissions admissions =
+            new Admissions(groups, store, room, new DiskRoom(clock, groups, store, disk), effects, disk, rules);
     private Sender sender = Sender.UNKNOWN;
     private boolean hasSubscribers;
 

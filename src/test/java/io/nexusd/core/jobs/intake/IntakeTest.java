@@ -86,7 +86,8 @@ class IntakeTest extends JobFixture {
         replication.setEnabled(false);
         assertThat(intake.hasEnoughNodes()).isFalse();
         publish(job(), true);
-        assertThat(confirmations).containsExactly(new Intake.Confirmation(Copies.NONE, Optional.of(Intake.NO_STANDBY), false));
+        assertThat(confirmations)
+                .containsExactly(new Intake.Confirmation(Copies.NONE, Optional.of(Intake.NO_STANDBY), false));
         assertThat(effects.removed).isEqualTo(Map.of(Removal.UNCONFIRMED, 1L));
     }
 

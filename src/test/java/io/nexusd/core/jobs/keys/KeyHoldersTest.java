@@ -76,7 +76,11 @@ class KeyHoldersTest extends JobFixture {
         holders.find(claim);
         holders.advance();
         long poll = claim.poll;
-        peers.reachable().forEach(member -> holders.onNote(member, KeyHolders.note(claim, KeyNote.newBuilder().setSerial(poll).setState(answer))));
+        peers.reachable()
+                .forEach(member -> holders.onNote(
+                        member,
+                        KeyHolders.note(
+                                claim, KeyNote.newBuilder().setSerial(poll).setState(answer))));
         holders.advance();
         return poll != 0;
     }
@@ -94,7 +98,8 @@ class KeyHoldersTest extends JobFixture {
 
     /** What this node answers to an inquiry. */
     private KeyState stateFor(NodeId asking) {
-        holders.onNote(asking, KeyHolders.note(claim, KeyNote.newBuilder().setSerial(1).setInquiry(true)));
+        holders.onNote(
+                asking, KeyHolders.note(claim, KeyNote.newBuilder().setSerial(1).setInquiry(true)));
         return lastTo(asking).getKeys().getNote().getState();
     }
 
@@ -257,7 +262,9 @@ class KeyHoldersTest extends JobFixture {
         standby.join(Rank.SERVER_WITH_DISK);
         peers.onDraining(SELF);
         holders.advance();
-        assertThat(claim.holder()).extracting(KeyHolder::getNode, KeyHolder::getPredecessor).containsExactly("standby", "self");
+        assertThat(claim.holder())
+                .extracting(KeyHolder::getNode, KeyHolder::getPredecessor)
+                .containsExactly("standby", "self");
     }
 
     @Test

@@ -174,9 +174,11 @@ class JobTaskTest extends DispatchFixture {
         JobProgress shown = run(command(Verb.SHOW).addIds(idOf(jobs.get(0))));
         assertThat(disk.reads).hasSize(3);
         assertThat(shown.getSilentNodesList()).isEmpty();
-        assertThat(run(command(Verb.SHOW).addIds("unknown")).getSilentNodesList()).containsExactly("away");
+        assertThat(run(command(Verb.SHOW).addIds("unknown")).getSilentNodesList())
+                .containsExactly("away");
         assertThat(disk.reads).hasSize(7);
-        run(command(Verb.LIST).setAfter(PageToken.newBuilder().setNumber(jobs.get(3).id().number())));
+        run(command(Verb.LIST)
+                .setAfter(PageToken.newBuilder().setNumber(jobs.get(3).id().number())));
         assertThat(disk.reads).hasSize(8);
         run(command(Verb.LIST).setState(JobState.STATE_FAILED));
         assertThat(disk.reads).hasSize(8);
@@ -329,12 +331,15 @@ class JobTaskTest extends DispatchFixture {
     @EnumSource(names = {"DELETE", "MOVE"})
     void shouldListAndChangeJobsFromAClockThatWasAhead(Verb verb) {
         List<JobCopy> jobs = Stream.of(0L, DAY, 2 * DAY)
-                .map(aheadMs -> new JobCopy(GROUP, Packed.of(message().numbered(clock.next() + ns(aheadMs))), JobStatus.NEW))
+                .map(aheadMs ->
+                        new JobCopy(GROUP, Packed.of(message().numbered(clock.next() + ns(aheadMs))), JobStatus.NEW))
                 .toList();
         spill(jobs.get(2));
         admit(jobs.get(1));
         spill(jobs.get(0));
-        assertThat(list(command(Verb.LIST))).map(JobView::getId).isEqualTo(jobs.stream().map(JobTaskTest::idOf).toList());
+        assertThat(list(command(Verb.LIST)))
+                .map(JobView::getId)
+                .isEqualTo(jobs.stream().map(JobTaskTest::idOf).toList());
         assertThat(run(command(verb).addTargets(OTHER)).getChanged()).isEqualTo(3);
         assertThat(stored(GROUP)).isEmpty();
         assertThat(stored(OTHER)).hasSize(verb == Verb.MOVE ? 3 : 0);
@@ -368,7 +373,9 @@ class JobTaskTest extends DispatchFixture {
         finish(task);
         for (JobCopy job : jobs) {
             readPages(store::advanceKeys);
-            assertThat(store.queue(OTHER).jobs(State.WAITING)).map(next -> idOf(next.copy())).containsExactly(idOf(job));
+            assertThat(store.queue(OTHER).jobs(State.WAITING))
+                    .map(next -> idOf(next.copy()))
+                    .containsExactly(idOf(job));
             store.complete(store.queue(OTHER).nextFor(SELF), true);
         }
     }
@@ -415,6 +422,5 @@ class JobTaskTest extends DispatchFixture {
         JobProgress progress = finish(task);
         assertThat(progress.getSilentNodesList()).contains("self");
         assertThat(progress.getChanged()).isZero();
-        
     }
 }

@@ -100,7 +100,9 @@ class IdStoreTest extends JobFixture {
 
     @Test
     void shouldStoreIdsInPages() {
-        List<IdTable.Entry> all = LongStream.rangeClosed(0, IdStore.PAGE).mapToObj(i -> version(i, 1)).toList();
+        List<IdTable.Entry> all = LongStream.rangeClosed(0, IdStore.PAGE)
+                .mapToObj(i -> version(i, 1))
+                .toList();
         ids.merge("w", all);
         pass(SECOND);
         assertThat(disk.rows(Table.JOB_IDS)).hasSize(2);
@@ -185,7 +187,8 @@ class IdStoreTest extends JobFixture {
         IdStore grouped = merged(notes.subList(cut, notes.size()));
         grouped.merge("w", merged(notes.subList(0, cut)).table().of("w"));
         for (IdStore copy : List.of(merged(notes), grouped, restarted())) {
-            assertThat(copy.table().all()).containsExactlyInAnyOrderElementsOf(ids.table().of("w"));
+            assertThat(copy.table().all())
+                    .containsExactlyInAnyOrderElementsOf(ids.table().of("w"));
         }
     }
 }

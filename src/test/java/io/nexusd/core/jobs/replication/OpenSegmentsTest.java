@@ -26,13 +26,15 @@ class OpenSegmentsTest extends JobFixture {
     @CsvSource({"512, 1024", "4096, 256"})
     void shouldLimitTheNumberAndTheSizeOfTheJobs(int jobBytes, int jobs) {
         Supplier<JobCopy> next = () -> new JobCopy(GROUP, Packed.of(messageOfSize(jobBytes)), JobStatus.NEW);
-        assertThat(Stream.generate(next).limit(jobs).map(job -> segmentOf(job).index())).containsOnly(0);
+        assertThat(Stream.generate(next).limit(jobs).map(job -> segmentOf(job).index()))
+                .containsOnly(0);
         assertThat(segmentOf(next.get()).index()).isOne();
     }
 
     @Test
     void shouldGiveEachGroupAndItsOrderedJobsASeries() {
-        assertThat(Stream.of(job(), ordered("k"), job(OTHER, JobStatus.NEW)).map(job -> segmentOf(job).series()))
+        assertThat(Stream.of(job(), ordered("k"), job(OTHER, JobStatus.NEW))
+                        .map(job -> segmentOf(job).series()))
                 .doesNotHaveDuplicates()
                 .map(Series::isOrdered)
                 .containsExactly(false, true, false);

@@ -40,11 +40,20 @@ class ReleaseRuleTest extends JobFixture {
     private SegmentDigest.Builder digest(Assignment assignment) {
         Head head = segment.head();
         return SegmentCodec.encode(new Digest(
-                new Head(head.id(), assignment, head.size(), head.ended(), head.offered()), segment.bodies(), new long[] {segment.revision(0)}, true, true));
+                new Head(head.id(), assignment, head.size(), head.ended(), head.offered()),
+                segment.bodies(),
+                new long[] {segment.revision(0)},
+                true,
+                true));
     }
 
     private void ask(NodeId from, SegmentDigest.Builder digest) {
-        replication.onNote(from, SegmentNote.newBuilder().setCompare(Compare.newBuilder().addDigests(digest)).build(), List.of());
+        replication.onNote(
+                from,
+                SegmentNote.newBuilder()
+                        .setCompare(Compare.newBuilder().addDigests(digest))
+                        .build(),
+                List.of());
     }
 
     /** A node answers all requests. A change applies to each answer with a digest. */
@@ -56,7 +65,13 @@ class ReleaseRuleTest extends JobFixture {
                 change.accept(answer.addDigests(digest(later)));
             }
             if (request.hasCompare() || request.hasMerge()) {
-                replication.onNote(from, SegmentNote.newBuilder().setSerial(request.getSerial()).setStored(answer).build(), List.of());
+                replication.onNote(
+                        from,
+                        SegmentNote.newBuilder()
+                                .setSerial(request.getSerial())
+                                .setStored(answer)
+                                .build(),
+                        List.of());
             }
         }
     }
@@ -92,11 +107,14 @@ class ReleaseRuleTest extends JobFixture {
                 "has not read its rows", answer -> answer.getDigestsBuilder(0).setUnread(true),
                 "lacks the body", answer -> answer.getDigestsBuilder(0).clearBodies(),
                 "lacks the status", answer -> answer.getDigestsBuilder(0).clearRevisions(),
-                "lacks a part of the head", answer -> answer.getDigestsBuilder(0).getHeadBuilder().clearOffered(),
+                "lacks a part of the head",
+                        answer -> answer.getDigestsBuilder(0).getHeadBuilder().clearOffered(),
                 "has it in memory only", answer -> answer.getDigestsBuilder(0).setOnDisk(false),
-                "has an earlier assignment", answer -> answer.getDigestsBuilder(0).getHeadBuilder().setEpoch(1)));
+                "has an earlier assignment",
+                        answer -> answer.getDigestsBuilder(0).getHeadBuilder().setEpoch(1)));
         return flaws.entrySet().stream()
-                .flatMap(flaw -> Stream.of("owner", "replica").map(node -> Arguments.of(node, flaw.getKey(), flaw.getValue())));
+                .flatMap(flaw ->
+                        Stream.of("owner", "replica").map(node -> Arguments.of(node, flaw.getKey(), flaw.getValue())));
     }
 
     @ParameterizedTest(name = "the {0} {1}")
@@ -134,6 +152,7 @@ class ReleaseRuleTest extends JobFixture {
     @Test
     void shouldKeepARowBesideJobsWithoutOneUntilOtherDisksHaveIt() {
         store.confirm(store.admit(job(), JobStore.Entry.UNWRITTEN, false));
-        assertThat(releases(replica, answer -> answer.getDigestsBuilder(0).setOnDisk(false))).isFalse();
+        assertThat(releases(replica, answer -> answer.getDigestsBuilder(0).setOnDisk(false)))
+                .isFalse();
     }
 }

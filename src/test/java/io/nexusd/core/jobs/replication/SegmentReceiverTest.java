@@ -28,8 +28,13 @@ class SegmentReceiverTest extends JobFixture {
     private Assignment assignment = new Assignment(2, owner, Optional.of(SELF));
 
     private Merge.Builder merge(int slot) {
-        Head head = new Head(new SegmentId(Series.of(GROUP, 1, false), 0), assignment, slot + 1, new BitSet(), new BitSet());
-        return Merge.newBuilder().addParts(SegmentPart.newBuilder().setHead(SegmentCodec.encode(head)).addSlots(slot).addRevisions(0));
+        Head head = new Head(
+                new SegmentId(Series.of(GROUP, 1, false), 0), assignment, slot + 1, new BitSet(), new BitSet());
+        return Merge.newBuilder()
+                .addParts(SegmentPart.newBuilder()
+                        .setHead(SegmentCodec.encode(head))
+                        .addSlots(slot)
+                        .addRevisions(0));
     }
 
     private void receive(Merge.Builder merge) {
@@ -46,7 +51,9 @@ class SegmentReceiverTest extends JobFixture {
     void shouldSendAReceiptBeforeTheCommitAndTheAnswerAfterIt() {
         replication.setRoom(0, 0);
         receive(merge(0).setWantsReceipt(true));
-        assertThat(sentTo(owner)).singleElement().matches(note -> note.getSegments().getNote().getReceived());
+        assertThat(sentTo(owner))
+                .singleElement()
+                .matches(note -> note.getSegments().getNote().getReceived());
         disk.answer();
         assertThat(lastTo(owner).getSegments().getNote().getStored())
                 .extracting(Stored::getDeclined, Stored::getOnDisk, Stored::getHasDiskRoom)
@@ -60,7 +67,8 @@ class SegmentReceiverTest extends JobFixture {
         receive(merge(0));
         disk.setFailing(true);
         disk.answer();
-        assertThat(lastTo(owner).getSegments().getNote().getStored().getFailed()).isTrue();
+        assertThat(lastTo(owner).getSegments().getNote().getStored().getFailed())
+                .isTrue();
     }
 
     @ParameterizedTest
@@ -100,7 +108,8 @@ class SegmentReceiverTest extends JobFixture {
         assertThat(answer(merge(0)).getDeclined()).isTrue();
         Stored answer = answer(earlier);
         assertThat(answer.getDeclined()).isTrue();
-        assertThat(SegmentCodec.decode(answer.getDigests(0)).head().assignment()).isEqualTo(assignment);
+        assertThat(SegmentCodec.decode(answer.getDigests(0)).head().assignment())
+                .isEqualTo(assignment);
         assertThat(disk.bodies()).isEmpty();
     }
 }

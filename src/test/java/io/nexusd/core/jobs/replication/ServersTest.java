@@ -31,7 +31,8 @@ class ServersTest extends JobFixture {
 
     private NodeId meet(String name, String directory) {
         NodeId node = server(name);
-        servers.onGreeting(node, ServerGreeting.newBuilder().setDirectory(directory).build());
+        servers.onGreeting(
+                node, ServerGreeting.newBuilder().setDirectory(directory).build());
         return node;
     }
 
@@ -138,7 +139,10 @@ class ServersTest extends JobFixture {
         restart();
         servers.onGreeting(
                 server("b"),
-                ServerGreeting.newBuilder().setDirectory("b").putEnded("directory of a", isLater ? clock.next() : before).build());
+                ServerGreeting.newBuilder()
+                        .setDirectory("b")
+                        .putEnded("directory of a", isLater ? clock.next() : before)
+                        .build());
         assertThat(isCurrent()).isEqualTo(isLater);
         assertThat(servers.greeting().containsEnded("directory of a")).isEqualTo(isLater);
     }
@@ -146,7 +150,8 @@ class ServersTest extends JobFixture {
     @Test
     void shouldExpectADiskForAMinuteAndItsJobsAsLongAsAHolder() {
         NodeId other = meet("a");
-        assertThat(List.of(servers.expectsDisk(node -> false), servers.mayReturn())).containsOnly(false);
+        assertThat(List.of(servers.expectsDisk(node -> false), servers.mayReturn()))
+                .containsOnly(false);
         peers.onDraining(other);
         assertThat(servers.expectsDisk(node -> false)).isTrue();
         assertThat(servers.expectsDisk(other::equals)).isFalse();

@@ -75,9 +75,13 @@ class SegmentMergeTest extends JobFixture {
 
         /** Takes what its digest lacks of another copy, and returns whether that was anything. */
         boolean take(Copy other) {
-            Digest digest = SegmentCodec.decode(SegmentCodec.encode(segment.digest()).build());
+            Digest digest =
+                    SegmentCodec.decode(SegmentCodec.encode(segment.digest()).build());
             boolean isAhead = other.segment.isAheadOf(digest.head());
-            boolean isNew = table.merge(segment, SegmentCodec.decode(SegmentCodec.encode(other.segment.head()).build()));
+            boolean isNew = table.merge(
+                    segment,
+                    SegmentCodec.decode(
+                            SegmentCodec.encode(other.segment.head()).build()));
             assertThat(isNew).isEqualTo(isAhead);
             for (Item item : other.items(other.segment.missingFrom(digest))) {
                 assertThat(table.merge(segment, item, true)).isTrue();
@@ -96,13 +100,18 @@ class SegmentMergeTest extends JobFixture {
                 segment.head(),
                 items.stream()
                         .map(item -> List.<Object>of(
-                                item.slot(), item.job().id(), SegmentCodec.encode(item.revision(), item.job().status(), 0, nowNs).build()))
+                                item.slot(),
+                                item.job().id(),
+                                SegmentCodec.encode(item.revision(), item.job().status(), 0, nowNs)
+                                        .build()))
                         .toList());
     }
 
     private List<Copy> copies(long seed) {
         Random random = Seeds.random(seed);
-        return Stream.of("a", "b", "c").map(name -> new Copy(name).change(random)).toList();
+        return Stream.of("a", "b", "c")
+                .map(name -> new Copy(name).change(random))
+                .toList();
     }
 
     private Copy merged(Copy... copies) {
@@ -123,7 +132,8 @@ class SegmentMergeTest extends JobFixture {
         Copy b = all.get(1);
         Copy c = all.get(2);
         assertThat(merged(a, b).contents()).isEqualTo(merged(b, a).contents());
-        assertThat(merged(merged(a, b), c).contents()).isEqualTo(merged(a, merged(b, c)).contents());
+        assertThat(merged(merged(a, b), c).contents())
+                .isEqualTo(merged(a, merged(b, c)).contents());
         assertThat(merged(a, a).contents()).isEqualTo(a.contents());
         Copy result = merged(a, b, c);
         assertThat(all).noneMatch(result::take);
@@ -135,15 +145,24 @@ class SegmentMergeTest extends JobFixture {
         List<Copy> copies = copies(seed);
         List<Segment> all = copies.stream().map(copy -> copy.segment).toList();
         Segment result = merged(copies.toArray(Copy[]::new)).segment;
-        assertThat(result.assignment()).isEqualTo(Collections.max(all.stream().map(Segment::assignment).toList()));
-        assertThat(result.size()).isEqualTo(all.stream().mapToInt(Segment::size).max().orElseThrow());
+        assertThat(result.assignment())
+                .isEqualTo(Collections.max(all.stream().map(Segment::assignment).toList()));
+        assertThat(result.size())
+                .isEqualTo(all.stream().mapToInt(Segment::size).max().orElseThrow());
         IntStream.range(0, SLOTS).forEach(slot -> {
             boolean isOpen = all.stream().noneMatch(each -> each.hasEnded(slot));
             assertThat(result.hasEnded(slot)).isEqualTo(!isOpen);
             assertThat(result.has(slot)).isEqualTo(isOpen && all.stream().anyMatch(each -> each.has(slot)));
-            assertThat(result.wasOffered(slot)).isEqualTo(isOpen && all.stream().anyMatch(each -> each.wasOffered(slot)));
+            assertThat(result.wasOffered(slot))
+                    .isEqualTo(isOpen && all.stream().anyMatch(each -> each.wasOffered(slot)));
             assertThat(result.revision(slot))
-                    .isEqualTo(isOpen ? all.stream().mapToLong(each -> each.revision(slot)).max().orElseThrow() : 0);
+                    .isEqualTo(
+                            isOpen
+                                    ? all.stream()
+                                            .mapToLong(each -> each.revision(slot))
+                                            .max()
+                                            .orElseThrow()
+                                    : 0);
         });
     }
 
@@ -155,7 +174,8 @@ class SegmentMergeTest extends JobFixture {
         List<Runnable> parts = new ArrayList<>();
         for (Copy copy : all) {
             parts.add(() -> result.table.merge(result.segment, copy.segment.head()));
-            copy.items(copy.segment.bodies()).forEach(item -> parts.add(() -> result.table.merge(result.segment, item, true)));
+            copy.items(copy.segment.bodies())
+                    .forEach(item -> parts.add(() -> result.table.merge(result.segment, item, true)));
             parts.add(result.table::flush);
         }
         parts.addAll(List.copyOf(parts));
@@ -169,14 +189,17 @@ class SegmentMergeTest extends JobFixture {
         assertThat(result.table.bodyBytes()).isZero();
         Restarted next = new Restarted(clock, result.own);
         next.scan();
-        assertThat(contentsOf(next.table.get(ID), next.read(next.table.get(ID)))).isEqualTo(expected);
+        assertThat(contentsOf(next.table.get(ID), next.read(next.table.get(ID))))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void shouldMergeFinishedRangesToTheirUnion(long seed) {
         Random random = Seeds.random(seed);
-        List<SegmentId> ids = IntStream.range(0, 40).mapToObj(i -> new SegmentId(Series.of(GROUP, i % 2, false), i / 2)).toList();
+        List<SegmentId> ids = IntStream.range(0, 40)
+                .mapToObj(i -> new SegmentId(Series.of(GROUP, i % 2, false), i / 2))
+                .toList();
         Set<SegmentId> expected = new HashSet<>();
         List<FinishedSeries> notes = new ArrayList<>();
         for (int node = 0; node < 3; node++) {

@@ -129,7 +129,8 @@ class SegmentReaderTest extends SegmentFixture {
         assertThat(next.read(first(next))).map(Item::slot).containsExactly(0, 2);
         assertThat(next.events).endsWith("damaged 1");
         assertThat(first(next).head()).isEqualTo(whole.head());
-        assertThat(table.get(whole.head().id()).missingFrom(first(next).digest()).stream()).containsExactly(1);
+        assertThat(table.get(whole.head().id()).missingFrom(first(next).digest()).stream())
+                .containsExactly(1);
     }
 
     @Test
@@ -190,7 +191,8 @@ class SegmentReaderTest extends SegmentFixture {
         Segment segment = written(0, 0);
         table.admit(segment, job());
         List<Item> items = new ArrayList<>();
-        new SegmentReader(table, disk, null).read(segment, segment.bodies(), found -> items.addAll(found.orElseThrow()));
+        new SegmentReader(table, disk, null)
+                .read(segment, segment.bodies(), found -> items.addAll(found.orElseThrow()));
         assertThat(items).hasSize(1);
     }
 }

@@ -67,7 +67,8 @@ class SegmentTableTest extends SegmentFixture {
         table.finish(segment);
         assertThat(table.get(segment.id)).isNull();
         assertThat(restart().table.finished().contains(segment.id)).isTrue();
-        assertThat(List.of(Table.SEGMENTS, Table.SEGMENT_JOBS)).allMatch(each -> disk.rows(each).isEmpty());
+        assertThat(List.of(Table.SEGMENTS, Table.SEGMENT_JOBS))
+                .allMatch(each -> disk.rows(each).isEmpty());
     }
 
     @Test

@@ -333,7 +333,9 @@ class JobServiceTest {
         assertThat(router.meters.registry().find(MeterId.JOBS_DONE.id()).functionCounter())
                 .isNotNull();
         assertThat(router.bus.memory().held())
-                .isEqualTo(jobs.node().bytes() + jobs.node().groupBytes() + jobs.node().replication().overheadBytes());
+                .isEqualTo(jobs.node().bytes()
+                        + jobs.node().groupBytes()
+                        + jobs.node().replication().overheadBytes());
         assertThat(router.call(() -> router.bus.request(Jobs.FIGURES)).result().groups())
                 .hasSize(1);
         set("jobs.groups", "o/x");
@@ -419,8 +421,10 @@ class JobServiceTest {
         assertThat(refusal(publish(message("self", "j/1", Map.of()).sentBy(shop))))
                 .contains("job-bytes");
         assertThat(outlet.memoryLeft(7))
-                .isEqualTo(
-                        router.bus.memory().threshold(Holder.JOBS) - jobs.node().groupBytes() - jobs.node().replication().overheadBytes() - 7);
+                .isEqualTo(router.bus.memory().threshold(Holder.JOBS)
+                        - jobs.node().groupBytes()
+                        - jobs.node().replication().overheadBytes()
+                        - 7);
         fillMemory();
         assertThat(refusal(publish("j/1"))).startsWith("NO_ROOM").contains("a further job");
         assertThat(router.metric(MeterId.MEMORY_PRESSURE)).isOne();

@@ -60,7 +60,9 @@ class ClockStepsTest extends JobFixture {
         readPages(steps::advance);
         disk.setFailing(false);
         readPages(steps::advance);
-        assertThat(stored(GROUP)).map(job -> shiftMs(job.status())).containsExactly(0L, -MINUTE, -MINUTE, -MINUTE, -MINUTE);
+        assertThat(stored(GROUP))
+                .map(job -> shiftMs(job.status()))
+                .containsExactly(0L, -MINUTE, -MINUTE, -MINUTE, -MINUTE);
     }
 
     @Test

@@ -207,11 +207,10 @@ class JobAccountingTest extends JobFixture {
         admit(job(GROUP, delayed(5)));
         admit(ordered("k"));
         store.admit(job(), JobStore.Entry.UNCERTAIN, false);
-        
+
         store.admit(job(GROUP, delayed(5)), JobStore.Entry.UNCONFIRMED, false);
         assertThat(store.queue(GROUP).queued()).isEqualTo(5);
         assertThat(store.queue(GROUP).scheduledBytes()).isEqualTo(bytes(2));
-        
     }
 
     @Test
@@ -249,7 +248,8 @@ class JobAccountingTest extends JobFixture {
         standby.lags = true;
         store.complete(job, true);
         List<Durability.Scope> done = new ArrayList<>();
-        Stream.of(Durability.Scope.values()).forEach(scope -> store.durability().await(scope, outcome -> done.add(scope)));
+        Stream.of(Durability.Scope.values())
+                .forEach(scope -> store.durability().await(scope, outcome -> done.add(scope)));
         settle();
         assertThat(done).containsExactly(Durability.Scope.ADDITIONS);
         standby.lags = false;

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The store against a model that has only a list of jobs. The disk must follow both. */
 class JobStoreTest extends JobFixture {
-    
+
     private static final NodeId WORKER = new NodeId("worker");
 
     /** A job of the model. */
@@ -45,7 +45,6 @@ class JobStoreTest extends JobFixture {
         private JobStatus status;
         private boolean isConfirmed;
         private boolean isRunning;
-        
     }
 
     private final NavigableMap<Long, Expected> model = new TreeMap<>();
@@ -72,12 +71,15 @@ class JobStoreTest extends JobFixture {
                         false,
                         "",
                         0,
-                        key.isEmpty() ? Map.of() : Map.of(JobHeaders.ORDER_KEY, key, JobHeaders.ORDER_NUMBER, Long.toString(lastNumber)),
+                        key.isEmpty()
+                                ? Map.of()
+                                : Map.of(JobHeaders.ORDER_KEY, key, JobHeaders.ORDER_NUMBER, Long.toString(lastNumber)),
                         Envelope.NEVER)
                 .numbered(lastNumber));
         return store.admit(
                 new JobCopy(GROUP, message, job.status),
-                isConfirmed ? JobStore.Entry.AT_ONCE : JobStore.Entry.UNCONFIRMED, false);
+                isConfirmed ? JobStore.Entry.AT_ONCE : JobStore.Entry.UNCONFIRMED,
+                false);
     }
 
     private void advance() {
@@ -92,7 +94,6 @@ class JobStoreTest extends JobFixture {
         Expected job = model.get(number);
         return job.isConfirmed
                 && !job.isRunning
-                
                 && !job.status.isFailed()
                 && job.status.delayMs(nowNs) == 0
                 && (job.key.isEmpty()
@@ -166,8 +167,12 @@ class JobStoreTest extends JobFixture {
                             .map(job -> job.id.number())
                             .toList())
                     .isEqualTo(model.keySet().stream().filter(this::isDue).toList());
-            assertThat(stored(GROUP).stream().map(job -> List.of(job.id().number(), meaning(job.status()))).toList())
-                    .isEqualTo(model.entrySet().stream().map(job -> List.of(job.getKey(), meaning(job.getValue().status))).toList());
+            assertThat(stored(GROUP).stream()
+                            .map(job -> List.of(job.id().number(), meaning(job.status())))
+                            .toList())
+                    .isEqualTo(model.entrySet().stream()
+                            .map(job -> List.of(job.getKey(), meaning(job.getValue().status)))
+                            .toList());
         }
         store.remove(GROUP, Removal.DELETED);
         assertThat(store.memory()).isZero();

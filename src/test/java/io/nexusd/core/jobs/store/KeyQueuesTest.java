@@ -104,7 +104,6 @@ class KeyQueuesTest extends JobFixture {
         assertThat(store.memory() - store.bytes()).isEqualTo(176 + 2 * (112 + 1));
         store.purge(GROUP, Removal.DELETED);
         assertThat(store.memory()).isZero();
-        
     }
 
     @Test

@@ -117,7 +117,9 @@ class PagingTest extends JobFixture {
 
     @Test
     void shouldCountTheBytesOfAPrincipalInMemoryAndOnDisk() {
-        Stream.generate(() -> new JobCopy(GROUP, job().message(), JobStatus.NEW, "shop")).limit(40).forEach(this::spill);
+        Stream.generate(() -> new JobCopy(GROUP, job().message(), JobStatus.NEW, "shop"))
+                .limit(40)
+                .forEach(this::spill);
         assertThat(store.bytesOf("shop")).isEqualTo(bytes(40));
         work();
         assertThat(store.bytesOf("shop")).isZero();
@@ -155,7 +157,9 @@ class PagingTest extends JobFixture {
         spill(1, GROUP, delayed(HOUR));
         pass(MINUTE + 2 * SECOND);
         paging.tick();
-        assertThat(store.backlog().of(GROUP)).extracting(DiskBacklog.OfGroup::plain, DiskBacklog.OfGroup::delayed).containsExactly(2L, 1L);
+        assertThat(store.backlog().of(GROUP))
+                .extracting(DiskBacklog.OfGroup::plain, DiskBacklog.OfGroup::delayed)
+                .containsExactly(2L, 1L);
     }
 
     @Test
@@ -247,7 +251,10 @@ class PagingTest extends JobFixture {
                 store.admit(job, JobStore.Entry.AT_ONCE, store.bytes() > bytes(20) || random.nextBoolean());
             }
             List<Job> offered = offered();
-            assertThat(offered).map(job -> job.id).containsExactlyInAnyOrderElementsOf(open.values().stream().map(Deque::element).toList());
+            assertThat(offered)
+                    .map(job -> job.id)
+                    .containsExactlyInAnyOrderElementsOf(
+                            open.values().stream().map(Deque::element).toList());
             for (Job job : offered) {
                 if (random.nextInt(4) == 0) {
                     store.unload(job);
