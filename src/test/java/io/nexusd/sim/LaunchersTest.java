@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LaunchersTest {
     @Test
     void shouldRepeatASeedInAJvmWithOtherOptions() throws Throwable {
-        Set<RandomRun.Step> steps = RandomRun.Step.usual();
+        Set<RandomRun.Step> steps = RandomRun.Step.all();
         Explore.run(4L, steps, false, new TreeMap<>());
         Object here = Explore.run(3L, steps, false, new TreeMap<>());
 

@@ -45,6 +45,16 @@ class KeyHoldersTest extends JobFixture {
         }
 
         @Override
+        public boolean awaitsOrderedJobs(String name) {
+            return false;
+        }
+
+        @Override
+        public boolean awaitsIds(KeyClaim claim) {
+            return false;
+        }
+
+        @Override
         public void fetch(String group) {
             fetched.add(group);
         }

@@ -52,7 +52,8 @@ class JobTaskTest extends DispatchFixture {
     }
 
     private JobTask begin(JobCommand.Builder command) {
-        return new JobTask(parts, changes, command.build(), group -> isImporting);
+        TargetLookups lookups = new TargetLookups(parts, group -> isImporting, group -> false);
+        return new JobTask(parts, changes, lookups, command.build(), group -> isImporting);
     }
 
     private JobProgress finish(JobTask task) {
