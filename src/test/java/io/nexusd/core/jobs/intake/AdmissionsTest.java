@@ -136,7 +136,8 @@ class AdmissionsTest extends JobFixture {
         admit(1, GROUP, delayed(HOUR));
         assertThat(refusal(DELAYED)).contains("three quarters");
         assertThat(plan().refusal()).isEmpty();
-        assertThat(admissions.reserve(group(GROUP), job(GROUP, delayed(1)), false, "", false))
+        assertThat(admissions.reserve(
+                        group(GROUP), job(GROUP, delayed(1)), false, "", false, Admissions.Promised.NOTHING))
                 .contains(refusal(DELAYED));
         disk.isOn = true;
         admit(30, GROUP);
@@ -161,8 +162,10 @@ class AdmissionsTest extends JobFixture {
         assertThat(refusal(REQUIRED)).contains("is full");
         admit(1, GROUP);
         assertThat(refusal(REQUIRED)).isEmpty();
-        assertThat(admissions.reserve(group(GROUP), job(), false, "", true)).isEmpty();
-        assertThat(admissions.reserve(group(GROUP), job(), true, "", false)).isPresent();
+        assertThat(admissions.reserve(group(GROUP), job(), false, "", true, Admissions.Promised.NOTHING))
+                .isEmpty();
+        assertThat(admissions.reserve(group(GROUP), job(), true, "", false, Admissions.Promised.NOTHING))
+                .isPresent();
         rules.whenFull = BacklogPolicy.DROP_NEWEST;
         assertThat(refusal(REQUIRED)).contains("is full");
     }
@@ -195,11 +198,16 @@ class AdmissionsTest extends JobFixture {
     void shouldKeepTheLastEighthOfTheIdsForOtherGroups() {
         store.ids().setHeld("w", true);
         IntStream.range(0, 13).forEach(i -> store.ids().put(id(i, HOUR)));
-        assertThat(admissions.reserve(group(GROUP), job(), true, "", false)).isEmpty();
+        assertThat(admissions.reserve(group(GROUP), job(), true, "", false, Admissions.Promised.NOTHING))
+                .isEmpty();
         store.ids().put(id(13, HOUR));
-        assertThat(admissions.reserve(group(GROUP), job(), true, "", false).orElseThrow())
+        assertThat(admissions
+                        .reserve(group(GROUP), job(), true, "", false, Admissions.Promised.NOTHING)
+                        .orElseThrow())
                 .contains("has 14 deduplication ids");
-        assertThat(admissions.reserve(group(GROUP), job(), false, "", false)).isEmpty();
-        assertThat(admissions.reserve(group(OTHER), job(), true, "", false)).isEmpty();
+        assertThat(admissions.reserve(group(GROUP), job(), false, "", false, Admissions.Promised.NOTHING))
+                .isEmpty();
+        assertThat(admissions.reserve(group(OTHER), job(), true, "", false, Admissions.Promised.NOTHING))
+                .isEmpty();
     }
 }
