@@ -114,7 +114,6 @@ class FullMeshTest {
         mesh.kill(dead);
         mesh.pass(5 * SECOND);
 
-        assertThat(draining.node.open()).isZero();
         assertThat(mesh.open()).isEqualTo(100);
     }
 

@@ -284,8 +284,16 @@ class KeyMeshTest {
         holder.wake();
         List<String> jobs = new ArrayList<>(ordered);
         jobs.addAll(holder.publish(1, ORDER_KEY, "k"));
+        // The standby learns that there is a further job, but has no room for it.
+        mesh.roomBytes = 0;
+        standby.disk.full.add("");
         standby.thaw();
+        TestPeers.setLinked(holder.peers, standby.id, true);
+        holder.wake();
+        mesh.pass(100);
         mesh.kill(holder);
+        mesh.roomBytes = Long.MAX_VALUE;
+        standby.disk.full.clear();
         List<Acceptance> later = standby.submit("j/later", ORDER_KEY, "k");
         mesh.pass(10 * SECOND);
         List<String> done = new ArrayList<>(standby.work());

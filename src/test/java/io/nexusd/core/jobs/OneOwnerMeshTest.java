@@ -260,14 +260,14 @@ class OneOwnerMeshTest {
         owner.publish(1);
         owner.worker(JobFixture.OTHER, 0);
         JobCommand.Builder move = JobCommand.newBuilder().setVerb(JobCommand.Verb.MOVE);
-        standby.isFrozen = true;
+        standby.disk.hangs = true;
         owner.begin(move.clone().addGroups(GROUP).addTargets(JobFixture.OTHER));
         mesh.pass(100);
         owner.begin(move.clone().addGroups(JobFixture.OTHER).addTargets(GROUP));
         mesh.afterInput = node -> assertThat(owner.disk.bodies()).hasSize(1);
 
         mesh.pass(100);
-        standby.thaw();
+        standby.disk.hangs = false;
         mesh.pass(SECOND);
 
         mesh.afterInput = node -> {};

@@ -268,13 +268,16 @@ class VolumeMeshTest {
     }
 
     @Test
-    void shouldAnswerAnOrderWhenTheOtherVolumeHasIt() {
+    void shouldAnswerAnOrderWhenAnotherVolumeHasIt() {
         MeshNode third = mesh.withDisk("c");
         standby.disk.hangs = true;
+        third.disk.hangs = true;
+
         assertThat(third.census(Census.newBuilder().setAction(Action.PURGE)).silent())
-                .containsExactlyInAnyOrder("a", "b");
+                .containsExactlyInAnyOrder("a", "b", "c");
 
         standby.disk.hangs = false;
+        third.disk.hangs = false;
         mesh.settle();
         assertThat(replicas()).isZero();
     }

@@ -154,7 +154,7 @@ final class TargetLookups {
         }
         searches.entrySet().removeIf(this::advanceSearch);
         questions.values().removeIf(this::advanceQuestion);
-        return true;
+        return !questions.isEmpty() || searches.values().stream().anyMatch(served -> !served.isAnswered());
     }
 
     /** Returns whether the search can be forgotten. One that has failed is silent, so its asker names this node. */

@@ -20,6 +20,9 @@ final class ReplicaChoice {
     /** Each heir that is no neighbour needs a link. */
     private static final int MAX_HEIRS = 8;
 
+    /** An owner that has room gets its missing jobs within this time. */
+ private static final long REPAIR_NS = 2_000_000_000L;
+
     /** What can be sent in half the time of a handover. */
     private static final long QUICK_BYTES = 16L * 1024 * 1024;
 
@@ -198,7 +201,7 @@ final class ReplicaChoice {
         Segment segment = sync.segment;
         if (segment.isOrdered()
                 || segment.missingJobs() == 0
-                || peers.clock().nowNs() - sync.completeNs < NotePeers.PATIENCE_NS) {
+                || peers.clock().nowNs() - sync.completeNs < REPAIR_NS) {
             return null;
         }
         return sync.reports.entrySet().stream()

@@ -133,12 +133,11 @@ final class SegmentReceiver {
         for (int i = 0; i < copies.size(); i++) {
             SegmentPart part = merge.getParts(i);
             if (copies.get(i) != null && copies.get(i).segment.isRead()) {
-                apply(
-                        from,
-                        copies.get(i),
-                        part,
-                        isTaken ? jobs.subList(first, first + part.getSlotsCount()) : List.of(),
-                        toDisk);
+                BitSet taken = isAssigned ? successors(part) : new BitSet();
+                if (isTaken) {
+                    part.getSlotsList().forEach(taken::set);
+                }
+                apply(from, copies.get(i), part, jobs.subList(first, first + part.getSlotsCount()), taken, toDisk);
             }
             first += part.getSlotsCount();
         }
@@ -184,14 +183,14 @@ final class SegmentReceiver {
         return bytes;
     }
 
-    private void apply(PeerLink from, SegmentSync sync, SegmentPart part, List<JobCopy> jobs, boolean toDisk) {
+    private void apply(PeerLink from, SegmentSync sync, SegmentPart part, List<JobCopy> jobs, BitSet taken, boolean toDisk) {
         Segment segment = sync.segment;
         BitSet news = new BitSet();
         BitSet successors = successors(part);
         for (int i = 0; i < jobs.size(); i++) {
             int slot = part.getSlots(i);
             boolean getsRow = toDisk || (successors.get(slot) && disk.isOn() && !disk.isRefusing());
-            news.set(slot, table.merge(segment, new Item(slot, part.getRevisions(i), jobs.get(i)), getsRow));
+            news.set(slot, taken.get(slot) && table.merge(segment, new Item(slot, part.getRevisions(i), jobs.get(i)), getsRow));
         }
         for (RevisedStatus status : part.getStatusesList()) {
             if (table.update(
@@ -210,10 +209,12 @@ final class SegmentReceiver {
                 syncs.onMissing(sync);
             }
         }
-        for (Predecessor predecessor : jobs.isEmpty() ? List.<Predecessor>of() : part.getPredecessorsList()) {
-            Head head = SegmentCodec.decode(predecessor.getHead());
-            head.ended().set(predecessor.getSlot());
-            syncs.merge(from, head, true);
+        for (Predecessor predecessor : part.getPredecessorsList()) {
+            if (taken.get(predecessor.getSuccessor())) {
+                Head head = SegmentCodec.decode(predecessor.getHead());
+                head.ended().set(predecessor.getSlot());
+                syncs.merge(from, head, true);
+            }
         }
     }
 

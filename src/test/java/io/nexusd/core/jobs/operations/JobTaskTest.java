@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class JobTaskTest extends DispatchFixture {
     private final JobChanges changes = new JobChanges(parts, room, rules);
     private boolean isImporting;
+ private final TargetLookups lookups = new TargetLookups(parts, group -> isImporting, group -> false);
 
     private JobCommand.Builder command(Verb verb) {
         return JobCommand.newBuilder()
@@ -52,16 +53,17 @@ class JobTaskTest extends DispatchFixture {
     }
 
     private JobTask begin(JobCommand.Builder command) {
-        TargetLookups lookups = new TargetLookups(parts, group -> isImporting, group -> false);
+        
         return new JobTask(parts, changes, lookups, command.build(), group -> isImporting);
     }
 
     private JobProgress finish(JobTask task) {
         for (int turns = 0; turns < 100 && !task.isEnded(); turns++) {
             task.advance();
-            settle();
-        }
-        assertThat(task.isEnded()).isTrue();
+ lookups.advance();
+ settle();
+ }
+ assertThat(task.isEnded()).isTrue();
         return task.progress(List.of("away"));
     }
 
