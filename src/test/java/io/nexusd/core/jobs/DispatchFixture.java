@@ -12,6 +12,8 @@ import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.JobControl;
+import io.nexusd.proto.jobs.JobsFound;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
 import java.util.List;
@@ -50,5 +52,18 @@ public abstract class DispatchFixture extends JobFixture {
                 JobCodec.encodeOutcomes(outcomes, nowNs)
                         .setId(question.getInquire().getId())
                         .build());
+    }
+
+    /** The other server answers that it has none of the messages for which a move has asked. */
+    protected List<JobsFound> answersToLookups() {
+        return sentTo(peer).stream()
+                .map(Note::getJobControl)
+                .filter(JobControl::hasLookup)
+                .map(control -> JobsFound.newBuilder()
+                        .setOperation(control.getLookup().getOperation())
+                        .setSerial(control.getLookup().getSerial())
+                        .setEnded(true)
+                        .build())
+                .toList();
     }
 }

@@ -60,6 +60,9 @@ class JobTaskTest extends DispatchFixture {
     private JobProgress finish(JobTask task) {
         for (int turns = 0; turns < 100 && !task.isEnded(); turns++) {
             task.advance();
+ if (task.movesFrom(GROUP)) {
+ answersToLookups().forEach(answer -> lookups.onFound(peer, answer));
+ }
  lookups.advance();
  settle();
  }
