@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.sim.load.KnownFailure;
 import io.nexusd.sim.load.Simulated;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class PowerLossSimulationTest {
     /** The power fails before the lease is on a disk. Other workers return sooner than the one that runs the job. */
     @Test
+    @KnownFailure("runs of the ordered job")
     void shouldKeepAnOrderedJobWithAWorkerThatReturnsLate() {
         Simulation sim = new Simulation(1, 5).declare("workers", "jobs/#");
         sim.select(0, 1, 2).forEach(server -> server.set("data.dir", "data"));

@@ -19,6 +19,9 @@ public final class ClaimWaits {
     /** A machine that has rebooted resets a connection only at the next ping, which clients send every five seconds. */
     private static final long RESET_NS = 5_250_000_000L;
 
+    /** From the return of a worker until its claims have reached each owner. */
+    private static final long CLAIM_NS = 1_000_000_000L;
+
     private static final int ID_BYTES = 48;
 
     private final NotePeers peers;
@@ -50,7 +53,7 @@ public final class ClaimWaits {
         }
     }
 
-    /** The last process of this data directory has ended with workers. A key whose job may be running waits for a claim, or for a whole lease. */
+    /** The last process of this data directory has ended with workers. Unless they return, a key waits for a whole lease. */
     public void onRestart(int workers) {
         if (workers > 0) {
             long nowNs = peers.clock().nowNs();
@@ -78,6 +81,8 @@ public final class ClaimWaits {
         boolean isOver = formerWorkers > 0 && orderedUntilNs - nowNs <= 0;
         if (isOver) {
             formerWorkers = 0;
+        } else if (formerWorkers > 0 && presentWorkers() >= formerWorkers) {
+            orderedUntilNs = Math.min(orderedUntilNs, nowNs + CLAIM_NS);
         }
         isOver |= untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0);
         if (isOver) {

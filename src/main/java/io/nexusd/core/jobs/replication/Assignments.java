@@ -92,7 +92,7 @@ final class Assignments {
     void review(boolean polls) {
         choice.begin(phase);
         isBusy = false;
-        boolean mayClaimRestored = servers.isCurrent() && !links.isComparing();
+        boolean mayClaimRestored = servers.isCurrent() && !servers.isOutdated() && !links.isComparing();
         Map<String, List<SegmentSync>> orderedByName = new LinkedHashMap<>();
         for (SegmentSync sync : List.copyOf(syncs.all())) {
             Segment segment = sync.segment;
@@ -102,7 +102,7 @@ final class Assignments {
                 continue;
             }
             if (!syncs.isOwner(sync) && isOrphaned(sync)) {
-                isBusy = true;
+                isBusy |= !(sync.isRestored && servers.isOutdated());
                 if (segment.isRead()
                         && (mayClaimRestored || !sync.isRestored)
                         && sync.ownerExpectedUntilNs - peers.clock().nowNs() <= 0) {

@@ -66,7 +66,10 @@ public final class Servers {
     private final Supplier<JobRules> rules;
     private final Map<String, Server> byDirectory = new LinkedHashMap<>();
     private final StoredServer.Builder own = StoredServer.newBuilder();
-    private boolean isRestart;
+    private final DirectoryAge age;
+ private boolean isRestart;
+ private boolean isFromBackup;
+ private boolean hasWarnedOfAge;
     private boolean isStarted;
     private boolean isCurrent;
     private boolean hasWarned;
@@ -77,6 +80,7 @@ public final class Servers {
         this.disk = disk;
         this.effects = effects;
         this.rules = rules;
+ age = new DirectoryAge(disk);
     }
 
     /** Takes a row of {@link Table#SERVERS}. */
@@ -84,7 +88,10 @@ public final class Servers {
         StoredServer stored = RowStates.parse(row, StoredServer.parser());
         if (row.key().isEmpty()) {
             own.mergeFrom(stored);
-        } else {
+ } else if (row.key().equals(DirectoryAge.KEY)) {
+ age.restore(row);
+ isFromBackup = true;
+ } else {
             byDirectory.put(
                     row.key(),
                     new Server(row.key(), stored.toBuilder(), peers.clock().nowNs()));
@@ -93,7 +100,8 @@ public final class Servers {
 
     /** To be called after the last row, with whether the directory has been used before. */
     void onRestored(boolean wasUsed) {
-        isRestart = wasUsed || !own.getName().isEmpty();
+        isFromBackup &= own.getName().isEmpty();
+ isRestart = wasUsed || !own.getName().isEmpty();
         for (Server server : byDirectory.values()) {
             server.hasRunLater = own.getPhase() == StoredServer.Phase.DRAINING
                     && server.row.getPhase() == StoredServer.Phase.RUNNING;
@@ -141,7 +149,7 @@ public final class Servers {
     }
 
     ServerGreeting greeting() {
-        ServerGreeting.Builder greeting = ServerGreeting.newBuilder().setDirectory(own.getName());
+        ServerGreeting.Builder greeting = ServerGreeting.newBuilder().setDirectory(own.getName()).setUnusedMs(age.statedMs());
         for (Server server : byDirectory.values()) {
             if (server.row.getPhase() == StoredServer.Phase.ENDED) {
                 greeting.putEnded(server.directory, server.row.getChangedAt());
@@ -157,7 +165,8 @@ public final class Servers {
         if (!disk.isOn() || directory.isEmpty() || peers.placement().isSidecar(from)) {
             return;
         }
-        if (!byDirectory.containsKey(directory)) {
+        age.compareWith(greeting.getUnusedMs());
+ if (!byDirectory.containsKey(directory)) {
             // A new directory under a known name replaces the former one.
             byDirectory.values().stream()
                     .filter(server -> server.row.getName().equals(peers.name(from))
@@ -242,6 +251,28 @@ public final class Servers {
                         && peers.joining().isSettled(own.getHasPeers())
                         && awaited().isEmpty());
         return isCurrent;
+    }
+
+    /** Whether the jobs that only this directory has wait for an operator, because the mesh may have finished and forgotten them. */
+    boolean isOutdated() {
+        return age.isOutdated() && rules.get().keys().holderWaitNs() > 0;
+    }
+
+    /** Whether the directory was restored from a backup, and this is its first process. */
+    boolean isFromBackup() {
+        return isFromBackup;
+    }
+
+    /** The servers in reach have answered. Takes the number of the stored jobs that no running server owns. */
+    void onCompared(long unownedJobs, boolean hasJobs) {
+        if (!isOutdated() || unownedJobs == 0) {
+            age.onInUse(hasJobs);
+        } else if (!hasWarnedOfAge) {
+            hasWarnedOfAge = true;
+            effects.warn(unownedJobs + " stored jobs do not run: this data directory was out of use for " + TimeUnit.MILLISECONDS.toDays(age.unusedMs())
+                    + " days, and the other servers remember finished jobs for 30 days only; start this node with an empty directory to drop the jobs,"
+                    + " or set jobs.holder-wait-ms to 0 to run them");
+        }
     }
 
     /** Whether this node has just started, and a server that it knows may be about to do so. */

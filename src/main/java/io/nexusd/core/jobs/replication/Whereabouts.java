@@ -95,7 +95,7 @@ public final class Whereabouts {
         ownersByGroup.clear();
         orderedByName.clear();
         areJobsMissing = false;
-        syncs.all().stream().forEach(this::add);
+        syncs.all().stream().filter(sync -> !(sync.isRestored && servers.isOutdated())).forEach(this::add);
     }
 
     private void add(SegmentSync sync) {
@@ -184,6 +184,11 @@ public final class Whereabouts {
         return sync.target != null && peers.canStandBy(sync.target.node)
                 ? sync.missing().cardinality()
                 : sync.segment.jobs();
+    }
+
+    /** The number of the stored jobs that no node has owned since the start of this one. */
+    long unownedJobs() {
+        return syncs.all().stream().filter(sync -> sync.isRestored).mapToLong(sync -> sync.segment.jobs()).sum();
     }
 
     /** The size of the owned jobs that their replicas lack. */

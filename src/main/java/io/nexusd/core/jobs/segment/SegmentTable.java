@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class SegmentTable {
     /** How long ends are remembered: for a disk that returns, or else for a process that was cut off. */
-    private static final long REMEMBERED_ON_DISK_NS = TimeUnit.DAYS.toNanos(30);
+    public static final long REMEMBERED_ON_DISK_NS = TimeUnit.DAYS.toNanos(30);
 
     private static final long REMEMBERED_NS = TimeUnit.DAYS.toNanos(1);
 
