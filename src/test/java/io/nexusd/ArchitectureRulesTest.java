@@ -171,6 +171,11 @@ class ArchitectureRulesTest {
     }
 
     @Test
+    void shouldFindAUseOfTheCompatClassesOfJobs() throws ClassNotFoundException {
+        assertViolated(ArchitectureTest.ONLY_THE_JOB_NODE_KNOWS_THE_COMPAT_CLASSES_OF_JOBS, "core.jobs.dispatch.UsesOlderReleases");
+    }
+
+    @Test
     void shouldFindACycleOfCliPackages() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.CLI_PACKAGES_HAVE_NO_CYCLES, "cli.one.KnowsTwo", "cli.two.KnowsOne");
     }

@@ -84,10 +84,11 @@ final class ReplicaChoice {
         if (partner != null && !sync.unconfirmed.isEmpty()) {
             return partner;
         }
-        // A short silence is no reason to copy jobs for which nobody waits.
+        // A short silence is no reason to copy jobs for which nobody waits, unless they would gain a disk.
+        boolean maySettle = !sync.progress.isOpen() && (sync.isTargetOnDisk || partner == null || !partner.hasDiskRoom());
         if (current != null
                 && !peers.isDraining(current.node)
-                && (current.isFit() ? !sync.isCompared : !sync.progress.isOpen())) {
+                && (current.isFit() ? !sync.isCompared : maySettle)) {
             return current;
         }
         Stream<PeerLink> known =

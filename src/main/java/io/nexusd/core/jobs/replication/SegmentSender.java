@@ -84,8 +84,9 @@ final class SegmentSender {
         }
     }
 
-    static SegmentDigest.Builder digestOf(Segment segment, JobDisk disk) {
-        return SegmentCodec.encode(segment.digest()).setOnDisk(disk.isOn() && segment.isOnDisk());
+    /** A failing disk may not have committed its rows. */
+ static SegmentDigest.Builder digestOf(Segment segment, JobDisk disk) {
+        return SegmentCodec.encode(segment.digest()).setOnDisk(disk.isOn() && !disk.isFailing() && segment.isOnDisk());
     }
 
     void sendFinished(PeerLink link, List<FinishedSeries> finished) {
