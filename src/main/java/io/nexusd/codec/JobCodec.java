@@ -11,7 +11,6 @@ import io.nexusd.model.Packed;
 import io.nexusd.proto.jobs.LeaseState;
 import io.nexusd.proto.notes.Wire;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,15 +149,6 @@ public final class JobCodec {
         return lease.getDurationMs() <= 0
                 ? JobStatus.Lease.NONE
                 : new JobStatus.Lease(lease.getHolder(), lease.getDurationMs());
-    }
-
-    public static List<Wire.Outcome> encodeIds(Collection<JobId> jobs) {
-        return encodeOutcomes(
-                        jobs.stream()
-                                .map(job -> new JobOutcome(job, Result.DONE))
-                                .toList(),
-                        0)
-                .getOutcomesList();
     }
 
     public static List<JobId> decodeIds(List<Wire.Outcome> jobs) {

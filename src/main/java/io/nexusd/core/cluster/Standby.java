@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The owner's side of the standby protocol, for jobs, names and wills. It chooses a member by {@link Placement}, and sends it a
+ * The owner's side of the standby protocol, for sessions, names and wills. It chooses a member by {@link Placement}, and sends it a
  * snapshot and then the changes, within a window of unacknowledged notes. A member that declines or stays silent is replaced. Former standbys
  * keep their replicas until the present one has acknowledged the snapshot. Does no I/O. Not thread-safe.
  */
@@ -22,16 +22,13 @@ public final class Standby {
     /** The size of the content of a note. */
     public static final int NOTE_BYTES = 256 * 1024;
 
-    /** Above any distance and preference. */
+    /** Above any distance. */
     private static final int LEVEL_WEIGHT = 32;
 
     private static final int WINDOW = 8;
     private static final int DISTANT_SNAPSHOT_WINDOW = 20;
     private static final long DECLINED_NS = 10_000_000_000L;
     private static final int MAX_FORMER = 64;
-
-    /** After this time, the state may have changed too much to compare two parts by their sizes. */
-    private static final long COMPARABLE_NS = 1_000_000_000L;
 
     /** The state that is replicated. */
     public interface Source {
@@ -41,11 +38,6 @@ public final class Standby {
         /** Whether a member with that capability may be the standby. */
         default boolean suits(NodeId member) {
             return true;
-        }
-
-        /** What is added to twice the {@link NotePeers#distance} of a member, to compare it with others. */
-        default int preference(NodeId member) {
-            return 0;
         }
 
         /** Forgets what is unsent, and queues a snapshot if there is a standby. */
@@ -69,9 +61,6 @@ public final class Standby {
      */
     public record Sent(long through, boolean isComplete, boolean isAnswered) {}
 
-    /** The beginning of a snapshot that a member has declined. */
-    private record Part(NodeId member, int size, long atNs) {}
-
     private final NotePeers peers;
     private final Source source;
     private final Deque<Sent> unacknowledged = new ArrayDeque<>();
@@ -80,12 +69,6 @@ public final class Standby {
 
     /** Null while there is none. */
     private NodeId node;
-
-    /** Null unless a former standby keeps it. */
-    private Part longest;
-
-    /** The last member that has acknowledged a snapshot; null for none. */
-    private NodeId counted;
 
     private int window = WINDOW;
     private long serial;
@@ -126,11 +109,6 @@ public final class Standby {
         return declinedUntilNs.getOrDefault(member, nowNs) - nowNs > 0;
     }
 
-    /** The state has shrunk, so members that have declined it may have room now. */
-    public void retry() {
-        declinedUntilNs.clear();
-    }
-
     /** A member has room. It {@code isWaiting} if it needs that of the present standby for its own state. */
     public void onVacancy(NodeId member, boolean isWaiting) {
         declinedUntilNs.remove(member);
@@ -144,7 +122,7 @@ public final class Standby {
     }
 
     private int rank(NodeId member) {
-        return LEVEL_WEIGHT * peers.placement().level(member) + 2 * peers.distance(member) + source.preference(member);
+        return LEVEL_WEIGHT * peers.placement().level(member) + 2 * peers.distance(member) ;
     }
 
     /** Gives up a standby that is lost or does not answer, and chooses one if one is wanted. */
@@ -164,15 +142,6 @@ public final class Standby {
     public void reconsider() {
         if (exists() && !peers.isDraining(peers.self())) {
             candidate().filter(member -> rank(member) > rank(node)).ifPresent(this::change);
-        }
-    }
-
-    /** Changes to the member whose turn it is. Otherwise older members serve each other, and have no room for the replicas of a new one. */
-    public void rebalance() {
-        if (exists() && !isBehind() && !peers.isDraining(peers.self())) {
-            candidate()
-                    .filter(member -> !member.equals(node) && rank(member) == rank(node))
-                    .ifPresent(this::change);
         }
     }
 
@@ -199,30 +168,7 @@ public final class Standby {
             onAcknowledged(unacknowledged.remove());
         } else if (isNext || verdict.getSerial() == 0) {
             decline();
-            keepLongest(new Part(from, verdict.getKeptJobs(), peers.clock().nowNs()));
-        }
-    }
-
-    /**
-     * Each member that declines a snapshot keeps its beginning. The shorter ones add nothing, and take the room of other owners. That of the
-     * last standby stays, because the others do not know that confirmations have counted theirs, and may evict them.
-     */
-    private void keepLongest(Part part) {
-        if (part.size() == 0) {
-            return;
-        }
-        Part other = longest;
-        boolean isComparable = other != null
-                && part.atNs() - other.atNs() < COMPARABLE_NS
-                && former.contains(other.member())
-                && peers.canStandBy(other.member())
-                && !other.member().equals(part.member());
-        longest = isComparable && other.size() >= part.size() ? other : part;
-        if (isComparable && other.size() != part.size()) {
-            NodeId shorter = (other.size() < part.size() ? other : part).member();
-            if (!shorter.equals(counted)) {
-                peers.send(shorter, source.releaseNote());
-            }
+            
         }
     }
 
@@ -236,7 +182,7 @@ public final class Standby {
         progressNs = peers.clock().nowNs();
         if (sent.isComplete() && !isSynced) {
             isSynced = true;
-            counted = node;
+            
             releaseFormer();
         }
     }
@@ -288,8 +234,6 @@ public final class Standby {
         } else {
             former.add(member);
             areFormerReleased = false;
-            // It has more than the beginning of a snapshot now.
-            longest = longest != null && longest.member().equals(member) ? null : longest;
             if (isSynced) {
                 releaseFormer();
             }
@@ -304,7 +248,6 @@ public final class Standby {
     public void releaseFormer() {
         if (!areFormerReleased) {
             areFormerReleased = true;
-            longest = null;
             former.forEach(member -> peers.send(member, source.releaseNote()));
         }
     }
@@ -312,11 +255,6 @@ public final class Standby {
     /** Whether the standby has the snapshot, and all up to a position of the source. */
     public boolean hasAcknowledged(long through) {
         return isSynced && through <= acknowledged;
-    }
-
-    /** The position of the source up to which a standby has acknowledged notes. */
-    public long acknowledged() {
-        return acknowledged;
     }
 
     /** Whether a standby has yet to acknowledge a change. */

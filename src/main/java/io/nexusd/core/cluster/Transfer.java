@@ -12,12 +12,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Moves parcels to other members: jobs, logs or sessions. It divides them so that the receivers end with the same load, and keeps each
+ * Moves parcels to other members: logs or sessions. It divides them so that the receivers end with the same load, and keeps each
  * until its receiver has confirmed every piece. A parcel that is declined, or whose receiver is lost, goes back to its owner, who offers it
  * again for as long as it has time. Does no I/O. Not thread-safe.
  *
@@ -55,16 +54,6 @@ public final class Transfer<P> {
             return false;
         }
 
-        /** Whether the time is too short to try a receiver that may be silent. */
-        default boolean isUrgent() {
-            return false;
-        }
-
-        /** Whether only one member may take a parcel. Its refusal does not keep other parcels from that member. */
-        default boolean isAddressed(P parcel) {
-            return false;
-        }
-
         /** Whether to stop waiting for a receiver that has confirmed nothing for this time. */
         boolean isLost(NodeId receiver, long silentNs);
 
@@ -75,8 +64,6 @@ public final class Transfer<P> {
 
         void onReturned(P parcel);
 
-        /** A lost receiver may have taken the parcel of an attempt. {@link #onReturned} follows. */
-        default void onUnanswered(P parcel, NodeId receiver, long id) {}
     }
 
     /** One attempt to move a parcel. */
@@ -121,7 +108,7 @@ public final class Transfer<P> {
     private final Cargo<P> cargo;
     private final Map<NodeId, Lane<P>> lanes = new LinkedHashMap<>();
 
-    /** What each receiver has stated to hold, or else has confirmed. */
+    /** What each receiver has confirmed. */
     private final Map<NodeId, Long> loads = new BoundedMap<>(MAX_REMEMBERED);
 
     private final Map<NodeId, Long> failedNs = new BoundedMap<>(MAX_REMEMBERED);
@@ -136,13 +123,6 @@ public final class Transfer<P> {
         lostNs = peers.clock().nowNs() - 2 * STALLED_NS;
         this.peers = peers;
         this.cargo = cargo;
-    }
-
-    /** The parcel of an attempt that awaits its confirmation. */
-    public Optional<P> parcel(NodeId receiver, long id) {
-        return Optional.ofNullable(lanes.get(receiver))
-                .map(lane -> lane.shipments.get(id))
-                .map(shipment -> shipment.parcel);
     }
 
     /** Queues a parcel for a given member. */
@@ -180,7 +160,7 @@ public final class Transfer<P> {
 
     /** Behind a cut most members are silent, and a drain has no time to await several of them in turn. */
     private List<NodeId> preferProven(List<NodeId> members, long nowNs) {
-        if (nowNs - lostNs > STALLED_NS && !cargo.isUrgent()) {
+        if (nowNs - lostNs > STALLED_NS ) {
             return members;
         }
         List<NodeId> proven = members.stream().filter(peers::isProven).toList();
@@ -248,16 +228,9 @@ public final class Transfer<P> {
         if (shipment != null) {
             shipment.unconfirmedBytes.forEach(bytes -> lane.unconfirmedBytes -= bytes);
             lane.sending = shipment.equals(lane.sending) ? null : lane.sending;
-            if (!cargo.isAddressed(shipment.parcel)) {
-                failedNs.put(receiver, peers.clock().nowNs());
-            }
+            failedNs.put(receiver, peers.clock().nowNs());
             cargo.onReturned(shipment.parcel);
         }
-    }
-
-    /** A receiver has stated how many bytes of this cargo it holds in all. */
-    public void setLoad(NodeId receiver, long bytes) {
-        loads.put(receiver, bytes);
     }
 
     /** Notes to or from a member may have been lost, so its unconfirmed parcels are sent again. */
@@ -278,7 +251,7 @@ public final class Transfer<P> {
             if (!peers.isMember(entry.getKey()) || cargo.isLost(entry.getKey(), nowNs - lane.progressNs)) {
                 failedNs.put(entry.getKey(), nowNs);
                 lostNs = nowNs;
-                lane.shipments.forEach((id, sent) -> cargo.onUnanswered(sent.parcel, entry.getKey(), id));
+                
                 lane.rewind();
                 lane.waiting.forEach(cargo::onReturned);
                 return true;
@@ -286,13 +259,6 @@ public final class Transfer<P> {
             pump(entry.getKey(), lane);
             return false;
         });
-    }
-
-    /** The members that have yet to confirm a parcel. */
-    public List<NodeId> awaited() {
-        return lanes.keySet().stream()
-                .filter(member -> !lanes.get(member).shipments.isEmpty())
-                .toList();
     }
 
     /** Whether a parcel is on its way. */
