@@ -172,7 +172,9 @@ class ArchitectureRulesTest {
 
     @Test
     void shouldFindAUseOfTheCompatClassesOfJobs() throws ClassNotFoundException {
-        assertViolated(ArchitectureTest.ONLY_THE_JOB_NODE_KNOWS_THE_COMPAT_CLASSES_OF_JOBS, "core.jobs.dispatch.UsesOlderReleases");
+        assertViolated(
+                ArchitectureTest.ONLY_THE_JOB_NODE_KNOWS_THE_COMPAT_CLASSES_OF_JOBS,
+                "core.jobs.dispatch.UsesOlderReleases");
     }
 
     @Test

@@ -40,7 +40,8 @@ class BudgetSimulationTest {
         // Its standby owns two backlogs from now on, for which the third node has no room.
         sim.node(0).kill();
         sim.run(ofSeconds(30));
-        SimNode fuller = sim.node(sim.node(1).metric("nexusd_jobs_backlog") > sim.node(2).metric("nexusd_jobs_backlog") ? 1 : 2);
+        SimNode fuller =
+                sim.node(sim.node(1).metric("nexusd_jobs_backlog") > sim.node(2).metric("nexusd_jobs_backlog") ? 1 : 2);
         fuller.kill();
         Worker worker = sim.worker("w", "j", 1, 2);
         sim.run(ofSeconds(30));

@@ -43,7 +43,8 @@ class OldDirectorySimulationTest {
         sim.up(0).run(ofSeconds(70));
 
         assertThat(new JobDesk(sim, 0).take("w", "j")).isEmpty();
-        assertThat(sim.node(0).log()).anyMatch(line -> line.contains(JOBS + " stored jobs do not run") && line.contains("31 days"));
+        assertThat(sim.node(0).log())
+                .anyMatch(line -> line.contains(JOBS + " stored jobs do not run") && line.contains("31 days"));
 
         sim.node(0).kill();
         sim.up(0).run(ofSeconds(10));
@@ -74,7 +75,8 @@ class OldDirectorySimulationTest {
         sim.node(0).rewindDisk(backupNs).disk().turnIntoBackup();
         sim.up(0).run(ofSeconds(10));
 
-        assertThat(sim.node(0).log()).anyMatch(line -> line.contains("0 of its jobs return") && line.contains(JOBS + " are dropped"));
+        assertThat(sim.node(0).log())
+                .anyMatch(line -> line.contains("0 of its jobs return") && line.contains(JOBS + " are dropped"));
         assertThat(new JobDesk(sim, 0).take("w", "j")).isEmpty();
     }
 
@@ -86,7 +88,8 @@ class OldDirectorySimulationTest {
         sim.node(0).rewindDisk(backupNs).disk().turnIntoBackup();
         sim.up().run(ofSeconds(10));
 
-        assertThat(sim.node(0).log()).anyMatch(line -> line.contains(JOBS + " of its jobs return") && line.contains(" 0 are dropped"));
+        assertThat(sim.node(0).log())
+                .anyMatch(line -> line.contains(JOBS + " of its jobs return") && line.contains(" 0 are dropped"));
         assertThat(new JobDesk(sim, 0).take("w", "j")).hasSize(JOBS);
     }
 }

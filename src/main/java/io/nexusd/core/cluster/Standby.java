@@ -122,7 +122,7 @@ public final class Standby {
     }
 
     private int rank(NodeId member) {
-        return LEVEL_WEIGHT * peers.placement().level(member) + 2 * peers.distance(member) ;
+        return LEVEL_WEIGHT * peers.placement().level(member) + 2 * peers.distance(member);
     }
 
     /** Gives up a standby that is lost or does not answer, and chooses one if one is wanted. */
@@ -168,7 +168,6 @@ public final class Standby {
             onAcknowledged(unacknowledged.remove());
         } else if (isNext || verdict.getSerial() == 0) {
             decline();
-            
         }
     }
 
@@ -182,7 +181,7 @@ public final class Standby {
         progressNs = peers.clock().nowNs();
         if (sent.isComplete() && !isSynced) {
             isSynced = true;
-            
+
             releaseFormer();
         }
     }

@@ -63,7 +63,6 @@ public final class Transfer<P> {
         void onPlaced(P parcel, NodeId receiver);
 
         void onReturned(P parcel);
-
     }
 
     /** One attempt to move a parcel. */
@@ -160,7 +159,7 @@ public final class Transfer<P> {
 
     /** Behind a cut most members are silent, and a drain has no time to await several of them in turn. */
     private List<NodeId> preferProven(List<NodeId> members, long nowNs) {
-        if (nowNs - lostNs > STALLED_NS ) {
+        if (nowNs - lostNs > STALLED_NS) {
             return members;
         }
         List<NodeId> proven = members.stream().filter(peers::isProven).toList();
@@ -251,7 +250,7 @@ public final class Transfer<P> {
             if (!peers.isMember(entry.getKey()) || cargo.isLost(entry.getKey(), nowNs - lane.progressNs)) {
                 failedNs.put(entry.getKey(), nowNs);
                 lostNs = nowNs;
-                
+
                 lane.rewind();
                 lane.waiting.forEach(cargo::onReturned);
                 return true;

@@ -27,7 +27,7 @@ public final class Bounds {
             "jobs/dispatch/Leases.REMEMBERED_FAILURES",
             "jobs/intake/KeyFences.MAX_FENCES",
             "jobs/intake/Promises.MAX_PROMISES",
-"jobs/intake/Submitted.MAX_DECLINED",
+            "jobs/intake/Submitted.MAX_DECLINED",
             "jobs/intake/Submitter.NOTE_BYTES",
             "jobs/operations/JobChanges.IDS_PER_NOTE",
             "jobs/replication/OpenSegments.SEGMENT_BYTES",

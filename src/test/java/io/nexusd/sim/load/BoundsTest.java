@@ -24,7 +24,7 @@ class BoundsTest {
             "jobs/groups/Rosters.MAX_NODES",
             "jobs/groups/Workers.WORKER_BYTES",
             "jobs/operations/GroupCensus.MAX_OPEN",
-"jobs/operations/TargetLookups.MAX_SEARCHES",
+            "jobs/operations/TargetLookups.MAX_SEARCHES",
             "jobs/replication/IdStore.PAGE",
             "jobs/replication/ReplicaChoice.QUICK_BYTES",
             "jobs/segment/Segment.JOBS",

@@ -56,7 +56,15 @@ final class DirectoryAge {
         isOutdated = false;
         if (hasJobs && disk.isOn() && Math.abs(disk.rowMs() - storedMs) >= STORED_EVERY_MS) {
             storedMs = disk.rowMs();
-            disk.put(Table.SERVERS, KEY, 0, Bytes.wrap(StoredServer.newBuilder().setChangedAt(storedMs).build().toByteArray()), null);
+            disk.put(
+                    Table.SERVERS,
+                    KEY,
+                    0,
+                    Bytes.wrap(StoredServer.newBuilder()
+                            .setChangedAt(storedMs)
+                            .build()
+                            .toByteArray()),
+                    null);
         }
     }
 }

@@ -21,7 +21,7 @@ final class ReplicaChoice {
     private static final int MAX_HEIRS = 8;
 
     /** An owner that has room gets its missing jobs within this time. */
- private static final long REPAIR_NS = 2_000_000_000L;
+    private static final long REPAIR_NS = 2_000_000_000L;
 
     /** What can be sent in half the time of a handover. */
     private static final long QUICK_BYTES = 16L * 1024 * 1024;
@@ -85,10 +85,9 @@ final class ReplicaChoice {
             return partner;
         }
         // A short silence is no reason to copy jobs for which nobody waits, unless they would gain a disk.
-        boolean maySettle = !sync.progress.isOpen() && (sync.isTargetOnDisk || partner == null || !partner.hasDiskRoom());
-        if (current != null
-                && !peers.isDraining(current.node)
-                && (current.isFit() ? !sync.isCompared : maySettle)) {
+        boolean maySettle =
+                !sync.progress.isOpen() && (sync.isTargetOnDisk || partner == null || !partner.hasDiskRoom());
+        if (current != null && !peers.isDraining(current.node) && (current.isFit() ? !sync.isCompared : maySettle)) {
             return current;
         }
         Stream<PeerLink> known =
@@ -200,9 +199,7 @@ final class ReplicaChoice {
     /** A server with all jobs of a segment for which this node has found no room; null for none. */
     PeerLink fullerCopy(SegmentSync sync) {
         Segment segment = sync.segment;
-        if (segment.isOrdered()
-                || segment.missingJobs() == 0
-                || peers.clock().nowNs() - sync.completeNs < REPAIR_NS) {
+        if (segment.isOrdered() || segment.missingJobs() == 0 || peers.clock().nowNs() - sync.completeNs < REPAIR_NS) {
             return null;
         }
         return sync.reports.entrySet().stream()

@@ -65,7 +65,7 @@ public final class Replication {
     private final OpenSegments admitting;
     private final Assignments assignments;
     private final Whereabouts whereabouts;
- private final RestoredJobs restored;
+    private final RestoredJobs restored;
     private long reviewedNs;
     private long polledNs;
     private long endsSentNs;
@@ -94,7 +94,7 @@ public final class Replication {
         admitting = new OpenSegments(parts);
         assignments = new Assignments(parts, choice, admitting);
         whereabouts = new Whereabouts(parts, choice, rules);
- restored = new RestoredJobs(parts);
+        restored = new RestoredJobs(parts);
         reviewedNs = peers.clock().nowNs();
         polledNs = reviewedNs;
         endsSentNs = reviewedNs;
@@ -251,7 +251,7 @@ public final class Replication {
         reader.restore(extents);
         table.all().forEach(segment -> syncs.of(segment).isRestored = true);
         servers.onRestored(wasUsed);
- restored.onRestored();
+        restored.onRestored();
         peers.members(Capability.SEGMENTS).forEach(this::onReset);
     }
 
@@ -420,7 +420,9 @@ public final class Replication {
         servers.review();
         if (disk.isOn() && servers.isCurrent() && !reader.isScanning() && !links.isComparing()) {
             restored.onCompared();
-            servers.onCompared(servers.isOutdated() ? whereabouts.unownedJobs() : 0, !syncs.all().isEmpty());
+            servers.onCompared(
+                    servers.isOutdated() ? whereabouts.unownedJobs() : 0,
+                    !syncs.all().isEmpty());
         }
         boolean polls = isPollDue;
         isPollDue = false;

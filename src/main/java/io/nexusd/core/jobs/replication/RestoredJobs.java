@@ -38,17 +38,24 @@ final class RestoredJobs {
         long returned = 0;
         for (Map.Entry<SegmentId, BitSet> entry : open.entrySet()) {
             Segment segment = table.get(entry.getKey());
-            ended += entry.getValue().stream().filter(slot -> segment == null || segment.hasEnded(slot)).count();
+            ended += entry.getValue().stream()
+                    .filter(slot -> segment == null || segment.hasEnded(slot))
+                    .count();
             returned += segment == null ? 0 : onlyHere(parts.syncs().of(segment));
         }
         open.clear();
         if (ended + returned > 0) {
-            parts.effects().warn("this data directory is a restored backup: " + returned + " of its jobs return that no other server had, and " + ended
-                    + " are dropped because the mesh knows that they have ended; JOBS REPUBLISH publishes those again");
+            parts.effects()
+                    .warn(
+                            "this data directory is a restored backup: " + returned
+                                    + " of its jobs return that no other server had, and " + ended
+                                    + " are dropped because the mesh knows that they have ended; JOBS REPUBLISH publishes those again");
         }
     }
 
     private static int onlyHere(SegmentSync sync) {
-        return sync.reports.values().stream().mapToInt(SegmentSync.Report::lacking).reduce(sync.segment.jobs(), Math::min);
+        return sync.reports.values().stream()
+                .mapToInt(SegmentSync.Report::lacking)
+                .reduce(sync.segment.jobs(), Math::min);
     }
 }

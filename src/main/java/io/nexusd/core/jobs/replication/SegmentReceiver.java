@@ -183,14 +183,18 @@ final class SegmentReceiver {
         return bytes;
     }
 
-    private void apply(PeerLink from, SegmentSync sync, SegmentPart part, List<JobCopy> jobs, BitSet taken, boolean toDisk) {
+    private void apply(
+            PeerLink from, SegmentSync sync, SegmentPart part, List<JobCopy> jobs, BitSet taken, boolean toDisk) {
         Segment segment = sync.segment;
         BitSet news = new BitSet();
         BitSet successors = successors(part);
         for (int i = 0; i < jobs.size(); i++) {
             int slot = part.getSlots(i);
             boolean getsRow = toDisk || (successors.get(slot) && disk.isOn() && !disk.isRefusing());
-            news.set(slot, taken.get(slot) && table.merge(segment, new Item(slot, part.getRevisions(i), jobs.get(i)), getsRow));
+            news.set(
+                    slot,
+                    taken.get(slot)
+                            && table.merge(segment, new Item(slot, part.getRevisions(i), jobs.get(i)), getsRow));
         }
         for (RevisedStatus status : part.getStatusesList()) {
             if (table.update(

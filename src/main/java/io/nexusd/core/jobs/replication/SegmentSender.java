@@ -85,7 +85,7 @@ final class SegmentSender {
     }
 
     /** A failing disk may not have committed its rows. */
- static SegmentDigest.Builder digestOf(Segment segment, JobDisk disk) {
+    static SegmentDigest.Builder digestOf(Segment segment, JobDisk disk) {
         return SegmentCodec.encode(segment.digest()).setOnDisk(disk.isOn() && !disk.isFailing() && segment.isOnDisk());
     }
 

@@ -67,9 +67,9 @@ public final class Servers {
     private final Map<String, Server> byDirectory = new LinkedHashMap<>();
     private final StoredServer.Builder own = StoredServer.newBuilder();
     private final DirectoryAge age;
- private boolean isRestart;
- private boolean isFromBackup;
- private boolean hasWarnedOfAge;
+    private boolean isRestart;
+    private boolean isFromBackup;
+    private boolean hasWarnedOfAge;
     private boolean isStarted;
     private boolean isCurrent;
     private boolean hasWarned;
@@ -80,7 +80,7 @@ public final class Servers {
         this.disk = disk;
         this.effects = effects;
         this.rules = rules;
- age = new DirectoryAge(disk);
+        age = new DirectoryAge(disk);
     }
 
     /** Takes a row of {@link Table#SERVERS}. */
@@ -88,10 +88,10 @@ public final class Servers {
         StoredServer stored = RowStates.parse(row, StoredServer.parser());
         if (row.key().isEmpty()) {
             own.mergeFrom(stored);
- } else if (row.key().equals(DirectoryAge.KEY)) {
- age.restore(row);
- isFromBackup = true;
- } else {
+        } else if (row.key().equals(DirectoryAge.KEY)) {
+            age.restore(row);
+            isFromBackup = true;
+        } else {
             byDirectory.put(
                     row.key(),
                     new Server(row.key(), stored.toBuilder(), peers.clock().nowNs()));
@@ -101,7 +101,7 @@ public final class Servers {
     /** To be called after the last row, with whether the directory has been used before. */
     void onRestored(boolean wasUsed) {
         isFromBackup &= own.getName().isEmpty();
- isRestart = wasUsed || !own.getName().isEmpty();
+        isRestart = wasUsed || !own.getName().isEmpty();
         for (Server server : byDirectory.values()) {
             server.hasRunLater = own.getPhase() == StoredServer.Phase.DRAINING
                     && server.row.getPhase() == StoredServer.Phase.RUNNING;
@@ -149,7 +149,8 @@ public final class Servers {
     }
 
     ServerGreeting greeting() {
-        ServerGreeting.Builder greeting = ServerGreeting.newBuilder().setDirectory(own.getName()).setUnusedMs(age.statedMs());
+        ServerGreeting.Builder greeting =
+                ServerGreeting.newBuilder().setDirectory(own.getName()).setUnusedMs(age.statedMs());
         for (Server server : byDirectory.values()) {
             if (server.row.getPhase() == StoredServer.Phase.ENDED) {
                 greeting.putEnded(server.directory, server.row.getChangedAt());
@@ -166,7 +167,7 @@ public final class Servers {
             return;
         }
         age.compareWith(greeting.getUnusedMs());
- if (!byDirectory.containsKey(directory)) {
+        if (!byDirectory.containsKey(directory)) {
             // A new directory under a known name replaces the former one.
             byDirectory.values().stream()
                     .filter(server -> server.row.getName().equals(peers.name(from))
@@ -269,7 +270,8 @@ public final class Servers {
             age.onInUse(hasJobs);
         } else if (!hasWarnedOfAge) {
             hasWarnedOfAge = true;
-            effects.warn(unownedJobs + " stored jobs do not run: this data directory was out of use for " + TimeUnit.MILLISECONDS.toDays(age.unusedMs())
+            effects.warn(unownedJobs + " stored jobs do not run: this data directory was out of use for "
+                    + TimeUnit.MILLISECONDS.toDays(age.unusedMs())
                     + " days, and the other servers remember finished jobs for 30 days only; start this node with an empty directory to drop the jobs,"
                     + " or set jobs.holder-wait-ms to 0 to run them");
         }

@@ -95,7 +95,9 @@ public final class Whereabouts {
         ownersByGroup.clear();
         orderedByName.clear();
         areJobsMissing = false;
-        syncs.all().stream().filter(sync -> !(sync.isRestored && servers.isOutdated())).forEach(this::add);
+        syncs.all().stream()
+                .filter(sync -> !(sync.isRestored && servers.isOutdated()))
+                .forEach(this::add);
     }
 
     private void add(SegmentSync sync) {
@@ -188,7 +190,10 @@ public final class Whereabouts {
 
     /** The number of the stored jobs that no node has owned since the start of this one. */
     long unownedJobs() {
-        return syncs.all().stream().filter(sync -> sync.isRestored).mapToLong(sync -> sync.segment.jobs()).sum();
+        return syncs.all().stream()
+                .filter(sync -> sync.isRestored)
+                .mapToLong(sync -> sync.segment.jobs())
+                .sum();
     }
 
     /** The size of the owned jobs that their replicas lack. */

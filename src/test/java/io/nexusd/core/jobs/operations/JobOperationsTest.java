@@ -178,10 +178,12 @@ class JobOperationsTest extends DispatchFixture {
         admit(JobEdits.unmarked(twin, GROUP));
 
         submit(command(Verb.MOVE).addTargets(OTHER));
-        answersToLookups().forEach(answer -> operations.onNote(peer, JobControl.newBuilder().setFound(answer).build()));
+        answersToLookups()
+                .forEach(answer -> operations.onNote(
+                        peer, JobControl.newBuilder().setFound(answer).build()));
         advance();
         advance();
- store.drop(marked, Removal.MOVED);
+        store.drop(marked, Removal.MOVED);
 
         assertThat(store.all()).map(job -> job.id.group()).containsExactly(OTHER);
     }

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class JobTaskTest extends DispatchFixture {
     private final JobChanges changes = new JobChanges(parts, room, rules);
     private boolean isImporting;
- private final TargetLookups lookups = new TargetLookups(parts, group -> isImporting, group -> false);
+    private final TargetLookups lookups = new TargetLookups(parts, group -> isImporting, group -> false);
 
     private JobCommand.Builder command(Verb verb) {
         return JobCommand.newBuilder()
@@ -53,20 +53,20 @@ class JobTaskTest extends DispatchFixture {
     }
 
     private JobTask begin(JobCommand.Builder command) {
-        
+
         return new JobTask(parts, changes, lookups, command.build(), group -> isImporting);
     }
 
     private JobProgress finish(JobTask task) {
         for (int turns = 0; turns < 100 && !task.isEnded(); turns++) {
             task.advance();
- if (task.movesFrom(GROUP)) {
- answersToLookups().forEach(answer -> lookups.onFound(peer, answer));
- }
- lookups.advance();
- settle();
- }
- assertThat(task.isEnded()).isTrue();
+            if (task.movesFrom(GROUP)) {
+                answersToLookups().forEach(answer -> lookups.onFound(peer, answer));
+            }
+            lookups.advance();
+            settle();
+        }
+        assertThat(task.isEnded()).isTrue();
         return task.progress(List.of("away"));
     }
 

@@ -59,8 +59,8 @@ class ClockStepsTest extends JobFixture {
         disk.setFailing(true);
         readPages(steps::advance);
         disk.setFailing(false);
- steps.tick();
- readPages(steps::advance);
+        steps.tick();
+        readPages(steps::advance);
         assertThat(stored(GROUP))
                 .map(job -> shiftMs(job.status()))
                 .containsExactly(0L, -MINUTE, -MINUTE, -MINUTE, -MINUTE);
