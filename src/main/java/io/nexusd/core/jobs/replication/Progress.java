@@ -1,6 +1,8 @@
 package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.jobs.replication.Durability.Kept;
+import java.util.EnumMap;
+import java.util.Map;
 
 /** Counts the changes that this node has made to one segment or to the ids, and how far another node has answered for them. Not thread-safe. */
 final class Progress {
@@ -12,8 +14,8 @@ final class Progress {
     long received;
     long answered;
 
-    /** By the ordinal of each outcome, the last change that has had it. */
-    private final long[] lastKept = new long[Kept.values().length];
+    /** For each outcome, the last change that has had it. */
+    private final Map<Kept, Long> lastKept = new EnumMap<>(Kept.class);
 
     /** The last change that no other node has seen. */
     private long unseen;
@@ -34,7 +36,7 @@ final class Progress {
         if (through > answered) {
             answered = through;
             received = Math.max(received, through);
-            lastKept[kept.ordinal()] = through;
+            lastKept.put(kept, through);
         }
     }
 
@@ -47,7 +49,7 @@ final class Progress {
     /** The worst outcome of the changes after one. */
     Kept keptAfter(long change) {
         for (Kept kept : Kept.values()) {
-            if (lastKept[kept.ordinal()] > change) {
+            if (lastKept.getOrDefault(kept, 0L) > change) {
                 return kept;
             }
         }
@@ -57,7 +59,7 @@ final class Progress {
     /** Whether another node may have the changes after one. */
     boolean mayBeCopiedAfter(long change) {
         return unseen <= change
-                || lastKept[Kept.IN_MEMORY.ordinal()] > change
-                || lastKept[Kept.ON_DISK.ordinal()] > change;
+                || lastKept.getOrDefault(Kept.IN_MEMORY, 0L) > change
+                || lastKept.getOrDefault(Kept.ON_DISK, 0L) > change;
     }
 }
