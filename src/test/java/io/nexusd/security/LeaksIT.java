@@ -72,6 +72,7 @@ class LeaksIT {
             Map.entry("JOBS RETRY", List.of("workers", RED)),
             Map.entry("JOBS DELETE", List.of("workers", RED)),
             Map.entry("JOBS MOVE", List.of("workers", RED)),
+            Map.entry("JOBS REPUBLISH", List.of(RED, RED)),
             Map.entry("GET", List.of(TOPIC)),
             Map.entry("LIST", List.of("#")),
             Map.entry("WATCH", List.of("#", "--count", "1")),
