@@ -322,10 +322,10 @@ class VolumeMeshTest {
         mesh.kill(owner);
         standby.census(Census.newBuilder().setAction(Action.PURGE));
         mesh.skip(29 * DAY);
-        assertThat(standby.disk.rows(Table.SERVERS)).hasSize(2);
+        assertThat(standby.disk.rows(Table.SERVERS)).anyMatch(row -> row.key().equals(owner.id.value()));
         assertThat(standby.disk.rows(Table.SEGMENTS)).isNotEmpty();
         mesh.skip(2 * DAY);
-        assertThat(standby.disk.rows(Table.SERVERS)).hasSize(1);
+        assertThat(standby.disk.rows(Table.SERVERS)).noneMatch(row -> row.key().equals(owner.id.value()));
         assertThat(standby.disk.rows(Table.SEGMENTS)).isEmpty();
     }
 
