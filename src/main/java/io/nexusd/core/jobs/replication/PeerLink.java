@@ -156,11 +156,6 @@ final class PeerLink {
         return questions > 0 || isGreetingDue || !unasked.isEmpty();
     }
 
-    /** Whether it has more to be sent or answered. */
-    boolean isBusy() {
-        return !requests.isEmpty() || areEndsDue;
-    }
-
     long silentNs() {
         return requests.isEmpty() ? 0 : peers.clock().nowNs() - progressNs;
     }
