@@ -3,6 +3,7 @@ package io.nexusd.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.bus.Storage.Table;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
@@ -13,11 +14,16 @@ import io.nexusd.testkit.Program;
 import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -264,7 +270,7 @@ class JobMigrationIT {
     }
 
     @Test
-    void shouldContinueAMigrationAfterAKill() {
+    void shouldContinueAMigrationAfterAKill(@TempDir Path original) throws IOException, SQLException {
         String padding = ":" + "x".repeat(16_000);
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.put("NEXUSD_JOBS_BACKLOG_BYTES", "4M");
@@ -273,17 +279,47 @@ class JobMigrationIT {
             fill(Release.V0_5, servers.all());
             open.addAll(JobServers.publish(servers.get(0), 2500, i -> Message.of("j", "large:" + i + padding)));
             servers.get(0).kill();
+            replaceFiles(parent.resolve("0"), original);
 
-            TestDaemon interrupted = servers.start(0, TestDaemon.jar()).awaitServing();
-            await().atMost(MixedMesh.LIMIT)
-                    .pollInterval(Duration.ofMillis(5))
-                    .until(() -> new JsonObject(interrupted.body("/api/v1/groups"))
-                            .getJsonArray("groups", new JsonArray()).stream()
-                                    .anyMatch(group -> ((JsonObject) group).getLong("backlog") > JOBS));
-            interrupted.kill();
+            // On a busy machine, the migration can end before the kill.
+            for (int attempt = 1; !killDuringMigration(servers); attempt++) {
+                assertThat(attempt).as("kills after the end of the migration").isLessThan(10);
+                replaceFiles(original, parent.resolve("0"));
+            }
 
             servers.start(0, TestDaemon.jar()).awaitReady().awaitLogged(MIGRATED);
             assertAllIsKept(Release.V0_5, servers.get(0));
+        }
+    }
+
+    /** Kills a server once it has migrated some jobs, and returns whether others are left. */
+    private boolean killDuringMigration(JobServers servers) throws SQLException {
+        TestDaemon server = servers.start(0, TestDaemon.jar()).awaitServing();
+        await().atMost(MixedMesh.LIMIT)
+                .pollInterval(Duration.ofMillis(2))
+                .ignoreException(SQLException.class)
+                .until(() -> rows(Table.SEGMENT_JOBS) > JOBS);
+        server.kill();
+        return rows(Table.SPILLED_JOBS) > 0;
+    }
+
+    private long rows(Table table) throws SQLException {
+        String url = "jdbc:sqlite:" + parent.resolve("0/nexusd.db").toUri() + "?mode=ro";
+        try (Connection database = DriverManager.getConnection(url);
+                PreparedStatement count = database.prepareStatement("SELECT count(*) FROM entries WHERE tbl = ?")) {
+            count.setInt(1, table.id());
+            try (ResultSet result = count.executeQuery()) {
+                return result.next() ? result.getLong(1) : 0;
+            }
+        }
+    }
+
+    private static void replaceFiles(Path from, Path to) throws IOException {
+        for (File old : to.toFile().listFiles(File::isFile)) {
+            Files.delete(old.toPath());
+        }
+        for (File file : from.toFile().listFiles(File::isFile)) {
+            Files.copy(file.toPath(), to.resolve(file.getName()), StandardCopyOption.COPY_ATTRIBUTES);
         }
     }
 }
