@@ -8,11 +8,16 @@ import io.nexusd.proto.admin.GetMeshHealthRequest;
 import io.nexusd.proto.admin.GetMeshHealthResponse;
 import io.nexusd.proto.admin.NodeHealth;
 import io.nexusd.sim.GrpcClient;
+import io.nexusd.client.Receipt;
+import io.nexusd.sim.Publication;
+import io.nexusd.sim.Publisher;
 import io.nexusd.sim.SimNode;
 import io.nexusd.sim.Simulation;
 import io.nexusd.sim.load.Simulated;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Simulated
 class SlowDiskSimulationTest {
@@ -52,5 +57,23 @@ class SlowDiskSimulationTest {
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith("WARN").contains("is slow", "1003 ms"),
                         line -> assertThat(line).contains("no longer slow"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shouldConfirmTheJobsOfASidecarWithoutTheSlowDisk(int slow) {
+        Simulation sim = new Simulation(1, 4).declare("workers", "jobs");
+        sim.select(0, 1, 2).forEach(server -> server.set("data.dir", "data"));
+        sim.node(3).set("node.role", "sidecar");
+        sim.up().worker("workers", "jobs", 3);
+        Publisher publisher = sim.publisher(3).every(ofMillis(50), "jobs");
+        sim.node(slow).disk().setDelay(ofSeconds(1));
+        sim.run(ofSeconds(20));
+
+        for (int i = 0; i < 50; i++) {
+            sim.run(ofMillis(100));
+            List<Publication> all = publisher.publications();
+            assertThat(all.get(all.size() - 2).receipt()).returns(2, Receipt::disks);
+        }
     }
 }

@@ -155,6 +155,10 @@ public final class Submitted {
 
     /** A note that has waited through a freeze or a partition may have gone to another owner too. Otherwise it comes again. */
     private void decideOrDecline(Decision decision, List<JobCopy> jobs) {
+        if (decision.belongsElsewhere()) {
+            decision.refuseAll();
+            return;
+        }
         // A holder checks its claim after a freeze, and hands its jobs over with the keys in a drain.
         boolean isUnfit = !decision.isKeyed && (peers.isDraining(peers.self()) || freezes.isThawing());
         if (decision.asks) {
@@ -285,6 +289,27 @@ public final class Submitted {
         /** Whether this node has taken some of them before. */
         boolean wasBegun() {
             return !submissions.isEmpty() && submissions.get(0).getSequence() <= mark().high();
+        }
+
+        /** Whether these are new jobs without keys, which other servers confirm sooner or with a second copy. */
+        boolean belongsElsewhere() {
+            return !isKeyed
+                    && !origin.equals(peers.self())
+                    && (peers.placement().isOnlyNewServer() || (disk.isSlow() && replication.hasTwoFitServers()))
+                    && (asks || !wasBegun());
+        }
+
+        /** Answers at once, because nothing is stored. */
+        void refuseAll() {
+            Verdict refusal = verdict(
+                    Verdict.Kind.UNAVAILABLE,
+                    "the node " + peers.name(peers.self())
+                            + " leaves new jobs to other servers, because it has a slow disk or they are of an older release; publish again");
+            for (Submission submission : submissions) {
+                promises.remove(origin, submission.getPromise());
+                verdicts.addJobs(refusal);
+            }
+            answer();
         }
 
         /** Judges the jobs without taking any. A job whose id is known needs no room. */
@@ -420,14 +445,6 @@ public final class Submitted {
         private Verdict admit(Submission submission, JobCopy stated, String key) {
             if (!submission.getDenial().isEmpty()) {
                 return verdict(Verdict.Kind.DENIED, submission.getDenial());
-            }
-            if (!isKeyed
-                    && !origin.equals(peers.self())
-                    && (peers.placement().isOnlyNewServer() || (disk.isSlow() && replication.hasTwoFitServers()))) {
-                return verdict(
-                        Verdict.Kind.UNAVAILABLE,
-                        "the node " + peers.name(peers.self())
-                                + " leaves new jobs to other servers, because it has a slow disk or they are of an older release; publish again");
             }
             Group group = groups.obtain(stated.group(), peers.clock().next(), 0);
             if (group == null) {
