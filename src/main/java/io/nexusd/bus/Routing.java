@@ -82,10 +82,39 @@ public final class Routing {
 
     private Routing() {}
 
-    /** Accepted publishes, in order. */
-    public record Publish(List<Envelope> envelopes) {
+    /**
+     * Accepted publishes, in order.
+     *
+     * @param sources who has sent them; their counts add up to the number of publishes
+     */
+    public record Publish(List<Envelope> envelopes, List<Source> sources) {
         public Publish {
             envelopes = List.copyOf(envelopes);
+            sources = List.copyOf(sources);
+        }
+
+        /** Publishes of one {@linkplain Source#publisher publisher}. */
+        public Publish(List<Envelope> envelopes, int publisher) {
+            this(envelopes, List.of(new Source(publisher, envelopes.size())));
+        }
+
+        /** Publishes that need no order with those of other requests. */
+        public Publish(List<Envelope> envelopes) {
+            this(envelopes, Source.UNORDERED);
+        }
+    }
+
+    /**
+     * Consecutive publishes of one publisher.
+     *
+     * @param publisher a hash of the stream or client whose publishes keep their order, or {@link #UNORDERED}
+     */
+    public record Source(int publisher, int count) {
+        public static final int UNORDERED = 0;
+
+        /** The publisher that stands for a stream, or for the id of a client. */
+        public static int of(Object stream) {
+            return stream.hashCode() | 1;
         }
     }
 
@@ -152,8 +181,12 @@ public final class Routing {
         }
     }
 
-    /** An accepted publish whose publisher waits for receipts, and the maximum wait. */
-    public record PublishConfirmed(Envelope envelope, int timeoutMs) {}
+    /** An accepted publish whose {@linkplain Source#publisher publisher} waits for receipts, and the maximum wait. */
+    public record PublishConfirmed(Envelope envelope, int timeoutMs, int publisher) {
+        public PublishConfirmed(Envelope envelope, int timeoutMs) {
+            this(envelope, timeoutMs, Source.UNORDERED);
+        }
+    }
 
     /**
      * The outcome of a publish, and its receipts: first the one of this node, then those of the peers to which the message was forwarded.

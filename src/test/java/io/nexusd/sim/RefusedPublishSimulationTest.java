@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A publish that one group refuses is a job of no other group. */
+/** A publish that one group refuses is a job of no other group, and reaches no subscriber. */
 @Simulated
 class RefusedPublishSimulationTest {
     private static final int SIDECAR = 2;
@@ -57,6 +57,13 @@ class RefusedPublishSimulationTest {
         });
     }
 
+    private List<GrpcSubscription> subscribeEverywhere(String filter) {
+        List<GrpcSubscription> subscribers =
+                sim.nodes().stream().map(node -> node.client().subscribe(filter)).toList();
+        sim.run(ofSeconds(1));
+        return subscribers;
+    }
+
     private void fill() {
         for (int node = 0; node < SIDECAR; node++) {
             GrpcClient client = sim.node(node).client();
@@ -70,6 +77,7 @@ class RefusedPublishSimulationTest {
     void shouldGiveNoGroupAPublishThatOneRefuses(String kind, int node, String full) {
         start(full);
         fill();
+        List<GrpcSubscription> subscribers = subscribeEverywhere("orders/new");
         GrpcClient client = sim.node(node).client();
 
         for (int i = 0; i < 10; i++) {
@@ -83,6 +91,7 @@ class RefusedPublishSimulationTest {
         assertThat(accepted.getDuplicate()).isFalse();
         assertThat(desk(0).take("m", "+/new")).containsExactly(accepted.getMessageId());
         assertThat(desk(0).take(full, "orders/#")).containsExactly(accepted.getMessageId());
+        assertThat(subscribers).allSatisfy(one -> assertThat(one.messages()).hasSize(1));
         desk(0).awaitBalance();
     }
 
@@ -144,5 +153,45 @@ class RefusedPublishSimulationTest {
                 "all jobs",
                 () -> workers.stream().allMatch(worker -> worker.done().size() == 310));
         assertThat(workers).allSatisfy(worker -> assertThat(worker.done()).isEqualTo(publisher.publications()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain", "id", "key"})
+    void shouldGiveASubscriberTheConfirmedPartOfAStreamInItsOrder(String kind) {
+        start("z");
+        desk(0).take("z", "orders/#");
+        Subscriber subscriber = sim.subscriber("#", SIDECAR);
+        sim.run(ofSeconds(1));
+        Publisher jobs = publisher(SIDECAR, kind);
+
+        for (int i = 0; i < 100; i++) {
+            jobs.publish("orders/old", 5, 1000).publish("news", 1);
+            sim.run(Duration.ofNanos(100_000));
+        }
+        jobs.awaitAnswers();
+        sim.run(ofSeconds(1));
+
+        assertThat(jobs.confirmed().size()).isBetween(101, 599);
+        assertThat(subscriber.messages()).isEqualTo(jobs.confirmed());
+    }
+
+    @Test
+    void shouldDelayNoOtherPublisherWhileAJobWaitsForItsOwner() {
+        start("z");
+        Subscriber subscriber = sim.subscriber("#", SIDECAR);
+        Publisher other = sim.publisher(SIDECAR).publish("news", 1).awaitConfirmed();
+        Publisher waiting = sim.publisher(SIDECAR);
+        List<Fault> freezes = sim.select(0, 1).stream().map(SimNode::pause).toList();
+
+        waiting.publish("orders/old", 1).publish("news", 1);
+        sim.run(Duration.ofMillis(100));
+        other.publish("news", 1);
+        sim.run(Duration.ofMillis(100));
+
+        assertThat(subscriber.messages()).isEqualTo(other.publications());
+        freezes.forEach(Fault::end);
+        waiting.awaitConfirmed();
+        sim.run(ofSeconds(1));
+        assertThat(subscriber.messages().subList(2, 4)).isEqualTo(waiting.publications());
     }
 }

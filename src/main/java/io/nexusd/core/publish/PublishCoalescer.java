@@ -27,6 +27,7 @@ public final class PublishCoalescer {
     private final Supplier<Settings> settings;
     private List<Envelope> envelopes = new ArrayList<>();
     private List<Part> parts = new ArrayList<>();
+    private final List<Routing.Source> sources = new ArrayList<>();
 
     public PublishCoalescer(Vertx vertx, Bus bus, Supplier<Settings> settings) {
         this.settings = settings;
@@ -35,10 +36,10 @@ public final class PublishCoalescer {
     }
 
     /** Publishes messages at the end of the turn. The future completes like the reply to PUBLISH. */
-    public Future<Published> join(List<Envelope> messages) {
+    public Future<Published> join(List<Envelope> messages, int publisher) {
         // With the policy block the reply waits for the slowest receiver of all messages, so calls are not joined.
         if (settings.get().delivery().backpressurePolicy() == Settings.BackpressurePolicy.BLOCK) {
-            return sendAlone(messages);
+            return sendAlone(messages, publisher);
         }
         if (parts.isEmpty()) {
             vertx.runOnContext(v -> flush());
@@ -46,13 +47,14 @@ public final class PublishCoalescer {
         Part part = new Part(envelopes.size(), messages.size(), Promise.promise());
         envelopes.addAll(messages);
         parts.add(part);
+        sources.add(new Routing.Source(publisher, messages.size()));
         return part.promise().future();
     }
 
     /** Publishes messages at once, after the collected ones. */
-    public Future<Published> sendAlone(List<Envelope> messages) {
+    public Future<Published> sendAlone(List<Envelope> messages, int publisher) {
         flush();
-        return bus.request(Routing.PUBLISH, new Routing.Publish(messages));
+        return bus.request(Routing.PUBLISH, new Routing.Publish(messages, publisher));
     }
 
     /** Publishes the collected messages at once. To be called before a message that is not collected, which must not overtake them. */
@@ -64,7 +66,8 @@ public final class PublishCoalescer {
 
     private void send() {
         List<Part> sent = parts;
-        Routing.Publish publish = new Routing.Publish(envelopes);
+        Routing.Publish publish = new Routing.Publish(envelopes, sources);
+        sources.clear();
         parts = new ArrayList<>();
         envelopes = new ArrayList<>();
         bus.request(Routing.PUBLISH, publish)

@@ -4,14 +4,12 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.NodeReceipt;
-import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Settlement;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -43,28 +41,37 @@ final class Confirmations {
         bus.on(Routing.SETTLED, settled -> settled.settlements().forEach(this::settle));
     }
 
-    /** Tracks the only message of a batch, which is not sent yet. Completes when all outcomes are known or the time has expired. */
+    /**
+     * Tracks the only message of a batch, which is not {@linkplain #onRouted routed} yet. Completes when all outcomes are known or the time has
+     * expired.
+     */
     Future<List<NodeReceipt>> track(DispatchBatch batch, int timeoutMs) {
-        Map<NodeId, Integer> targets = new LinkedHashMap<>();
-        targets.put(
-                self,
-                batch.deliveries().stream().mapToInt(Routing.Delivery::targets).sum()
-                        + batch.jobs().size()
-                        + batch.missedJobs()
-                        + batch.deferredJobs());
-        for (Forwarding forwarding : batch.forwardings()) {
-            for (Receiver receiver : forwarding.receivers()) {
-                targets.merge(receiver.id(), 1, Integer::sum);
-            }
-        }
         Promise<List<NodeReceipt>> settled = Promise.promise();
         long untilNs = System.nanoTime() + timeoutMs * 1_000_000L;
+        // One further target stands for the routing.
         batch.confirmAs(receipts.add(
-                targets,
+                Map.of(self, batch.takeDeferredJobs() + 1),
                 untilNs,
                 nodes -> settled.complete(nodes.stream().map(this::receipt).toList())));
         scheduleCheck();
         return settled.future();
+    }
+
+    /** Adds the receivers of a tracked message, which is not sent yet. */
+    void onRouted(DispatchBatch batch) {
+        long receipt = batch.receipt();
+        batch.confirmAs(receipt);
+        receipts.expect(
+                receipt,
+                self,
+                batch.deliveries().stream().mapToInt(Routing.Delivery::targets).sum()
+                        + batch.jobs().size()
+                        + batch.missedJobs()
+                        + batch.takeDeferredJobs());
+        for (Forwarding forwarding : batch.forwardings()) {
+            forwarding.receivers().forEach(receiver -> receipts.expect(receipt, receiver.id(), 1));
+        }
+        receipts.settle(receipt, self, 1, 0, 0, true);
     }
 
     /** Messages for groups were passed on to other nodes. */

@@ -9,6 +9,7 @@ import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.Refused;
 import io.nexusd.core.cluster.Latecomers;
+import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.Backlogs;
 import io.nexusd.core.retained.RetainedPublishes;
@@ -47,6 +48,9 @@ final class Dispatch {
     interface Log {
         /** Keeps a publish, and returns it with its number. */
         Envelope append(Envelope envelope, long nowNs);
+
+        /** Returns a publish with a number, and does not keep it. */
+        Envelope number(Envelope envelope, long nowNs);
     }
 
     private final Backlogs backlogs;
@@ -84,43 +88,39 @@ final class Dispatch {
     }
 
     /**
-     * Routes accepted publishes of this node to local subscriptions and to peers.
+     * Routes accepted publishes of this node to local subscriptions and to peers. It stops before a publish that must be {@linkplain #submit
+     * submitted} first, unless the batch has been.
      *
      * @param spans null while tracing is off
      */
-    DispatchBatch publishes(List<Envelope> accepted, long nowNs, Spans.Maker spans) {
-        DispatchBatch batch = new DispatchBatch(accepted.size());
-        if (shutOut.isPresent()) {
-            for (int i = 0; i < accepted.size(); i++) {
-                batch.refuse(new Refused(i, shutOut.get(), Refused.Cause.SHUT_OUT));
-            }
-            return batch;
-        }
+    void route(List<Envelope> accepted, DispatchBatch batch, long nowNs, Spans.Maker spans) {
         boolean refusesAll = backlogs.refusesAll();
         IntFunction<String> topics = i -> accepted.get(i).topic();
         for (int i = 0; i < accepted.size(); i++) {
             history.prefetch(topics, i, accepted.size());
-            Envelope envelope = accepted.get(i);
-            JobOptions options = JobOptions.of(envelope);
-            boolean needsGroup =
-                    options.needsGroup() && !"false".equals(envelope.headers().get(JobHeaders.REQUIRE_JOB));
-            if (!envelope.headers().isEmpty()) {
-                envelope = envelope.without(JobHeaders.REQUIRE_JOB).without(JobHeaders.RESEND_ID);
+            JobOptions options = JobOptions.of(accepted.get(i));
+            Envelope envelope = withoutInstructions(accepted.get(i));
+            boolean isSubmitted = batch.isSubmitted(i);
+            JobPlan plan = isSubmitted
+                    ? batch.planOf(i)
+                    : refusesAll || shutOut.isPresent() ? JobPlan.NONE : backlogs.plan(envelope, options);
+            if (isSubmitted && batch.takeRefusal(i)) {
+                continue;
             }
-            JobPlan plan = refusesAll ? JobPlan.NONE : backlogs.plan(envelope, options);
-            Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !needsGroup
-                    ? Optional.empty()
-                    : backlogs.refusal(plan, envelope, options, i);
-            if (envelope.retain() && refusal.isEmpty()) {
-                int index = i;
-                refusal = retained.refusal(envelope).map(reason -> new Refused(index, reason, Refused.Cause.NO_ROOM));
-                if (refusal.isEmpty() && !PresentValues.isMarked(envelope.messageId())) {
-                    batch.addRetained(i, envelope.topic());
+            if (!isSubmitted) {
+                if (isSubmitted(plan, options)
+                        && !batch.isHeld()
+                        && backlogs.hasOtherReceivers(envelope, plan.pulling())) {
+                    return;
+                }
+                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, refusesAll, i);
+                if (refusal.isPresent()) {
+                    batch.refuse(refusal.get());
+                    continue;
                 }
             }
-            if (refusal.isPresent()) {
-                batch.refuse(refusal.get());
-                continue;
+            if (envelope.retain() && !PresentValues.isMarked(envelope.messageId())) {
+                batch.addRetained(i, envelope.topic());
             }
             Spans.Span span = spans == null ? null : spans.begin(Spans.Step.ROUTE, envelope);
             publish(
@@ -132,7 +132,54 @@ final class Dispatch {
                     span,
                     batch);
         }
+    }
+
+    /** Submits the jobs that their owners may refuse, and routes nothing. The batch is routed when it has the verdicts. */
+    DispatchBatch submit(List<Envelope> accepted, long nowNs) {
+        DispatchBatch batch = new DispatchBatch(accepted.size());
+        batch.hold();
+        for (int i = 0; i < accepted.size() && !backlogs.refusesAll(); i++) {
+            JobOptions options = JobOptions.of(accepted.get(i));
+            Envelope envelope = withoutInstructions(accepted.get(i));
+            JobPlan plan = backlogs.isSubmitted(options) ? backlogs.plan(envelope, options) : JobPlan.NONE;
+            if (isSubmitted(plan, options)) {
+                batch.setPlan(i, plan);
+                Optional<Refused> refusal = refusal(accepted.get(i), plan, options, false, i);
+                if (refusal.isPresent()) {
+                    batch.defer(i, 0).accept(Acceptance.refused(refusal.get().cause(), refusal.get().reason()));
+                } else {
+                    boolean isShared = backlogs.hasOtherReceivers(envelope, plan.pulling());
+                    backlogs.add(plan, log.number(envelope, nowNs), options, isShared, i, batch);
+                }
+            }
+        }
         return batch;
+    }
+
+    private boolean isSubmitted(JobPlan plan, JobOptions options) {
+        return !plan.takers().isEmpty() && backlogs.isSubmitted(options);
+    }
+
+    private static Envelope withoutInstructions(Envelope envelope) {
+        return envelope.headers().isEmpty()
+                ? envelope
+                : envelope.without(JobHeaders.REQUIRE_JOB).without(JobHeaders.RESEND_ID);
+    }
+
+    /** What this node has against a publish. */
+    private Optional<Refused> refusal(Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
+        if (shutOut.isPresent()) {
+            return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
+        }
+        boolean needsGroup =
+                options.needsGroup() && !"false".equals(accepted.headers().get(JobHeaders.REQUIRE_JOB));
+        Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !needsGroup
+                ? Optional.empty()
+                : backlogs.refusal(plan, accepted, options, index);
+        return refusal.isPresent() || !accepted.retain()
+                ? refusal
+                : retained.refusal(withoutInstructions(accepted))
+                        .map(reason -> new Refused(index, reason, Refused.Cause.NO_ROOM));
     }
 
     private void publish(
@@ -160,7 +207,7 @@ final class Dispatch {
         }
         int subscriptions = route.subscriptions().size() + assignments.size();
         int jobs = plan.takers().size() + plan.missedCount();
-        if (jobs > 0) {
+        if (jobs > 0 && !batch.isSubmitted(index)) {
             backlogs.add(plan, envelope, options, subscriptions + interestedPeers > 0, index, batch);
         }
         int known = subscriptions + interestedPeers + jobs;

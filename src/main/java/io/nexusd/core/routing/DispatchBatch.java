@@ -11,6 +11,7 @@ import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.SubscriberCount;
 import io.nexusd.core.jobs.intake.Acceptance;
+import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.JobBatch;
 import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.core.retained.RetainedPublishes;
@@ -23,9 +24,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -54,6 +57,9 @@ final class DispatchBatch implements JobBatch {
     private final List<Routing.Repeat> repeats = new ArrayList<>(0);
     /** By index, the publishes whose jobs are decided later. Null while there is none. */
     private Map<Integer, Future<Acceptance>> deferred;
+
+    /** By index, the publishes whose jobs were submitted before any of the batch was routed. Null unless that was done. */
+    private Map<Integer, JobPlan> submitted;
 
     private int missedJobs;
     private int deferredJobs;
@@ -136,12 +142,48 @@ final class DispatchBatch implements JobBatch {
         return outcome::complete;
     }
 
+    /** Notes that the batch is routed only after the verdicts on its submitted jobs. */
+    void hold() {
+        submitted = new HashMap<>();
+    }
+
+    boolean isHeld() {
+        return submitted != null;
+    }
+
+    void setPlan(int index, JobPlan plan) {
+        submitted.put(index, plan);
+    }
+
+    boolean isSubmitted(int index) {
+        return submitted != null && submitted.containsKey(index);
+    }
+
+    JobPlan planOf(int index) {
+        return submitted.get(index);
+    }
+
+    /** Completes when the deferred publishes have their outcomes. */
+    Future<?> verdicts() {
+        return deferred == null ? Future.succeededFuture() : Future.all(List.copyOf(deferred.values()));
+    }
+
+    /** Adds a submitted publish as not routed if its verdict is a refusal, and returns whether it is. */
+    boolean takeRefusal(int index) {
+        Optional<Acceptance.Refusal> refusal = deferred.get(index).result().refusal();
+        if (refusal.isPresent()) {
+            deferred.remove(index);
+            refuse(new Routing.Refused(index, refusal.get().reason(), refusal.get().cause()));
+        }
+        return refusal.isPresent();
+    }
+
     @Override
     public Future<?> withDeferred(Future<?> others) {
         if (deferred == null) {
             return others;
         }
-        return others.compose(v -> Future.all(List.copyOf(deferred.values()))).andThen(all -> {
+        return others.compose(v -> verdicts()).andThen(all -> {
             deferred.forEach((index, outcome) -> add(index, outcome.result()));
             Collections.sort(jobIndexes);
             refused.sort(Comparator.comparingInt(Routing.Refused::index));
@@ -232,9 +274,11 @@ final class DispatchBatch implements JobBatch {
         copies = stated;
     }
 
-    /** The number of jobs that other nodes may own. */
-    int deferredJobs() {
-        return deferredJobs;
+    /** The number of jobs that other nodes may own, since the last call. */
+    int takeDeferredJobs() {
+        int count = deferredJobs;
+        deferredJobs = 0;
+        return count;
     }
 
     @Override

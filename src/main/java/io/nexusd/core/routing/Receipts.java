@@ -98,6 +98,14 @@ final class Receipts {
         }
     }
 
+    /** Adds receivers of a publish whose receipts are not complete. */
+    void expect(long number, NodeId node, int targets) {
+        Open publish = open.get(number);
+        if (publish != null) {
+            publish.nodes().computeIfAbsent(node, id -> new Tally()).pending += targets;
+        }
+    }
+
     /** A message for a group was passed on to another node, which now has to confirm it. */
     void move(long number, NodeId from, NodeId to) {
         Open publish = open.get(number);

@@ -78,6 +78,7 @@ public final class RouterVerticle extends VerticleBase {
     private final Latecomers startupReplay;
     private final TopicMeters topicMeters;
     private final Forwarder forwarder;
+    
     private Settings settings;
     private RetainedMessages retained;
     private SharedStateService state;
@@ -89,6 +90,7 @@ public final class RouterVerticle extends VerticleBase {
     private StoreMemory storeMemory;
     private JobService jobs;
     private PublishGate gate;
+    private HeldPublishes held;
     private RetainedDrain retainedDrain;
 
     private Confirmations confirmations;
@@ -178,7 +180,7 @@ public final class RouterVerticle extends VerticleBase {
         jobs.listen(bus);
         replay.listen(vertx);
         bookmarking.listen(bus, history);
-        dispatch = new Dispatch(routes, history, replay.node()::append, jobs, startupReplay, retained, this::onRouted);
+        dispatch = new Dispatch(routes, history, new OriginLog(), jobs, startupReplay, retained, this::onRouted);
 
         subscriptions.listen();
         if (settings.node().role() == Settings.Role.SIDECAR) {
@@ -202,6 +204,7 @@ public final class RouterVerticle extends VerticleBase {
                 forwarder,
                 confirmations);
         gate = new PublishGate(bus, notes, settings);
+        held = new HeldPublishes(vertx);
         listenToMessages();
         listenToMembership();
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> apply(changed.after()));
@@ -340,38 +343,66 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private Future<Published> onPublish(Publish publish) {
-        return send(route(publish.envelopes()));
+        if (held.delays(publish)) {
+            return HeldPublishes.bySource(
+                    publish, 0, Future.succeededFuture(new Published(List.of(), List.of())), this::onPublishOf);
+        }
+        DispatchBatch batch = new DispatchBatch(publish.envelopes().size());
+        int routed = route(publish.envelopes(), batch);
+        return routed == publish.envelopes().size()
+                ? send(batch)
+                : HeldPublishes.bySource(publish, routed, send(batch), this::hold);
+    }
+
+    private Future<Published> onPublishOf(List<Envelope> envelopes, int publisher) {
+        return held.holds(publisher) ? hold(envelopes, publisher) : onPublish(new Publish(envelopes, publisher));
+    }
+
+    private Future<Published> hold(List<Envelope> envelopes, int publisher) {
+        DispatchBatch batch = dispatch.submit(envelopes, System.nanoTime());
+        return held.routeInTurn(publisher, batch, () -> {
+            route(envelopes, batch);
+            return send(batch);
+        });
     }
 
     private Future<Confirmed> onPublishConfirmed(PublishConfirmed publish) {
-        DispatchBatch batch = route(List.of(publish.envelope()));
+        List<Envelope> envelopes = List.of(publish.envelope());
+        DispatchBatch batch = dispatch.submit(envelopes, System.nanoTime());
         Future<List<NodeReceipt>> receipts = confirmations.track(batch, publish.timeoutMs());
-        jobs.track(batch);
-        return send(batch).compose(published -> receipts.map(all -> new Confirmed(published, all)));
+        return held.routeInTurn(publish.publisher(), batch, () -> {
+                    route(envelopes, batch);
+                    confirmations.onRouted(batch);
+                    jobs.track(batch);
+                    return send(batch);
+                })
+                .compose(published -> receipts.map(all -> new Confirmed(published, all)));
     }
 
-    private DispatchBatch route(List<Envelope> envelopes) {
-        DispatchBatch batch = replay.node()
-                .inBurst(() -> dispatch.publishes(
-                        envelopes, System.nanoTime(), bus.spans().maker()));
+    /** Returns the number of the publishes that are routed or refused. The others have to be held. */
+    private int route(List<Envelope> envelopes, DispatchBatch batch) {
+        int routed = replay.node().inBurst(() -> {
+            dispatch.route(envelopes, batch, System.nanoTime(), bus.spans().maker());
+            return batch.receivers().size();
+        });
         tap.flush();
         balanceIfDue();
-        countPublishes(envelopes, batch.refused());
+        countPublishes(envelopes, routed, batch.refused());
         meters.targets(batch.targets());
-        return batch;
+        return routed;
     }
 
     /** In a loop of its own: between the writes of routing, each atomic update of the histogram would wait for the memory. */
-    private void countPublishes(List<Envelope> envelopes, List<Routing.Refused> refused) {
-        int skipped = 0;
-        for (int i = 0; i < envelopes.size(); i++) {
+    private void countPublishes(List<Envelope> envelopes, int count, List<Routing.Refused> refused) {
+ int skipped = 0;
+ for (int i = 0; i < count; i++) {
             if (skipped < refused.size() && refused.get(skipped).index() == i) {
                 skipped++;
             } else {
                 meters.payload(envelopes.get(i).payload().size());
             }
         }
-        meters.published(envelopes.size() - skipped);
+        meters.published(count - skipped);
     }
 
     private Future<Published> send(DispatchBatch batch) {
@@ -431,6 +462,18 @@ public final class RouterVerticle extends VerticleBase {
 
     private void redeliver(List<Redelivery> messages) {
         groupMessages.redeliver(messages, settings.history().lingerMs());
+    }
+
+    private final class OriginLog implements Dispatch.Log {
+        @Override
+        public Envelope append(Envelope envelope, long nowNs) {
+            return replay.node().append(envelope, nowNs);
+        }
+
+        @Override
+        public Envelope number(Envelope envelope, long nowNs) {
+            return envelope.numbered(notes.peers().clock().next(nowNs));
+        }
     }
 
     private final class OwnPublishes implements SharedStateService.Publishing {

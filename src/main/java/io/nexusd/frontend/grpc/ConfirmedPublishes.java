@@ -14,33 +14,33 @@ final class ConfirmedPublishes {
     private ConfirmedPublishes() {}
 
     /** Routes the messages in order; each one that waits for receipts is a separate request. Completes when all results are known. */
-    static Future<?> route(Bus bus, PublishBurst burst) {
+    static Future<?> route(Bus bus, PublishBurst burst, int call) {
         List<Envelope> envelopes = burst.envelopes();
         List<Future<?>> parts = new ArrayList<>();
         int first = 0;
         for (int i = 0; i < envelopes.size(); i++) {
             int waitMs = burst.waitMs(i);
             if (waitMs > 0) {
-                routeOthers(bus, burst, first, i, parts);
-                parts.add(routeConfirmed(bus, burst, i, waitMs));
+                routeOthers(bus, burst, call,  first, i, parts);
+                parts.add(routeConfirmed(bus, burst, call,  i, waitMs));
                 first = i + 1;
             }
         }
-        routeOthers(bus, burst, first, envelopes.size(), parts);
+        routeOthers(bus, burst, call,  first, envelopes.size(), parts);
         return Future.all(parts);
     }
 
-    private static void routeOthers(Bus bus, PublishBurst burst, int from, int to, List<Future<?>> parts) {
+    private static void routeOthers(Bus bus, PublishBurst burst, int call, int from, int to, List<Future<?>> parts) {
         if (to > from) {
             parts.add(bus.request(
                             Routing.PUBLISH,
-                            new Routing.Publish(burst.envelopes().subList(from, to)))
+                            new Routing.Publish(burst.envelopes().subList(from, to), call))
                     .onSuccess(published -> burst.onPublished(from, published)));
         }
     }
 
-    private static Future<?> routeConfirmed(Bus bus, PublishBurst burst, int index, int waitMs) {
-        PublishConfirmed publish = new PublishConfirmed(burst.envelopes().get(index), waitMs);
+    private static Future<?> routeConfirmed(Bus bus, PublishBurst burst, int call, int index, int waitMs) {
+        PublishConfirmed publish = new PublishConfirmed(burst.envelopes().get(index), waitMs, call);
         return bus.request(Routing.PUBLISH_CONFIRMED, publish).onSuccess(confirmed -> {
             burst.onPublished(index, confirmed.published());
             burst.onReceipts(

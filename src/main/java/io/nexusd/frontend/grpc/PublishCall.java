@@ -1,5 +1,6 @@
 package io.nexusd.frontend.grpc;
 
+import io.nexusd.bus.Routing;
 import io.nexusd.codec.ElementCount;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
@@ -97,7 +98,7 @@ final class PublishCall {
         if (burst.envelopes().isEmpty()) {
             settled(burst);
         } else {
-            intake.route(burst, shape == Shape.UNARY)
+            intake.route(burst, shape == Shape.UNARY, Routing.Source.of(this))
                     .onSuccess(all -> settled(burst))
                     .onFailure(e -> call.end(GrpcStatus.UNAVAILABLE, StatusTexts.NOT_READY));
         }

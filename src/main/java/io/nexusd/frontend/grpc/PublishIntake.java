@@ -58,14 +58,15 @@ final class PublishIntake {
      * Routes the messages of a burst, after those that were accepted before. Completes when its results are known.
      *
      * @param isSingle whether the burst is one request, which is joined with others of the same turn
+     * @param call the hash of its call, as a {@link io.nexusd.bus.Routing.Source}
      */
-    Future<?> route(PublishBurst burst, boolean isSingle) {
+    Future<?> route(PublishBurst burst, boolean isSingle, int call) {
         request = new PublishRequestDecoder(request);
         if (burst.awaitsReceipts()) {
             coalescer.flush();
-            return ConfirmedPublishes.route(bus, burst);
+            return ConfirmedPublishes.route(bus, burst, call);
         }
-        return (isSingle ? coalescer.join(burst.envelopes()) : coalescer.sendAlone(burst.envelopes()))
+        return (isSingle ? coalescer.join(burst.envelopes(), call) : coalescer.sendAlone(burst.envelopes(), call))
                 .onSuccess(published -> burst.onPublished(0, published));
     }
 }

@@ -265,11 +265,10 @@ final class Publishes {
     }
 
     private Future<Routing.Published> route(List<Envelope> messages) {
-        if (messages.size() <= MAX_JOINED) {
-            return node.coalescer().join(messages);
-        }
-        node.coalescer().flush();
-        return node.bus().request(Routing.PUBLISH, new Routing.Publish(messages));
+        int client = Routing.Source.of(session.clientId());
+        return messages.size() <= MAX_JOINED
+                ? node.coalescer().join(messages, client)
+                : node.coalescer().sendAlone(messages, client);
     }
 
     private void answer(Burst sent, Routing.Published published) {

@@ -44,11 +44,31 @@ class DispatchTest {
     private final Dispatch dispatch = new Dispatch(
             routes,
             new History(store, 10, 1_000_000),
-            (envelope, nowNs) -> envelope,
+            new Dispatch.Log() {
+                @Override
+                public Envelope append(Envelope envelope, long nowNs) {
+                    return envelope;
+                }
+
+                @Override
+                public Envelope number(Envelope envelope, long nowNs) {
+                    throw new AssertionError("no message is a job");
+                }
+            },
             new Backlogs() {
                 @Override
                 public JobPlan plan(Envelope envelope, JobOptions options) {
                     return JobPlan.NONE;
+                }
+
+                @Override
+                public boolean isSubmitted(JobOptions options) {
+                    return false;
+                }
+
+                @Override
+                public boolean hasOtherReceivers(Envelope envelope, List<String> pulling) {
+                    throw new AssertionError("no message is a job");
                 }
 
                 @Override
@@ -96,7 +116,9 @@ class DispatchTest {
                     envelope.messageId() + (fromPeer ? " from a peer to " : " to ") + subscriptions + "+" + peers));
 
     private DispatchBatch publish(Envelope... envelopes) {
-        return dispatch.publishes(List.of(envelopes), 0, null);
+        DispatchBatch batch = new DispatchBatch(envelopes.length);
+ dispatch.route(List.of(envelopes), batch, 0, null);
+ return batch;
     }
 
     private DispatchBatch receive(boolean fromV1Peer, Incoming... messages) {

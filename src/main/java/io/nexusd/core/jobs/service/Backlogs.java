@@ -4,6 +4,7 @@ import io.nexusd.bus.Routing.Refused;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
+import java.util.List;
 import java.util.Optional;
 
 /** The backlogs of the groups whose workers pull jobs. */
@@ -13,6 +14,12 @@ public interface Backlogs {
 
     /** Whether no message is accepted at present, because any might be a job of a group that is not known here. */
     boolean refusesAll();
+
+    /** Whether a message has receivers besides these groups. */
+    boolean hasOtherReceivers(Envelope envelope, List<String> pulling);
+
+    /** Whether jobs with these options are submitted to an owner, which may refuse them after this turn. */
+    boolean isSubmitted(JobOptions options);
 
     /** The refusal of the message with this index; empty if it may be published. */
     Optional<Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index);

@@ -278,7 +278,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
         boolean isResent = !options.resendId().isEmpty()
                 && node.resends().isKnown(node.resends().idOf(envelope, options));
-        return options.isKeyed() || isResent || peers.placement().submitsKeylessJobs()
+        return isResent || isSubmitted(options)
                 ? node.admissions().planWithoutRoom(envelope, options, hasOlderMembers)
                 : node.admissions()
                         .plan(envelope, options, hasOlderMembers, pulling -> hasOtherReceivers(envelope, pulling));
@@ -291,7 +291,13 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                 && !hasOtherReceivers(envelope, List.of());
     }
 
-    private boolean hasOtherReceivers(Envelope envelope, List<String> pulling) {
+    @Override
+    public boolean isSubmitted(JobOptions options) {
+        return options.isKeyed() || peers.placement().submitsKeylessJobs();
+    }
+
+    @Override
+    public boolean hasOtherReceivers(Envelope envelope, List<String> pulling) {
         return envelope.retain() || routes.hasReceiversBesides(envelope.topic(), pulling);
     }
 
