@@ -149,7 +149,7 @@ public final class JobNode {
 
         intake = new Intake(parts, room, () -> this.rules);
         workers = new Workers(peers.clock(), post);
-        leases = new Leases(peers, workers, attempts, effects);
+        leases = new Leases(peers, workers, attempts, effects, post);
         members = new GroupMembers(peers, groups, workers, new GroupMembers.Observer() {
             @Override
             public void onChanged(Group group, NodeId node, boolean isLearned) {
@@ -204,6 +204,7 @@ public final class JobNode {
     public void setRoom(long bytes, long reserveBytes) {
         replication.setRoom(bytes, reserveBytes);
         older.setRoom(bytes, reserveBytes);
+        leaseCalls.setRoom(bytes);
     }
 
     public Admissions admissions() {
@@ -336,6 +337,8 @@ public final class JobNode {
             case AVAILABLE -> pollers.onTaken(from, note, jobs);
             case ORDERS -> leaseOwner.onOrders(from, note);
             case VERDICTS -> leaseCalls.onVerdicts(from, note, jobs);
+            case FLUSH -> leaseOwner.onFlush(from, note);
+            case FLUSHED -> leases.onFlushed(from, note.getSerial());
             case KIND_NOT_SET -> {}
         }
     }
@@ -401,6 +404,7 @@ public final class JobNode {
         members.onReset(peer);
         workers.onReset(peer);
         pollers.onReset(peer);
+        leases.onReset(peer);
         leaseCalls.onReset(peer);
         grants.onReset(peer);
         replication.onReset(peer);
@@ -414,6 +418,7 @@ public final class JobNode {
         members.onDown(peer, reason);
         workers.onDown(peer);
         pollers.onReset(peer);
+        leases.onReset(peer);
         leaseCalls.onReset(peer);
         replication.onDown(peer);
         older.onDown(peer);
@@ -598,7 +603,8 @@ public final class JobNode {
         return groups.bytes()
                 + pauses.bytes()
                 + pollers.bytes()
-                + leaseCalls.bytes()
+                + leases.bytes()
+ + leaseCalls.bytes()
                 + leaseOwner.bytes()
                 + holders.bytes()
                 + submitter.fences().bytes()

@@ -25,7 +25,7 @@ public abstract class DispatchFixture extends JobFixture {
     protected final Attempts attempts = new Attempts(peers, groups, store);
     protected final Pauses pauses = new Pauses(peers, groups, disk, key -> {});
     protected final Grants grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
-    protected final Leases leases = new Leases(peers, workers, attempts, effects);
+    protected final Leases leases = new Leases(peers, workers, attempts, effects, post);
 
     protected Job leasedTo(NodeId node) {
         Job job = admit(job());

@@ -92,13 +92,13 @@ final class JobNotes {
     /** It polls, reports and claims in the groups that it may read. An owner looks for the jobs in the named groups only. */
     static Optional<Note> leasesFrom(Sidecar sidecar, Note note) {
         LeaseNote stated = note.getLeases().getNote();
-        return sidecar.require(stated.hasTake() || stated.hasOrders(), note)
+        return sidecar.require(stated.hasTake() || stated.hasOrders() || stated.hasFlush(), note)
                 .filter(request -> stated.getGroupsList().stream().allMatch(sidecar.rights()::admitsReading));
     }
 
     static Optional<Note> leasesTo(Sidecar sidecar, Note note) {
         LeaseNote stated = note.getLeases().getNote();
-        boolean passes = (stated.hasAvailable() || stated.hasVerdicts())
+        boolean passes = (stated.hasAvailable() || stated.hasVerdicts() || stated.hasFlushed())
                 && stated.getGroupsList().stream().allMatch(sidecar.rights()::admitsReading);
         if (passes) {
             sidecar.grantedGroups().addAll(note.getLeases().getJobs().getGroupsList());

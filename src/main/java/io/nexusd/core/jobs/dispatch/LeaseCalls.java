@@ -33,7 +33,10 @@ public final class LeaseCalls {
     private static final long DORMANT_NS = 600_000_000_000L;
 
     private static final long RETRY_NS = 200_000_000L;
-    private static final int MAX_ORDERS = 50_000;
+    
+/** Further orders need free memory. */
+private static final int MAX_ORDERS = 50_000;
+
     private static final int ORDER_BYTES = 256;
 
     /** A job that moves during one round can be missed by both its owners. */
@@ -95,6 +98,7 @@ public final class LeaseCalls {
     private final Map<Long, Request> requests = new HashMap<>();
     private long lastSerial;
     private int orders;
+    private long roomBytes;
 
     public LeaseCalls(NotePeers peers, Workers workers, Leases leases, JobPost post) {
         this.peers = peers;
@@ -134,15 +138,25 @@ public final class LeaseCalls {
                 .ifPresent(worker -> begin(new Call(worker.groups(), claimed.jobs(), claimed.handle(), verdict -> {})));
     }
 
+    /** Sets the memory that is free. */
+    public void setRoom(long bytes) {
+        roomBytes = bytes;
+    }
+
+    private boolean fits(Call call) {
+        return orders + call.size <= MAX_ORDERS || (long) ORDER_BYTES * call.size <= roomBytes;
+    }
+
     private boolean begin(Call call) {
-        if (orders + call.size > MAX_ORDERS) {
+        if (!fits(call)) {
             calls.stream().filter(Call::isDormant).toList().forEach(old -> end(old, LeaseVerdict.LEASE_OVER));
         }
-        if (orders + call.size > MAX_ORDERS) {
+        if (!fits(call)) {
             call.reply.accept(LeaseVerdict.LEASE_IN_DOUBT);
             return false;
         }
         orders += call.size;
+        roomBytes -= (long) ORDER_BYTES * call.size;
         return calls.add(call);
     }
 

@@ -4,6 +4,7 @@ import io.nexusd.bus.Jobs;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobEffects;
+import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.groups.Workers;
 import io.nexusd.core.jobs.groups.Workers.Worker;
@@ -28,10 +29,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The jobs that workers of this node have, and the reports to their owners. Does no I/O. Not thread-safe. */
 public final class Leases {
-    /** Covers the jobs that complete between the last copy of an owner and the inquiry of its standby. */
+    /** The last ends are kept beside the {@link ReportedEnds}, for owners of older releases and for grants that cross their report. */
     private static final int REMEMBERED = 16_384;
 
     /** Each may have an error of 1 KiB. */
@@ -62,9 +64,11 @@ public final class Leases {
     /** The ordered jobs whose workers have asked for more than their usual time. */
     private final Map<JobId, Integer> extendedMs = new HashMap<>();
 
+    private final ReportedEnds ends;
     private long lastId;
 
-    public Leases(NotePeers peers, Workers workers, Attempts attempts, JobEffects effects) {
+    public Leases(NotePeers peers, Workers workers, Attempts attempts, JobEffects effects, JobPost post) {
+ ends = new ReportedEnds(peers, post);
         this.peers = peers;
         this.workers = workers;
         this.attempts = attempts;
@@ -87,7 +91,7 @@ public final class Leases {
             effects.entered(1);
         }
         Lease known = byJob.get(id);
-        if (known != null || completed.contains(id)) {
+        if (known != null || completed.contains(id) || ends.isOrphan(id)) {
             effects.superseded();
             if (known == null) {
                 report(owner, new JobOutcome(id, Result.DONE));
@@ -177,6 +181,11 @@ public final class Leases {
         } else {
             completed.add(lease.job());
             failures.remove(lease.job());
+            for (NodeId owner : lease.owners()) {
+                if (!owner.equals(peers.self())) {
+                    ends.add(owner, lease.job());
+                }
+            }
         }
         report(lease, outcome);
         if (end.result() == Result.FAILED && ofOlderOwner != null) {
@@ -254,8 +263,24 @@ public final class Leases {
                         Job.takeForNote(outcomes), peers.clock().nowNs());
                 peers.send(owner, Note.newBuilder().setReport(report));
             }
+            ends.onSent(owner);
         });
         reports.clear();
+    }
+
+    /** An owner has stored and replicated the ends that preceded a request. */
+    public void onFlushed(NodeId owner, long serial) {
+        ends.onFlushed(owner, serial);
+    }
+
+    /** A member is gone, or notes to or from it may have been lost. */
+    public void onReset(NodeId member) {
+        ends.onReset(member);
+    }
+
+    /** The memory of the ends that no owner has confirmed. */
+    public long bytes() {
+        return ends.bytes();
     }
 
     /** Answers an inquiry. The node may own any of the jobs, so it gets their reports too. */
@@ -264,7 +289,7 @@ public final class Leases {
         List<JobOutcome> outcomes = new ArrayList<>();
         Predicate<JobId> isAsked = job ->
                 inquiry.getSourcesList().isEmpty() || inquiry.getSourcesList().contains(job.source());
-        completed.stream().filter(isAsked).forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));
+        Stream.concat(ends.all(), completed.stream()).distinct().filter(isAsked).forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));
         if (attempts.keepsStatus(inquirer)) {
             failures.values().stream()
                     .filter(failure -> isAsked.test(failure.job()))
