@@ -174,6 +174,7 @@ public final class Submitted {
                 || (!decision.origin.equals(peers.self())
                         && !decision.wasBegun()
                         && (isUnfit || mayBeStale(decision, jobs)))) {
+            decision.verdicts.setBegun(isEarly);
             decision.answer();
         } else {
             decision.decide(jobs);

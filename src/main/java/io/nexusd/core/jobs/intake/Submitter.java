@@ -253,7 +253,9 @@ public final class Submitter {
     private void onVerdicts(Outbox outbox, Verdicts verdicts) {
         List<Item> sent = outbox.sent;
         outbox.sent = List.of();
-        outbox.owner.onAnswered();
+        if (!verdicts.getBegun()) {
+            outbox.owner.onAnswered();
+        }
         if (verdicts.getJobsCount() != sent.size()) {
             outbox.putBack(sent);
             outbox.retryNs = peers.clock().nowNs() + RETRY_NS;

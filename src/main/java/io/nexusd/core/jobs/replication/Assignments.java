@@ -295,8 +295,7 @@ final class Assignments {
 
     private void ask(NodeId node, SegmentSync sync) {
         PeerLink link = links.to(node);
-        if (link != null && link.silentNs() < Freezes.THAW_NS) {
-            link.unasked.add(sync);
+        if (link != null && link.silentNs() < Freezes.THAW_NS) { link.polled.add(sync);
         }
     }
 

@@ -41,6 +41,9 @@ final class PeerLink {
     /** The segments whose digests it is to be asked for. */
     final Set<SegmentSync> unasked = new LinkedHashSet<>();
 
+    /** The segments for which it is asked again. Nothing waits for these answers, since on a slow link one would always be open. */
+    final Set<SegmentSync> polled = new LinkedHashSet<>();
+
     boolean isGreetingDue;
 
     /** Whether the drain of this node is about to end. */
@@ -85,8 +88,8 @@ final class PeerLink {
         send(SegmentNote.newBuilder().setMerge(merge), encoded, new Request(++serial, false, onReceived, onAnswer));
     }
 
-    void send(Compare.Builder compare, Consumer<Stored> onAnswer) {
-        boolean isQuestion = compare.getDigestsCount() > 0 || compare.hasGreeting();
+    /** Sends a comparison. The answer to a question is {@linkplain #isComparing awaited}. */
+void send(Compare.Builder compare, boolean isQuestion, Consumer<Stored> onAnswer) {
         questions += isQuestion ? 1 : 0;
         send(
                 SegmentNote.newBuilder().setCompare(compare),

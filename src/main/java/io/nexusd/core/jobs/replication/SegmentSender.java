@@ -17,6 +17,7 @@ import io.nexusd.proto.jobs.SegmentPart;
 import io.nexusd.proto.jobs.Stored;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 
 /** Sends each target the changes of its segments, and asks nodes for their digests. Does no I/O. Not thread-safe. */
 final class SegmentSender {
@@ -55,7 +56,7 @@ final class SegmentSender {
 
     /** Sends what is due for a node in reach. */
     void flush(PeerLink link) {
-        if (link.isGreetingDue || link.areEndsDue || !link.unasked.isEmpty()) {
+        if (link.isGreetingDue || link.areEndsDue || !link.unasked.isEmpty() || !link.polled.isEmpty()) {
             compare(link);
         }
         boolean hasNewJobs = link.changed.stream().anyMatch(sync -> !sync.unsent.isEmpty());
@@ -70,17 +71,22 @@ final class SegmentSender {
             sendFinished(link, table.finished().changedWithin(Long.MAX_VALUE));
             syncs.all().stream().filter(sync -> !sync.segment.hasOpenJobs()).forEach(link.unasked::add);
         }
-        List<SegmentDigest> digests = link.unasked.stream()
-                .map(sync -> digestOf(sync.segment, disk).build())
-                .toList();
-        link.unasked.clear();
-        for (List<SegmentDigest> some : Parts.of(digests, SegmentDigest::getSerializedSize, COMPARE_BYTES)) {
-            send(link, Compare.newBuilder().addAllDigests(some));
-        }
+        link.polled.removeAll(link.unasked);
+        ask(link, link.unasked, true);
+        ask(link, link.polled, false);
         // It comes last, because its receiver may stop waiting for this node.
         if (link.isGreetingDue) {
             link.isGreetingDue = false;
-            send(link, Compare.newBuilder().setGreeting(servers.greeting()));
+            send(link, Compare.newBuilder().setGreeting(servers.greeting()), true);
+        }
+    }
+
+    private void ask(PeerLink link, Set<SegmentSync> due, boolean isQuestion) {
+        List<SegmentDigest> digests =
+                due.stream().map(sync -> digestOf(sync.segment, disk).build()).toList();
+        due.clear();
+        for (List<SegmentDigest> some : Parts.of(digests, SegmentDigest::getSerializedSize, COMPARE_BYTES)) {
+            send(link, Compare.newBuilder().addAllDigests(some), isQuestion);
         }
     }
 
@@ -91,17 +97,17 @@ final class SegmentSender {
 
     void sendFinished(PeerLink link, List<FinishedSeries> finished) {
         for (List<FinishedSeries> some : Parts.of(finished, FinishedSeries::getSerializedSize, COMPARE_BYTES)) {
-            send(link, Compare.newBuilder().addAllFinished(some));
+            send(link, Compare.newBuilder().addAllFinished(some), false);
         }
     }
 
     /** Asks for nothing. The answer states the room of a node, and shows whether an earlier answer was lost. */
     void probe(PeerLink link) {
-        send(link, Compare.newBuilder());
+        send(link, Compare.newBuilder(), false);
     }
 
-    private void send(PeerLink link, Compare.Builder compare) {
-        link.send(compare, answer -> {
+    private void send(PeerLink link, Compare.Builder compare, boolean isQuestion) {
+ link.send(compare, isQuestion, answer -> {
             syncs.isReviewDue = true;
             onAnswer(link, answer);
         });
