@@ -1,5 +1,6 @@
 package io.nexusd.sim;
 
+import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -19,15 +20,29 @@ final class JobHistory implements Calls.Observer {
     record Held(Daemon by, long sinceNs) {}
 
     /**
-     * An owner has given a job to the node of a worker.
+     * An owner has given a job to the node of a worker, or has replaced it with a successor.
      *
      * @param ends the servers that had the end of the job at this moment
      */
-    record Grant(Daemon owner, String node, long atNs, List<Held> ends) {}
+    record Grant(Daemon owner, Identity job, String node, long atNs, List<Held> ends) {
+        boolean isReplacement() {
+            return node.isEmpty();
+        }
+    }
+
+    /** An operator's retry or move gives the successor of a job another origin and number. */
+    record Identity(String source, long number) {
+        static Identity of(JobId job) {
+            return new Identity(job.source(), job.number());
+        }
+    }
 
     /** The events of one job in one group, each list in the order of time. */
     static final class Events {
         final List<Grant> grants = new ArrayList<>();
+
+        /** By the successor, how its predecessor was replaced. */
+        final Map<Identity, Grant> replacements = new HashMap<>();
 
         /** The nodes of workers that got the job, by a grant or a claim. */
         final List<Held> leases = new ArrayList<>();
@@ -48,6 +63,9 @@ final class JobHistory implements Calls.Observer {
     private final Map<Key, Events> byJob = new HashMap<>();
     private final Map<JobId, Events> byId = new HashMap<>();
 
+    /** The replacement whose successor is about to get its number; null for none. */
+    private Grant replacement;
+
     JobHistory(Simulation sim) {
         this.sim = sim;
     }
@@ -59,8 +77,10 @@ final class JobHistory implements Calls.Observer {
     @Override
     public void onCall(Host process, String method, Object first, Object second) {
         Held now = new Held(sim.daemons.get(process.name()), sim.world.nowNs());
-        if (first instanceof Job job && second instanceof NodeId node) {
-            onGrant(now, job, node);
+        if (first instanceof JobCopy successor && second instanceof Place predecessor) {
+            onSuccessor(now, method, successor, predecessor);
+        } else if (first instanceof Job job && second instanceof NodeId node) {
+            of(job.id, job.message()).grants.add(grant(now, job.copy(), job.place(), node.value()));
         } else if (first instanceof Job job) {
             onCompletion(now, job);
         } else if (second instanceof JobCopy job) {
@@ -76,21 +96,30 @@ final class JobHistory implements Calls.Observer {
         return byId.computeIfAbsent(id, first -> of(sim.ledger.group(id.group()), sim.ledger.find(message.unpack())));
     }
 
+    private void onSuccessor(Held now, String method, JobCopy successor, Place predecessor) {
+        if (method.equals("JobChanges.add")) {
+            replacement = grant(now, successor, predecessor, "");
+        } else if (replacement != null) {
+            of(successor.id(), successor.message()).replacements.put(Identity.of(successor.id()), replacement);
+            replacement = null;
+        }
+    }
+
     private void onCompletion(Held now, Job job) {
         Events events = of(job.id, job.message());
         events.completions.add(now);
         sim.daemons.values().stream()
-                .filter(other -> other.end == null && !other.equals(now.by) && hasJob(other, job))
+                .filter(other -> other.end == null && !other.equals(now.by) && hasJob(other, job.place()))
                 .forEach(other -> events.replicas.add(new Held(other, now.sinceNs)));
     }
 
     /** A replica has the end once it has deleted its copy after the completion, and a disk keeps that knowledge for the next process. */
-    private void onGrant(Held now, Job job, NodeId node) {
-        Events events = of(job.id, job.message());
+    private Grant grant(Held now, JobCopy job, Place place, String node) {
+ Events events = of(job.id(), job.message());
         List<Held> ends = new ArrayList<>(events.completions);
         if (!ends.isEmpty()) {
             events.replicas.stream()
-                    .filter(replica -> !hasJob(replica.by, job) && !replica.by.hasDisk)
+                    .filter(replica -> !hasJob(replica.by, place) && !replica.by.hasDisk)
                     .forEach(ends::add);
             Publication publication = sim.ledger.find(job.message().unpack());
             long completedNs = ends.get(0).sinceNs;
@@ -100,10 +129,10 @@ final class JobHistory implements Calls.Observer {
                             .filter(deletedNs -> deletedNs >= completedNs)
                             .forEach(deletedNs -> ends.add(new Held(machine.daemon(), deletedNs))));
         }
-        events.grants.add(new Grant(now.by, node.value(), now.sinceNs, ends));
+        return new Grant(now.by, Identity.of(job.id()), node, now.sinceNs, ends);
     }
 
-    private static boolean hasJob(Daemon daemon, Job job) {
-        return Contents.hasJob(daemon, job.place().segment().id, job.place().slot());
+    private static boolean hasJob(Daemon daemon, Place job) {
+ return Contents.hasJob(daemon, job.segment().id, job.slot());
     }
 }

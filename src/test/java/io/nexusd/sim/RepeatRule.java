@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A job may start again only if no node that the granting owner could reach had its end, or a claim that was still valid. */
+/**
+ * A job may start again only if no node that the granting owner could reach had its end, or a claim that was still valid. An operator's retry or
+ * move ends a job and publishes another, so it counts as both an end and a grant of the first one.
+ */
 final class RepeatRule {
     /** The time that a worker has to claim its job after its node has stopped. */
     private static final long CLAIM_NS = 7 * Reach.SECOND;
@@ -32,16 +35,35 @@ final class RepeatRule {
         // A grant can wait in a frozen worker until the job has started elsewhere.
         boolean isOvertaken = ofLater.atNs() < ofEarlier.atNs();
         Grant second = isOvertaken ? ofEarlier : ofLater;
+        Grant own = isOvertaken ? ofLater : ofEarlier;
         Run first = isOvertaken ? later : earlier;
         boolean isDone = group.done.getOrDefault(job, List.of()).contains(first);
         if (!isDone && first.endNs() <= second.atNs()) {
             return Optional.empty();
         }
-        return witnessOfEnd(events, second)
-                .map(node -> node + " had its end")
-                .or(() -> witnessOfClaim(events, first, isOvertaken ? ofLater : ofEarlier, second)
-                        .map(node -> node + " had a valid claim"))
-                .map(reason -> second.owner() + " granted it at " + second.atNs() / 1e9 + ", but " + reason);
+        List<Grant> uses = usesOfCommonAncestor(events, own, second);
+        Grant judged = uses.get(1);
+        Optional<Daemon> witness = uses.get(0).isReplacement()
+                ? Optional.of(uses.get(0).owner()).filter(node -> reach.canAsk(judged.owner(), node, judged.atNs()))
+                : witnessOfEnd(events, judged);
+        return witness.map(node -> node + " had its end")
+                .or(() -> uses.get(0).isReplacement()
+                        ? Optional.empty()
+                        : witnessOfClaim(events, first, own, judged).map(node -> node + " had a valid claim"))
+                .map(reason -> judged.owner() + (judged.isReplacement() ? " replaced" : " granted") + " it at "
+                        + judged.atNs() / 1e9 + ", but " + reason);
+    }
+
+    /** The two grants or replacements of one job from which two grants follow, the earlier first. */
+    private static List<Grant> usesOfCommonAncestor(Events events, Grant one, Grant other) {
+        for (Grant first = one; first != null; first = events.replacements.get(first.job())) {
+            for (Grant second = other; second != null; second = events.replacements.get(second.job())) {
+                if (first.job().equals(second.job())) {
+                    return first.atNs() <= second.atNs() ? List.of(first, second) : List.of(second, first);
+                }
+            }
+        }
+        return List.of(one, other);
     }
 
     /** The last grant to the node of a run before its start. A node gives a job to a worker only once for each lease. */
