@@ -15,6 +15,7 @@ import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,5 +200,20 @@ class DiskBacklogSimulationTest {
         sim.untilAsserted(() -> assertThat(
                         sim.node(1).metric("nexusd_jobs_backlog") + sim.node(2).metric("nexusd_jobs_backlog"))
                 .isEqualTo(held));
+    }
+
+    @Test
+    void shouldNotTiePublishersToASlowWorkerWhenTheMemoryIsNearlyFull() {
+        Simulation sim = new Simulation(1, 1).declare("workers", "jobs");
+        sim.set("data.dir", "data").set("jobs.backlog-bytes", 1_000_000).up();
+        Publisher publisher = sim.publisher(0).publish("jobs", 760, 1000).awaitConfirmed();
+        sim.worker("workers", "jobs", 0).takes(Duration.ofMillis(500));
+        sim.run(Duration.ofSeconds(1));
+        assertThat(sim.node(0).metric("nexusd_jobs_bytes")).isBetween(900_000.0, 990_000.0);
+
+        publisher.publish("jobs", 1, 1000);
+        sim.run(Duration.ofMillis(200));
+
+        assertThat(publisher.confirmed()).hasSize(761);
     }
 }

@@ -40,6 +40,9 @@ public final class Intake {
     /** A group without a completed job in this time does not slow its publishers. */
     private static final long STALLED_NS = 1_000_000_000L;
 
+    /** A disk takes what the memory cannot. A short wait keeps a flood in memory for fast workers, and does not tie publishers to slow ones. */
+    private static final long SPILL_WAIT_NS = 100_000_000L;
+
     /**
      * How safe the jobs of a batch are, or why their publish fails.
      *
@@ -214,7 +217,8 @@ public final class Intake {
             if (slowing.isEmpty()) {
                 proceed.run();
             } else {
-                slowed.add(new Slowed(slowing, clock.nowNs() + rules.get().blockTimeoutNs(), proceed));
+                long waitNs = Math.min(rules.get().blockTimeoutNs(), room.spills() ? SPILL_WAIT_NS : Long.MAX_VALUE);
+                slowed.add(new Slowed(slowing, clock.nowNs() + waitNs, proceed));
             }
         }
     }
