@@ -12,6 +12,7 @@ import io.nexusd.measure.compare.Summary;
 import io.nexusd.measure.compare.TwoJars;
 import io.nexusd.measure.scale.Scale;
 import io.nexusd.measure.soak.Soak;
+import io.nexusd.measure.storm.PauseRace;
 import io.nexusd.measure.storm.Storm;
 import java.util.Arrays;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class Harness {
             DiskRace.class,
             JobRace.class,
             MqttRace.class,
+            PauseRace.class,
             Compare.class,
             Scale.class,
             Soak.class,

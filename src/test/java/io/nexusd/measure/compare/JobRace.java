@@ -1,15 +1,10 @@
 package io.nexusd.measure.compare;
 
-import static org.awaitility.Awaitility.await;
-
 import io.nats.client.Connection;
 import io.nats.client.ConsumerContext;
 import io.nats.client.JetStream;
 import io.nats.client.PublishOptions;
-import io.nats.client.api.ConsumerConfiguration;
-import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StorageType;
-import io.nats.client.api.StreamConfiguration;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
@@ -20,6 +15,7 @@ import io.nexusd.measure.Median;
 import io.nexusd.measure.Table;
 import io.nexusd.measure.Turns;
 import io.nexusd.measure.Waiting;
+import io.nexusd.measure.WorkQueueStream;
 import io.nexusd.testkit.NatsServer;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.file.Files;
@@ -278,24 +274,11 @@ public final class JobRace implements Callable<Integer> {
 
     private JetStream jetStream(List<NatsServer> servers, String subject, int replicas) throws Exception {
         Connection publisher = keep(servers.get(0).connect());
-        StreamConfiguration stream = StreamConfiguration.builder()
-                .name(subject)
-                .subjects(subject)
-                .retentionPolicy(RetentionPolicy.WorkQueue)
-                .storageType(directory.isPresent() ? StorageType.File : StorageType.Memory)
-                .replicas(replicas)
-                .build();
-        await().atMost(Waiting.LIMIT)
-                .ignoreExceptions()
-                .until(() -> publisher.jetStreamManagement().addStream(stream) != null);
-        publisher
-                .jetStreamManagement()
-                .addOrUpdateConsumer(
-                        subject,
-                        ConsumerConfiguration.builder().durable("workers").build());
+        WorkQueueStream.create(
+                publisher, subject, directory.isPresent() ? StorageType.File : StorageType.Memory, replicas);
         for (int i = 0; i < WORKERS; i++) {
             ConsumerContext consumer =
-                    keep(servers.get((1 + i % 2) % nodes).connect()).getConsumerContext(subject, "workers");
+                    keep(servers.get((1 + i % 2) % nodes).connect()).getConsumerContext(subject, WorkQueueStream.CONSUMER);
             open.push(consumer.consume(job -> {
                 work(job.getData());
                 job.ack();

@@ -88,7 +88,7 @@ enum Disturbance {
     };
 
     /** Three times {@code discovery.peer-timeout-ms}. */
-    private static final int ABSENCE_S = 15;
+    static final int ABSENCE_S = 15;
 
     /** The server is the one to hit, if the fault hits only one. */
     abstract void inject(Site site, Site.Node server) throws InterruptedException;
