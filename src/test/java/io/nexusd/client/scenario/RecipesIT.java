@@ -31,7 +31,7 @@ class RecipesIT {
         List<MatchResult> blocks = BLOCK.matcher(Files.readString(Path.of("docs/clients/recipes.md")))
                 .results()
                 .toList();
-        assertThat(blocks).filteredOn(block -> block.group(1).equals("text")).hasSize(9);
+        assertThat(blocks).filteredOn(block -> block.group(1).equals("text")).hasSize(12);
         try (Program shell = shell(dir)) {
             int scripts = 0;
             int start = 0;
@@ -65,7 +65,8 @@ class RecipesIT {
                 "NEXUSD_ADDRESS=127.0.0.1:" + port,
                 "NEXUSD_APP_PORT=" + port,
                 "NEXUSD_MESH_BIND=127.0.0.1",
-                "NEXUSD_MESH_PORT=0",
+                "NEXUSD_MESH_PORT=" + FreePort.tcp(),
+                "NEXUSD_NODE_ADVERTISE=127.0.0.1",
                 "NEXUSD_ADMIN_PORT=0",
                 "NEXUSD_DISCOVERY_MULTICAST_ENABLED=false",
                 "bash"));
