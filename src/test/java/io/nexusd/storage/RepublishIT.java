@@ -7,12 +7,15 @@ import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
 import io.nexusd.testkit.CliRun;
+import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LoopbackMesh;
+import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -29,6 +32,7 @@ class RepublishIT {
 
     private static final int KEYS = 3;
     private static final int JOBS = ORDERED + 2;
+    private static final int OPTIONS = 5;
 
     @TempDir
     Path parent;
@@ -56,7 +60,11 @@ class RepublishIT {
     }
 
     private void backUp() {
-        assertThat(BackupCommand.run(new String[] {parent + "/data", parent + "/backup"}, System.out, System.err))
+        backUp("data", "backup");
+    }
+
+    private void backUp(String data, String backup) {
+        assertThat(BackupCommand.run(new String[] {parent + "/" + data, parent + "/" + backup}, System.out, System.err))
                 .isZero();
     }
 
@@ -108,6 +116,55 @@ class RepublishIT {
                     cli(daemon, "--json", "JOBS", "LIST", "w").ends(0).objects().get(0);
             assertThat(delayed.getString("state")).isEqualTo("delayed");
             assertThat(delayed.getLong("due_in_ms")).isBetween(3_000_000L, 3_600_000L);
+        }
+    }
+
+    private TestDaemon server(String name, int meshPort, int peerPort) {
+        return daemon().environment("NEXUSD_NODE_NAME", name)
+                .environment("NEXUSD_DATA_DIR", parent.resolve(name).toString())
+                .environment("NEXUSD_MESH_PORT", String.valueOf(meshPort))
+                .environment("NEXUSD_PEERS", "127.0.0.1:" + peerPort)
+                .start();
+    }
+
+    /** The option of a job depends on its number. The last of every five jobs is ordered. */
+    private static Message withOption(int number) {
+        Message job = Message.of("j/any", String.valueOf(number));
+        return switch (number % OPTIONS) {
+            case 0 -> job;
+            case 1 -> job.dedupId("id-" + number);
+            case 2 -> job.delay(Duration.ofSeconds(1));
+            case 3 -> job.deliverAt(Instant.now().plusSeconds(1));
+            default -> job.orderKey("k");
+        };
+    }
+
+    @Test
+    void shouldRunEachJobOfTwoBackupsOnceBesideAWorker() {
+        int firstPort = FreePort.tcp();
+        int secondPort = FreePort.tcp();
+        List<Integer> jobs = IntStream.range(0, 20 * OPTIONS).boxed().toList();
+        List<Integer> done = new CopyOnWriteArrayList<>();
+        try (TestDaemon first = server("data", firstPort, secondPort);
+                TestDaemon second = server("data2", secondPort, firstPort);
+                NexusdClient one = NexusdClient.connect("127.0.0.1:" + first.awaitReady().appPort());
+                NexusdClient other = NexusdClient.connect("127.0.0.1:" + second.awaitReady().appPort())) {
+            MeshState.awaitFull(LoopbackMesh.LIMIT, List.of(first, second));
+            jobs.forEach(number -> (number % 2 == 0 ? one : other).publish(withOption(number)));
+            backUp();
+            backUp("data2", "backup2");
+            cli(first, "GROUPS", "PURGE", "w").ends(0);
+            other.subscribe(
+                    Subscribe.to("j/#").group("w").acknowledged(), job -> done.add(Integer.valueOf(job.text())));
+
+            assertThat(count(republish(first, "w", parent + "/backup2"), "published"))
+                    .isEqualTo(jobs.size());
+
+            await().atMost(LoopbackMesh.LIMIT)
+                    .until(() ->
+                            cli(first, "--json", "JOBS", "LIST", "w").ends(0).lines(), List::isEmpty);
+            assertThat(done).containsExactlyInAnyOrderElementsOf(jobs);
+            assertThat(done).filteredOn(job -> job % OPTIONS == OPTIONS - 1).isSorted();
         }
     }
 
