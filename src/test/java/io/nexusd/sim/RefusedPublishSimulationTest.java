@@ -194,4 +194,22 @@ class RefusedPublishSimulationTest {
         sim.run(ofSeconds(1));
         assertThat(subscriber.messages().subList(2, 4)).isEqualTo(waiting.publications());
     }
+
+    /** The node of the worker has the job in its history, under another number than the log has the message. */
+    @Test
+    void shouldRecoverAHeldMessageOnceAndInOrderOnTheNodeOfItsWorker() {
+        Simulation mesh = new Simulation(1, 3).declare("workers", "jobs").up();
+        Subscriber subscriber = mesh.subscriber("#", 0, 1);
+        mesh.worker("workers", "jobs", 1);
+        Publisher publisher = mesh.publisher(2).publish("news", 1).awaitConfirmed();
+        mesh.run(ofSeconds(1));
+
+        mesh.node(0).vanish();
+        publisher.with(job -> job.dedupId("first")).publish("jobs", 1);
+        publisher.with(message -> message).publish("news", 1);
+        publisher.with(job -> job.dedupId("second")).publish("jobs", 1).awaitConfirmed();
+
+        mesh.checkNothingLost();
+        assertThat(subscriber.messages()).isEqualTo(publisher.publications());
+    }
 }

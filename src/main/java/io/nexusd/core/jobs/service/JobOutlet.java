@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
 
 /** Carries out the effects of the {@code JobNode}: leases to the sessions, receipts, and the ledger. Lives on the event loop of the router. */
 public final class JobOutlet implements JobEffects {
+    /** The number of a job in the history. A held or moved job has a number that no log has, so a subscriber that reads the logs must skip it. */
+    private static final long BEFORE_ALL_LOGS = 1;
+
     private static final Logger LOG = LoggerFactory.getLogger(JobOutlet.class);
     private static final int MAX_LINES = 20;
     private static final int MAX_FAILURE_LINES = 10;
@@ -130,7 +133,7 @@ public final class JobOutlet implements JobEffects {
                 id,
                 handle,
                 envelope,
-                numbers.of(envelope, mayBeKnown),
+                numbers.of(envelope.numbered(BEFORE_ALL_LOGS), mayBeKnown),
                 job.deliveries(),
                 fromPeer,
                 job.status().error(),
