@@ -4,6 +4,8 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.proto.jobs.ActionResult;
+import io.nexusd.proto.jobs.JobState;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,23 @@ class TakeoverSimulationTest {
         Worker worker = sim.worker("workers", "jobs", 2);
         sim.checkNothingLost();
         assertThat(worker.done()).hasSize(20);
+    }
+
+    @Test
+    void shouldLeaveAFailedJobAloneWhileAllServersDrain() {
+        Simulation sim = new Simulation(1, 2).declare("workers", "jobs").up();
+        JobDesk desk = new JobDesk(sim, 0);
+        desk.put("jobs", 1);
+        desk.fail("workers", "jobs");
+        sim.node(1).drain();
+        sim.run(ofMillis(20));
+        sim.node(0).drain();
+        sim.run(ofMillis(20));
+
+        ActionResult result = desk.act("RetryJobs", JobDesk.all("workers").setState(JobState.STATE_FAILED));
+
+        assertThat(result.getJobs()).isZero();
+        assertThat(result.getComplete()).isFalse();
     }
 
     /** The replica has the job, and puts the repeated submission off until the third server has answered it. */

@@ -126,9 +126,14 @@ final class JobTask {
             return;
         }
         hasSelected = true;
-        isIncomplete = isUnsettled;
-        if (isUnsettled && moves()) {
-            // The jobs of a key would arrive out of order.
+        // A successor would end with this node, while its predecessor may have a copy on another one.
+        boolean lacksHeir = !mayWait
+                && (moves() || command.getVerb() == Verb.RETRY)
+                && !parts.replication().canCopy()
+                && command.getGroupsList().stream().anyMatch(store::has);
+        isIncomplete = isUnsettled || lacksHeir;
+        // The jobs of a key would arrive out of order.
+        if (lacksHeir || (isUnsettled && moves())) {
             return;
         }
         command.getGroupsList().stream()
