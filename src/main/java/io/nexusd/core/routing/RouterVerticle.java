@@ -134,7 +134,7 @@ public final class RouterVerticle extends VerticleBase {
     public Future<?> start() {
         disk = new Disk(vertx, bus, settings);
         tap = new MessageTap(vertx, bus);
-        notes = new NoteExchange(vertx, bus, self, sidecars, tap::flush);
+        notes = new NoteExchange(vertx, bus, self, sidecars, this::onAdvanced);
         notes.peers()
                 .setRole(
                         settings.node().role(),
@@ -268,6 +268,12 @@ public final class RouterVerticle extends VerticleBase {
 
     private long waitingBytes(long configuredBytes) {
         return Math.min(configuredBytes, Shares.waiting(bus.memory().limit()));
+    }
+
+    /** Jobs that arrive in notes or from the disk take memory that the log has to give up. */
+    private void onAdvanced() {
+        tap.flush();
+        balanceIfDue();
     }
 
     private void balanceIfDue() {
