@@ -86,6 +86,12 @@ final class Checker {
                     device.losses.stream().filter(loss -> !causes.explainEnd(loss)));
         }
         sim.ledger.groups.values().forEach(this::checkRepetitions);
+        PublishRules publishes = new PublishRules(sim);
+        report(
+                Subsystem.JOBS,
+                "refused publishes that had an effect",
+                publishes.effectiveRefusals().map(one -> one + ": " + one.failure));
+        report(Subsystem.JOBS, "jobs that waited for one sick server", publishes.stalledJobs(RandomRun.UNATTENDED));
         report(Subsystem.JOBS, "jobs without a second copy", sim.copyRule.late().stream());
         sim.ledger.models.forEach(
                 model -> model.checkRuns((what, cases) -> report(Subsystem.JOB_OPTIONS, what, cases), excuses));

@@ -58,10 +58,11 @@ final class CopyRule {
                 .toList();
         if (machines.size() == 1) {
             servers.stream()
-                    .filter(other -> !machines.contains(other) && other.daemon().roomForCopies() >= SEGMENT_BYTES + sizeOf(job))
+                    .filter(other ->
+                            !machines.contains(other) && other.daemon().roomForCopies() >= SEGMENT_BYTES + sizeOf(job))
                     .findFirst()
-                    .ifPresent(other -> late.add(
-                            job + " was only on " + machines + " at " + sim.now() + ", but " + other + " had room for " + other.daemon().roomForCopies() + " bytes"));
+                    .ifPresent(other -> late.add(job + " was only on " + machines + " at " + sim.now() + ", but "
+                            + other + " had room for " + other.daemon().roomForCopies() + " bytes"));
         }
     }
 }

@@ -218,11 +218,6 @@ final class Daemon {
         return hasDisk && diskLostNs == Timeline.OPEN;
     }
 
-    /** Whether it may have jobs that {@link Contents} lacks, because they are only on its disk. */
-    boolean maySpill() {
-        return hasDisk && (sim.memoryBytes < Host.POD_BYTES || sim.settings.containsKey("jobs.backlog-bytes"));
-    }
-
     boolean wasKilled() {
         return end == Kind.KILL || end == Kind.VANISH;
     }

@@ -1,6 +1,8 @@
 package io.nexusd.sim;
 
 import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.core.jobs.segment.SegmentId;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
@@ -30,12 +32,11 @@ final class JobHistory implements Calls.Observer {
         }
     }
 
-    /** An operator's retry or move gives the successor of a job another origin and number. */
-    record Identity(String source, long number) {
-        static Identity of(JobId job) {
-            return new Identity(job.source(), job.number());
-        }
-    }
+    /** The node of a worker has got a job, after this many deliveries. */
+    record Lease(Daemon by, long sinceNs, int deliveries) {}
+
+    /** The place of a job. An operator's retry or move gives its successor another one. */
+    record Identity(SegmentId segment, int slot) {}
 
     /** The events of one job in one group, each list in the order of time. */
     static final class Events {
@@ -45,7 +46,7 @@ final class JobHistory implements Calls.Observer {
         final Map<Identity, Grant> replacements = new HashMap<>();
 
         /** The nodes of workers that got the job, by a grant or a claim. */
-        final List<Held> leases = new ArrayList<>();
+        final List<Lease> leases = new ArrayList<>();
 
         /** The nodes at which a worker has acknowledged the job. */
         final List<Held> acknowledgements = new ArrayList<>();
@@ -63,7 +64,9 @@ final class JobHistory implements Calls.Observer {
     private final Map<Key, Events> byJob = new HashMap<>();
     private final Map<JobId, Events> byId = new HashMap<>();
 
-    /** The replacement whose successor is about to get its number; null for none. */
+    /** The last successor, and how its predecessor was replaced. */
+    private JobCopy successor;
+
     private Grant replacement;
 
     JobHistory(Simulation sim) {
@@ -77,14 +80,19 @@ final class JobHistory implements Calls.Observer {
     @Override
     public void onCall(Host process, String method, Object first, Object second) {
         Held now = new Held(sim.daemons.get(process.name()), sim.world.nowNs());
-        if (first instanceof JobCopy successor && second instanceof Place predecessor) {
-            onSuccessor(now, method, successor, predecessor);
+        if (first instanceof JobCopy job && second instanceof Place predecessor) {
+            successor = job;
+            replacement = grant(now, job, predecessor, "");
+        } else if (first instanceof Segment segment && second instanceof JobCopy job) {
+            if (job.equals(successor)) {
+                of(job.id(), job.message()).replacements.put(new Identity(segment.id, segment.size()), replacement);
+            }
         } else if (first instanceof Job job && second instanceof NodeId node) {
             of(job.id, job.message()).grants.add(grant(now, job.copy(), job.place(), node.value()));
         } else if (first instanceof Job job) {
             onCompletion(now, job);
         } else if (second instanceof JobCopy job) {
-            of(job.id(), job.message()).leases.add(now);
+            of(job.id(), job.message()).leases.add(new Lease(now.by, now.sinceNs, job.deliveries()));
         } else if (second instanceof JobOutcome outcome
                 && outcome.result() == JobOutcome.Result.DONE
                 && byId.containsKey(outcome.job())) {
@@ -94,15 +102,6 @@ final class JobHistory implements Calls.Observer {
 
     private Events of(JobId id, Packed message) {
         return byId.computeIfAbsent(id, first -> of(sim.ledger.group(id.group()), sim.ledger.find(message.unpack())));
-    }
-
-    private void onSuccessor(Held now, String method, JobCopy successor, Place predecessor) {
-        if (method.equals("JobChanges.add")) {
-            replacement = grant(now, successor, predecessor, "");
-        } else if (replacement != null) {
-            of(successor.id(), successor.message()).replacements.put(Identity.of(successor.id()), replacement);
-            replacement = null;
-        }
     }
 
     private void onCompletion(Held now, Job job) {
@@ -115,7 +114,7 @@ final class JobHistory implements Calls.Observer {
 
     /** A replica has the end once it has deleted its copy after the completion, and a disk keeps that knowledge for the next process. */
     private Grant grant(Held now, JobCopy job, Place place, String node) {
- Events events = of(job.id(), job.message());
+        Events events = of(job.id(), job.message());
         List<Held> ends = new ArrayList<>(events.completions);
         if (!ends.isEmpty()) {
             events.replicas.stream()
@@ -129,10 +128,10 @@ final class JobHistory implements Calls.Observer {
                             .filter(deletedNs -> deletedNs >= completedNs)
                             .forEach(deletedNs -> ends.add(new Held(machine.daemon(), deletedNs))));
         }
-        return new Grant(now.by, Identity.of(job.id()), node, now.sinceNs, ends);
+        return new Grant(now.by, new Identity(place.segment().id, place.slot()), node, now.sinceNs, ends);
     }
 
     private static boolean hasJob(Daemon daemon, Place job) {
- return Contents.hasJob(daemon, job.segment().id, job.slot());
+        return Contents.hasJob(daemon, job.segment().id, job.slot());
     }
 }

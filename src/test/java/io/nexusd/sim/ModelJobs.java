@@ -219,7 +219,8 @@ final class ModelJobs {
                 GROUP,
                 ChangeJobsRequest.newBuilder().setGroup(GROUP).addIds(job.receipt.messageId()),
                 result -> {
-                    if (result.getJobs() > 0) {
+                    // A complete answer has acted on every job that a list would have shown.
+                    if (result.getJobs() > 0 || !group.runs.containsKey(job)) {
                         deletedNs.put(job, sim.world.nowNs());
                     }
                 });

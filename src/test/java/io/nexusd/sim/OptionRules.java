@@ -110,9 +110,12 @@ final class OptionRules {
                 && isPromised(first.sentNs, later.answeredNs);
     }
 
-    /** A job that has failed or was deleted releases its key. */
+    /** A job that has failed, was deleted or is lost releases its key. The {@link LossRule} judges the loss. */
     private boolean isOvertaken(Publication first, Publication later) {
-        if (model.givenUp.contains(first) || group.deleted.contains(first) || !group.runs.containsKey(later)) {
+        if (model.givenUp.contains(first)
+                || group.deleted.contains(first)
+                || !group.done.containsKey(first)
+                || !group.runs.containsKey(later)) {
             return false;
         }
         long startNs = group.runs.get(later).get(0).startNs();
@@ -162,8 +165,6 @@ final class OptionRules {
                                         && one.startNs <= toNs
                                         && servers.hasStartedFromNothing(one)))
                 && !excuses.apply(Excuse.OPTIONS_ON_OUTDATED_DISK, servers.hasReturnedStale(fromNs, toNs))
-                && !excuses.apply(
-                        Excuse.MOVE_INCOMPLETE,
-                        servers.daemons().stream().anyMatch(Daemon::maySpill) && model.openMovesNs.floor(toNs) != null);
+                && !excuses.apply(Excuse.MOVE_INCOMPLETE, model.openMovesNs.floor(toNs) != null);
     }
 }

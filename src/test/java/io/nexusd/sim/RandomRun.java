@@ -232,6 +232,10 @@ final class RandomRun {
             receivers.add(
                     sim.subscriber(i == 0 ? "news/#" : "news/0", anyOrder()).application());
         }
+        if (random.nextInt(3) == 0) {
+            // It gets each message only after the verdict on its job.
+            sim.subscriber("jobs/options", anyOrder());
+        }
         device = new MqttSubscriber(sim, "news/#", sim.select(anyOrder()));
         startWorker();
         startWorker();

@@ -3,6 +3,8 @@ package io.nexusd.sim;
 import io.nexusd.sim.JobHistory.Events;
 import io.nexusd.sim.JobHistory.Grant;
 import io.nexusd.sim.JobHistory.Held;
+import io.nexusd.sim.JobHistory.Lease;
+import io.nexusd.sim.Timeline.Kind;
 import io.nexusd.sim.Worker.Run;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,9 @@ final class RepeatRule {
 
     /** The time for which the node of a worker keeps an end after an owner has got it, since that owner may be killed before its replica has the end. */
     private static final long TAKEOVER_NS = Checker.SETTLE.toNanos();
+
+    /** A starting server waits this long for one that it last saw running. */
+    private static final long AWAITED_NS = 60 * Reach.SECOND;
 
     private final Simulation sim;
     private final Reach reach;
@@ -50,6 +55,7 @@ final class RepeatRule {
                 .or(() -> uses.get(0).isReplacement()
                         ? Optional.empty()
                         : witnessOfClaim(events, first, own, judged).map(node -> node + " had a valid claim"))
+                .or(() -> awaitedWitness(events, judged).map(node -> "it had to wait for the disk of " + node))
                 .map(reason -> judged.owner() + (judged.isReplacement() ? " replaced" : " granted") + " it at "
                         + judged.atNs() / 1e9 + ", but " + reason);
     }
@@ -70,7 +76,7 @@ final class RepeatRule {
     private static Grant grantOf(Events events, Run run) {
         long leasedNs = events.leases.stream()
                 .filter(lease -> lease.by().equals(run.at()) && lease.sinceNs() <= run.startNs())
-                .mapToLong(Held::sinceNs)
+                .mapToLong(Lease::sinceNs)
                 .max()
                 .orElse(run.startNs());
         List<Grant> before =
@@ -87,8 +93,40 @@ final class RepeatRule {
                 events.completions.stream().anyMatch(completion -> completion.sinceNs() + TAKEOVER_NS < grant.atNs());
         return Stream.concat(grant.ends().stream(), isPassedOn ? Stream.empty() : events.acknowledgements.stream())
                 .filter(end -> end.sinceNs() <= grant.atNs() && reach.canAsk(grant.owner(), end.by(), grant.atNs()))
+                .filter(end -> !isPassingOn(events, end, grant))
                 .map(Held::by)
                 .findFirst();
+    }
+
+    /** Whether a replica may have got an end only this instant, when the sides of a partition have met. */
+    private boolean isPassingOn(Events events, Held end, Grant grant) {
+        return !end.by().equals(grant.owner())
+                && !events.completions.contains(end)
+                && !events.acknowledgements.contains(end)
+                && events.completions.stream()
+                        .filter(first -> first.sinceNs() <= grant.atNs())
+                        .noneMatch(first -> reach.isConnected(end.by(), first.by(), grant.atNs(), grant.atNs()));
+    }
+
+    /** In a mesh of two servers with intact disks, the one that has finished a job after the granting server had stopped beside it. */
+    private Optional<Daemon> awaitedWitness(Events events, Grant grant) {
+        Daemon owner = grant.owner();
+        List<Daemon> servers = List.copyOf(reach.ofServers().daemons());
+        boolean applies = grant.atNs() - owner.startNs < AWAITED_NS
+                && servers.stream().allMatch(server -> server.hasDisk && server.diskLostNs > grant.atNs())
+                && servers.stream().map(server -> server.ip).distinct().count() == 2
+                && !sim.timeline.any(span -> span.kind == Kind.DAMAGE || span.kind == Kind.DISK, 0, grant.atNs());
+        Optional<Daemon> last = servers.stream()
+                .filter(server -> applies && server.ip.equals(owner.ip) && server.startNs < owner.startNs)
+                .reduce((one, next) -> next);
+        return last.flatMap(stopped -> events.completions.stream()
+                .filter(end -> end.sinceNs() > stopped.endNs
+                        && reach.arrivalNs(end.sinceNs()) < end.by().stopNs
+                        && end.by().stopNs < grant.atNs()
+                        && reach.canAsk(stopped, end.by(), stopped.endNs)
+                        && reach.canAsk(end.by(), stopped, stopped.stopNs - 1))
+                .map(Held::by)
+                .findFirst());
     }
 
     /** A claim is valid while its worker is healthy and has not passed on the end. It outlasts its node by the time to claim the job elsewhere. */
@@ -99,10 +137,14 @@ final class RepeatRule {
         if (isPassedOn || sim.timeline.any(span -> span.touches(run.worker()), own.atNs(), atNs)) {
             return Optional.empty();
         }
-        return events.leases.stream()
+        List<Lease> leases = events.leases.stream()
                 .filter(lease -> lease.sinceNs() >= own.atNs() && lease.sinceNs() < atNs)
+                .toList();
+        // The worker of an earlier attempt claims the job only to repeat its rejection.
+        return leases.stream()
+                .filter(lease -> lease.deliveries() >= leases.get(0).deliveries())
                 .reduce((one, next) -> next)
-                .map(Held::by)
+                .map(Lease::by)
                 .filter(node -> node.stopNs > atNs
                         ? reach.canAsk(other.owner(), node, atNs)
                         : atNs - reach.lastRanNs(node, node.stopNs) < CLAIM_NS
