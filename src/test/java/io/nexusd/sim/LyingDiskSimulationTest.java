@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.storage.Database.Entry;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One of three disks fails without reporting it, while another disk has a good copy of each job. */
 @Simulated
@@ -106,5 +109,34 @@ class LyingDiskSimulationTest {
     private void checkWithAWorker() {
         sim.awaitMesh().worker("workers", "jobs/#", 1);
         sim.check();
+    }
+
+    /** The owner is killed before its commit, so the damaged row of its replica was the only copy. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotConfirmARepeatedSubmissionByItsIdAlone(boolean hasId) {
+        sim.node(2).set("node.role", "sidecar").set("data.dir", "");
+        sim.up().run(ofSeconds(3));
+        Publisher publisher = sim.publisher(2);
+        publisher.with(
+                job -> hasId ? job.dedupId("id" + publisher.publications().size()) : job);
+        publisher.publish("jobs/mail", 1).awaitConfirmed();
+        sim.run(ofSeconds(2));
+        SimNode owner = sim.node(sim.node(0).metric("nexusd_jobs_backlog") > 0 ? 0 : 1);
+        SimNode replica = sim.node(1 - sim.nodes().indexOf(owner));
+        owner.disk().setDelay(ofSeconds(1));
+
+        publisher.publish("jobs/mail", 1);
+        sim.run(Duration.ofMillis(200));
+        List.of(owner, replica).forEach(SimNode::vanish);
+        owner.disk().setDelay(Duration.ZERO);
+        List<Entry> rows = replica.disk().select(StoredJobs::isJob);
+        sim.copies.damage(replica, () -> replica.disk().damageRow(rows.get(1)));
+        List.of(owner, replica).forEach(SimNode::start);
+        publisher.awaitConfirmed();
+
+        Worker worker = sim.worker("workers", "jobs/#", 2);
+        sim.run(ofSeconds(15));
+        assertThat(worker.done()).containsExactlyInAnyOrderElementsOf(publisher.publications());
     }
 }

@@ -169,7 +169,8 @@ public final class Submitted {
             return;
         }
         // The jobs of a repeated note get their second copy when this node owns them.
-        boolean isEarly = decision.wasBegun() && jobs.stream().anyMatch(job -> whereabouts.isMoving(job.group()));
+        boolean isEarly = (decision.wasBegun() || decision.repeatsIds())
+                && jobs.stream().anyMatch(job -> whereabouts.isMoving(job.group()));
         if (isEarly
                 || (!decision.origin.equals(peers.self())
                         && !decision.wasBegun()
@@ -292,6 +293,12 @@ public final class Submitted {
             return !submissions.isEmpty() && submissions.get(0).getSequence() <= mark().high();
         }
 
+        /** Whether this node may have taken some of them by their ids, which leave no mark. */
+        boolean repeatsIds() {
+            return submissions.stream()
+                    .anyMatch(one -> one.getRepeated() && idOf(one) != null && ids.get(idGroup, idOf(one)) != null);
+        }
+
         /** Whether these are new jobs without keys, which other servers confirm sooner or with a second copy. */
         boolean belongsElsewhere() {
             return !isKeyed
@@ -367,11 +374,16 @@ public final class Submitted {
         private Verdict decideByMark(Submission submission, JobCopy job) {
             long sequence = submission.getSequence();
             if (submission.getRepeated() && sequence <= mark().high()) {
-                return keep(job) || wasTaken(submission, job) ? TAKEN : IN_DOUBT;
+                return wasTaken(submission, job) ? confirmAgain(submission, job) : keep(job) ? TAKEN : IN_DOUBT;
             }
             Verdict verdict = add(submission, job);
             raiseMark(sequence, verdict.getKind() == Verdict.Kind.TAKEN);
             return verdict;
+        }
+
+        /** An id or mark shows that a job has arrived, but not that a damaged disk still has it. In doubt, the job is taken again. */
+        private Verdict confirmAgain(Submission repeated, JobCopy job) {
+            return keep(job) || !whereabouts.hasLost(job.group(), Submitter.TIMEOUT_NS) ? TAKEN : add(repeated, job);
         }
 
         /** Returns whether this node has a job in memory already. The confirmation then waits for its second copy. */
@@ -390,8 +402,7 @@ public final class Submitted {
                 if (!submission.getRepeated() || !wasTaken(submission, job)) {
                     return verdict(Verdict.Kind.DUPLICATE, first.messageId());
                 }
-                keep(job);
-                return TAKEN;
+                return confirmAgain(submission, job);
             }
             if (!lastTaken.isEmpty()
                     && submission.getSequence() < lastTaken.getOrDefault(OrderKey.statedIn(job.message()), 0L)) {

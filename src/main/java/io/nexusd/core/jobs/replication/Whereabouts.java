@@ -147,6 +147,17 @@ public final class Whereabouts {
                 || !ownersByGroup.getOrDefault(group, Set.of()).stream().allMatch(peers::isReachable);
     }
 
+    /** Whether this node has found within a time that jobs of a group are neither on its disk nor with a server in reach. */
+    public boolean hasLost(String group, long withinNs) {
+        return servers.isRestart()
+                && syncs.all().stream()
+                        .anyMatch(sync -> sync.segment.assignment().names(peers.self())
+                                && sync.segment.group().equals(group)
+                                && sync.segment.missingJobs() > 0
+                                && peers.clock().nowNs() - sync.completeNs < withinNs
+                                && sync.reports.values().stream().noneMatch(SegmentSync.Report::hasMore));
+    }
+
     public Ordered ordered(String name) {
         update();
         return orderedByName.getOrDefault(name, NONE);
