@@ -17,7 +17,7 @@ import java.util.Set;
  */
 public final class ClaimWaits {
     /** A machine that has rebooted resets a connection only at the next ping, which clients send every five seconds. */
-    private static final long RESET_NS = 5_250_000_000L;
+    private static final long RETURN_NS = Attempts.CLAIM_MS * 1_000_000L;
 
     /** From the return of a worker until its claims have reached each owner. */
     private static final long CLAIM_NS = 1_000_000_000L;
@@ -44,9 +44,7 @@ public final class ClaimWaits {
     /** A member may have ended. Its workers notice a silent connection only after this node does. */
     public void onLost(NodeId member) {
         if (!peers.isDraining(member) || peers.isRefused(member)) {
-            long untilNs = peers.refusedNs(member)
-                    .map(sinceNs -> sinceNs + RESET_NS)
-                    .orElse(peers.clock().nowNs() + Attempts.CLAIM_MS * 1_000_000L);
+            long untilNs = peers.refusedNs(member).orElse(peers.clock().nowNs()) + RETURN_NS;
             groups.all().stream()
                     .filter(group -> group.workersOn(member) > 0)
                     .forEach(group -> untilNsByGroup.merge(group.key, untilNs, Math::max));
@@ -57,7 +55,7 @@ public final class ClaimWaits {
     public void onRestart(int workers) {
         if (workers > 0) {
             long nowNs = peers.clock().nowNs();
-            groups.all().forEach(group -> untilNsByGroup.put(group.key, nowNs + RESET_NS));
+            groups.all().forEach(group -> untilNsByGroup.put(group.key, nowNs + RETURN_NS));
             formerWorkers = workers;
             orderedUntilNs = nowNs + JobStatus.DEFAULT_LEASE_MS * 1_000_000L;
         }
