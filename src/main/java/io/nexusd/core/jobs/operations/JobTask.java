@@ -14,6 +14,7 @@ import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobId;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
@@ -43,8 +44,18 @@ import java.util.function.Predicate;
 final class JobTask {
     private static final int VISITS_PER_TURN = 8;
 
-    /** The jobs of one segment that have yet to be visited. */
-    private record Step(Segment segment, BitSet slots) {}
+    /**
+     * The jobs of one segment that have yet to be visited.
+     *
+     * @param replaced the jobs of earlier steps that have got a successor, and of which this segment may have a twin. Both sides of a partition
+     *     can admit the same job
+     */
+    private record Step(Segment segment, BitSet slots, Set<JobId> replaced) {
+        boolean mayHave(long firstNumber, long lastNumber) {
+            return segment.index().firstNumber() <= lastNumber
+                    && firstNumber <= segment.index().lastNumber();
+        }
+    }
 
     private final JobParts parts;
     private final NotePeers peers;
@@ -143,7 +154,7 @@ final class JobTask {
                 .sorted(Comparator.comparingLong(segment -> segment.isOrdered() && !isQuery()
                         ? segment.index().firstOrder()
                         : segment.index().firstNumber()))
-                .map(segment -> new Step(segment, candidates(segment)))
+                .map(segment -> new Step(segment, candidates(segment), new HashSet<>(0)))
                 .filter(step -> !step.slots().isEmpty())
                 .forEach(steps::add);
         if (moves() && steps.stream().anyMatch(step -> step.segment().isOrdered())) {
@@ -265,11 +276,16 @@ final class JobTask {
         if (moves() && beginsLookup(items.get())) {
             return;
         }
+        List<Step> overlapping = command.getVerb() == Verb.DELETE || isQuery() ? List.of() : overlapping(segment);
         List<Place> closed = new ArrayList<>();
         for (Item item : items.get()) {
             step.slots().clear(item.slot());
             if (store.segments().isOpen(segment, item.slot()) && visit(segment, item)) {
                 closed.add(new Place(segment, item.slot()));
+                JobId id = item.job().id();
+                overlapping.stream()
+                        .filter(later -> later.mayHave(id.number(), id.number()))
+                        .forEach(later -> later.replaced().add(id));
             }
         }
         // A job that has changed during the read is read again.
@@ -283,6 +299,15 @@ final class JobTask {
             isWaiting = true;
             store.replace(closed, this::onCommitted);
         }
+    }
+
+    /** The later steps with jobs that another process has admitted at the same time. */
+    private List<Step> overlapping(Segment segment) {
+        return steps.stream()
+                .filter(later -> !later.segment().id.series().equals(segment.id.series())
+                        && later.mayHave(
+                                segment.index().firstNumber(), segment.index().lastNumber()))
+                .toList();
     }
 
     /** Asks which of some jobs the target has, unless that is known. The jobs are read again after the answer, since they may change meanwhile. */
@@ -368,6 +393,8 @@ final class JobTask {
         }
         if (deletes) {
             changes.onDeleted(job);
+        } else if (steps.element().replaced().contains(job.id())) {
+            return true;
         } else if (command.getVerb() != Verb.MOVE) {
             changes.add(successor.orElseThrow(), place);
         } else if (!inTarget.getOrDefault(job.message().messageId(), false)) {
