@@ -8,6 +8,7 @@ import io.nexusd.proto.jobs.ActionResult;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,53 @@ class TakeoverSimulationTest {
         assertThat(worker.done()).hasSize(20);
     }
 
+    /** The owner has named another replica just before its end, and only the former replica has the jobs. */
+    @Test
+    void shouldHandOverTheOnlyCopyIfTheNamedReplicaLacksIt() {
+        Simulation sim = new Simulation(1, 3).declare("workers", "jobs").set("discovery.peer-timeout-ms", 20_000);
+        sim.up(0, 1).publisher(0).publish("jobs", 10).awaitConfirmed();
+        sim.node(2).start();
+        sim.awaitMesh().run(ofSeconds(2));
+        sim.slow(sim.select(0), sim.select(2), ofMillis(200));
+
+        sim.node(1).drain();
+        sim.run(ofMillis(50));
+        sim.node(0).vanish();
+        sim.await("the end of the drain", () -> !sim.node(1).isUp());
+
+        Worker worker = sim.worker("workers", "jobs", 2);
+        sim.await("the jobs", () -> worker.done().size() == 10);
+        sim.checkNothingLost();
+    }
+
+    /** The sidecar loses the key owner before its answer, and repeats the submission on the other side. */
+    @Test
+    void shouldRetryAJobOnceThatBothSidesOfAPartitionHaveAdmitted() {
+        Simulation sim = new Simulation(1, 3).declare("workers", "jobs");
+        // Most failed jobs are on the disk alone, where no twin is known.
+        sim.set("jobs.backlog-bytes", 20_000);
+        sim.select(0, 1).forEach(server -> server.set("data.dir", "data").disk().setLatency(ofMillis(20)));
+        sim.node(2).set("node.role", "sidecar");
+        sim.up().run(ofSeconds(3));
+        sim.publisher(0).with(job -> job.orderKey("first")).publish("jobs", 1).awaitConfirmed();
+        new JobDesk(sim, 0).take("workers", "jobs");
+        Publisher publisher = sim.publisher(2);
+        publisher.with(job -> job.orderKey("key" + publisher.publications().size()));
+        publisher.publish("jobs", 20, 1000).awaitConfirmed();
+        Fault between = sim.cutOneWay(sim.select(0), sim.select(1, 2));
+
+        publisher.publish("jobs", 1, 1000).awaitConfirmed();
+        sim.run(ofSeconds(15));
+        List.of(0, 1).forEach(side -> new JobDesk(sim, side).fail("workers", "jobs"));
+        between.end();
+        sim.run(ofSeconds(15));
+        new JobDesk(sim, 0).act("RetryJobs", JobDesk.all("workers").setState(JobState.STATE_FAILED));
+
+        Worker worker = sim.worker("workers", "jobs", 0);
+        sim.run(ofSeconds(10));
+        assertThat(worker.started()).hasSize(21);
+    }
+
     @Test
     void shouldLeaveAFailedJobAloneWhileAllServersDrain() {
         Simulation sim = new Simulation(1, 2).declare("workers", "jobs").up();
@@ -59,7 +107,8 @@ class TakeoverSimulationTest {
     @ValueSource(ints = {1, 2, 3, 4})
     void shouldRepeatASubmissionOnlyAtTheServerThatHasIt(int seed) {
         Simulation sim = new Simulation(seed, 4).declare("workers", "jobs");
-        sim.select(0, 1, 2).forEach(server -> server.set("data.dir", "data").disk().setLatency(ofMillis(100)));
+        sim.select(0, 1, 2)
+                .forEach(server -> server.set("data.dir", "data").disk().setLatency(ofMillis(100)));
         sim.node(3).set("node.role", "sidecar");
         sim.up().run(ofSeconds(5));
         Publisher publisher = sim.publisher(3).publish("jobs", 1).awaitConfirmed();
@@ -75,6 +124,9 @@ class TakeoverSimulationTest {
         publisher.awaitConfirmed();
         sim.run(ofSeconds(15));
 
-        assertThat(sim.select(0, 1, 2).stream().mapToDouble(server -> server.metric("nexusd_jobs_backlog")).sum()).isEqualTo(2);
+        assertThat(sim.select(0, 1, 2).stream()
+                        .mapToDouble(server -> server.metric("nexusd_jobs_backlog"))
+                        .sum())
+                .isEqualTo(2);
     }
 }

@@ -131,10 +131,13 @@ final class Assignments {
 
     /** A draining node will not be there when a silent member counts as dead. */
     private boolean isGone(NodeId node) {
-        return !peers.isMember(node)
-                || (peers.isDraining(self)
-                        && !peers.isReachable(node)
-                        && (peers.isRefused(node) || phase.compareTo(DrainPhase.TAKEOVER) >= 0));
+        if (!peers.isMember(node) || !peers.isDraining(self)) {
+            return !peers.isMember(node);
+        }
+        boolean isLate = phase.compareTo(DrainPhase.TAKEOVER) >= 0;
+        return peers.isReachable(node)
+                ? isLate && links.peek(node).silentNs() >= NotePeers.PATIENCE_NS
+                : isLate || peers.isRefused(node);
     }
 
     /** Whether this node is the next that could own a segment. A replica also takes over jobs that it lacks, so that others know of them. */
@@ -146,7 +149,16 @@ final class Assignments {
         }
         return assignment.names(self)
                 || ((segment.hasJobs() || !segment.isRead())
-                        && assignment.replica().map(this::isGone).orElse(true));
+                        && assignment
+                                .replica()
+                                .map(replica -> isGone(replica) || comesTooLate(replica, sync))
+                                .orElse(true));
+    }
+
+    /** Whether this node drains with jobs that the replica lacks, and could fetch only after its own takeover. */
+    private boolean comesTooLate(NodeId replica, SegmentSync sync) {
+        SegmentSync.Report report = sync.reports.get(replica);
+        return peers.isDraining(self) && !disk.isOn() && report != null && report.lacking() > 0;
     }
 
     private void claim(SegmentSync sync) {
@@ -295,7 +307,8 @@ final class Assignments {
 
     private void ask(NodeId node, SegmentSync sync) {
         PeerLink link = links.to(node);
-        if (link != null && link.silentNs() < Freezes.THAW_NS) { link.polled.add(sync);
+        if (link != null && link.silentNs() < Freezes.THAW_NS) {
+            link.polled.add(sync);
         }
     }
 
