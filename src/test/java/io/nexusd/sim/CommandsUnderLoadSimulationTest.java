@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CommandsUnderLoadSimulationTest {
     private static final int BATCH = 60;
     private static final List<Integer> FIRST = IntStream.range(0, BATCH).boxed().toList();
-    private static final List<Integer> SECOND = IntStream.range(BATCH, 2 * BATCH).boxed().toList();
+    private static final List<Integer> SECOND =
+            IntStream.range(BATCH, 2 * BATCH).boxed().toList();
     private static final int KEYS = 7;
     private static final int HELD_PER_WORKER = 2;
     private static final Duration DELAY = ofSeconds(3);
@@ -266,7 +267,8 @@ class CommandsUnderLoadSimulationTest {
 
         assertThatKeysKeptTheirOrder(FIRST);
         assertThatNoJobIsLeft();
-        List<Integer> removed = FIRST.stream().filter(number -> !done.contains(number)).toList();
+        List<Integer> removed =
+                FIRST.stream().filter(number -> !done.contains(number)).toList();
         publishDue(FIRST);
         assertThat(take("w")).containsAll(removed).doesNotHaveDuplicates();
     }

@@ -58,8 +58,9 @@ class RefusedPublishSimulationTest {
     }
 
     private List<GrpcSubscription> subscribeEverywhere(String filter) {
-        List<GrpcSubscription> subscribers =
-                sim.nodes().stream().map(node -> node.client().subscribe(filter)).toList();
+        List<GrpcSubscription> subscribers = sim.nodes().stream()
+                .map(node -> node.client().subscribe(filter))
+                .toList();
         sim.run(ofSeconds(1));
         return subscribers;
     }

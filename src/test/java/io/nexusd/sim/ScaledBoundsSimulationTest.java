@@ -1,16 +1,16 @@
 package io.nexusd.sim;
 
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Stores;
 import java.util.Collection;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static java.time.Duration.ofSeconds;
-import java.util.Map;
 
 @Simulated
 class ScaledBoundsSimulationTest {
@@ -58,7 +58,8 @@ class ScaledBoundsSimulationTest {
 
         assertThat(other.started()).isEmpty();
         assertThat(worker.started()).hasSize(earlierJobs + JOBS);
-        Object ends = Stores.field(Stores.of(sim.node(2).daemon().host, "Leases").orElseThrow(), "ends");
+        Object ends =
+                Stores.field(Stores.of(sim.node(2).daemon().host, "Leases").orElseThrow(), "ends");
         assertThat(((Map<?, ?>) Stores.field(ends, "orphans")).size()).isBetween(JOBS, JOBS + 256);
     }
 

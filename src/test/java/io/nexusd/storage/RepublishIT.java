@@ -147,8 +147,10 @@ class RepublishIT {
         List<Integer> done = new CopyOnWriteArrayList<>();
         try (TestDaemon first = server("data", firstPort, secondPort);
                 TestDaemon second = server("data2", secondPort, firstPort);
-                NexusdClient one = NexusdClient.connect("127.0.0.1:" + first.awaitReady().appPort());
-                NexusdClient other = NexusdClient.connect("127.0.0.1:" + second.awaitReady().appPort())) {
+                NexusdClient one =
+                        NexusdClient.connect("127.0.0.1:" + first.awaitReady().appPort());
+                NexusdClient other =
+                        NexusdClient.connect("127.0.0.1:" + second.awaitReady().appPort())) {
             MeshState.awaitFull(LoopbackMesh.LIMIT, List.of(first, second));
             jobs.forEach(number -> (number % 2 == 0 ? one : other).publish(withOption(number)));
             backUp();
@@ -161,8 +163,11 @@ class RepublishIT {
                     .isEqualTo(jobs.size());
 
             await().atMost(LoopbackMesh.LIMIT)
-                    .until(() ->
-                            cli(first, "--json", "JOBS", "LIST", "w").ends(0).lines(), List::isEmpty);
+                    .until(
+                            () -> cli(first, "--json", "JOBS", "LIST", "w")
+                                    .ends(0)
+                                    .lines(),
+                            List::isEmpty);
             assertThat(done).containsExactlyInAnyOrderElementsOf(jobs);
             assertThat(done).filteredOn(job -> job % OPTIONS == OPTIONS - 1).isSorted();
         }

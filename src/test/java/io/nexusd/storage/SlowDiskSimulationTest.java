@@ -4,11 +4,11 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.client.Receipt;
 import io.nexusd.proto.admin.GetMeshHealthRequest;
 import io.nexusd.proto.admin.GetMeshHealthResponse;
 import io.nexusd.proto.admin.NodeHealth;
 import io.nexusd.sim.GrpcClient;
-import io.nexusd.client.Receipt;
 import io.nexusd.sim.Publication;
 import io.nexusd.sim.Publisher;
 import io.nexusd.sim.SimNode;

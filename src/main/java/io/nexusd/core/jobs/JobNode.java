@@ -604,7 +604,7 @@ public final class JobNode {
                 + pauses.bytes()
                 + pollers.bytes()
                 + leases.bytes()
- + leaseCalls.bytes()
+                + leaseCalls.bytes()
                 + leaseOwner.bytes()
                 + holders.bytes()
                 + submitter.fences().bytes()

@@ -51,7 +51,9 @@ public final class SinglePublishes {
     private Future<Outcome> route(Envelope message, int waitMs) {
         String id = message.messageId();
         if (waitMs == 0) {
-            return coalescer.join(List.of(message), Routing.Source.UNORDERED).map(published -> new Outcome(id, published, List.of()));
+            return coalescer
+                    .join(List.of(message), Routing.Source.UNORDERED)
+                    .map(published -> new Outcome(id, published, List.of()));
         }
         coalescer.flush();
         return bus.request(Routing.PUBLISH_CONFIRMED, new Routing.PublishConfirmed(message, waitMs))

@@ -146,7 +146,9 @@ final class Dispatch {
                 batch.setPlan(i, plan);
                 Optional<Refused> refusal = refusal(accepted.get(i), plan, options, false, i);
                 if (refusal.isPresent()) {
-                    batch.defer(i, 0).accept(Acceptance.refused(refusal.get().cause(), refusal.get().reason()));
+                    batch.defer(i, 0)
+                            .accept(Acceptance.refused(
+                                    refusal.get().cause(), refusal.get().reason()));
                 } else {
                     boolean isShared = backlogs.hasOtherReceivers(envelope, plan.pulling());
                     backlogs.add(plan, log.number(envelope, nowNs), options, isShared, i, batch);
@@ -167,7 +169,8 @@ final class Dispatch {
     }
 
     /** What this node has against a publish. */
-    private Optional<Refused> refusal(Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
+    private Optional<Refused> refusal(
+            Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
         if (shutOut.isPresent()) {
             return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
         }

@@ -173,7 +173,8 @@ final class DispatchBatch implements JobBatch {
         Optional<Acceptance.Refusal> refusal = deferred.get(index).result().refusal();
         if (refusal.isPresent()) {
             deferred.remove(index);
-            refuse(new Routing.Refused(index, refusal.get().reason(), refusal.get().cause()));
+            refuse(new Routing.Refused(
+                    index, refusal.get().reason(), refusal.get().cause()));
         }
         return refusal.isPresent();
     }

@@ -100,13 +100,15 @@ final class HeldPublishes {
             int first = receivers.size();
             receivers.addAll(part.receivers());
             part.overflows()
-                    .forEach(one -> overflows.add(
-                            new Routing.OverflowCount(first + one.index(), one.dropped(), one.blocked(), one.waiting())));
-            part.refused().forEach(one -> refused.add(new Routing.Refused(first + one.index(), one.reason(), one.cause())));
+                    .forEach(one -> overflows.add(new Routing.OverflowCount(
+                            first + one.index(), one.dropped(), one.blocked(), one.waiting())));
+            part.refused()
+                    .forEach(one -> refused.add(new Routing.Refused(first + one.index(), one.reason(), one.cause())));
             part.jobs().forEach(index -> jobs.add(first + index));
             part.missed().forEach(one -> missed.add(new Routing.Missed(first + one.index(), one.group())));
             part.repeats()
-                    .forEach(one -> repeats.add(new Routing.Repeat(first + one.index(), one.messageId(), one.isDuplicate())));
+                    .forEach(one ->
+                            repeats.add(new Routing.Repeat(first + one.index(), one.messageId(), one.isDuplicate())));
             copies = copies.and(part.copies());
         }
         return new Published(receivers, overflows, refused, jobs, copies, missed, repeats);

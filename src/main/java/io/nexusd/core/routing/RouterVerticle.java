@@ -78,7 +78,7 @@ public final class RouterVerticle extends VerticleBase {
     private final Latecomers startupReplay;
     private final TopicMeters topicMeters;
     private final Forwarder forwarder;
-    
+
     private Settings settings;
     private RetainedMessages retained;
     private SharedStateService state;
@@ -400,8 +400,8 @@ public final class RouterVerticle extends VerticleBase {
 
     /** In a loop of its own: between the writes of routing, each atomic update of the histogram would wait for the memory. */
     private void countPublishes(List<Envelope> envelopes, int count, List<Routing.Refused> refused) {
- int skipped = 0;
- for (int i = 0; i < count; i++) {
+        int skipped = 0;
+        for (int i = 0; i < count; i++) {
             if (skipped < refused.size() && refused.get(skipped).index() == i) {
                 skipped++;
             } else {

@@ -21,12 +21,12 @@ final class ConfirmedPublishes {
         for (int i = 0; i < envelopes.size(); i++) {
             int waitMs = burst.waitMs(i);
             if (waitMs > 0) {
-                routeOthers(bus, burst, call,  first, i, parts);
-                parts.add(routeConfirmed(bus, burst, call,  i, waitMs));
+                routeOthers(bus, burst, call, first, i, parts);
+                parts.add(routeConfirmed(bus, burst, call, i, waitMs));
                 first = i + 1;
             }
         }
-        routeOthers(bus, burst, call,  first, envelopes.size(), parts);
+        routeOthers(bus, burst, call, first, envelopes.size(), parts);
         return Future.all(parts);
     }
 

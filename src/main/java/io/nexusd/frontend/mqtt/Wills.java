@@ -138,7 +138,10 @@ final class Wills {
                 .acceptOne(
                         will.caller(),
                         will.message(),
-                        message -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(dated(message, ageMs)), Routing.Source.of(will.clientId()))))
+                        message -> bus.request(
+                                Routing.PUBLISH,
+                                new Routing.Publish(
+                                        List.of(dated(message, ageMs)), Routing.Source.of(will.clientId()))))
                 .onSuccess(published -> published.refused().forEach(refused -> warn(will, refused.reason())));
     }
 

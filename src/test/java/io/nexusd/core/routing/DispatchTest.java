@@ -117,8 +117,8 @@ class DispatchTest {
 
     private DispatchBatch publish(Envelope... envelopes) {
         DispatchBatch batch = new DispatchBatch(envelopes.length);
- dispatch.route(List.of(envelopes), batch, 0, null);
- return batch;
+        dispatch.route(List.of(envelopes), batch, 0, null);
+        return batch;
     }
 
     private DispatchBatch receive(boolean fromV1Peer, Incoming... messages) {

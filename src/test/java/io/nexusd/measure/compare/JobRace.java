@@ -277,8 +277,8 @@ public final class JobRace implements Callable<Integer> {
         WorkQueueStream.create(
                 publisher, subject, directory.isPresent() ? StorageType.File : StorageType.Memory, replicas);
         for (int i = 0; i < WORKERS; i++) {
-            ConsumerContext consumer =
-                    keep(servers.get((1 + i % 2) % nodes).connect()).getConsumerContext(subject, WorkQueueStream.CONSUMER);
+            ConsumerContext consumer = keep(servers.get((1 + i % 2) % nodes).connect())
+                    .getConsumerContext(subject, WorkQueueStream.CONSUMER);
             open.push(consumer.consume(job -> {
                 work(job.getData());
                 job.ack();

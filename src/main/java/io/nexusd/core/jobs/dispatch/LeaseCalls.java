@@ -33,9 +33,9 @@ public final class LeaseCalls {
     private static final long DORMANT_NS = 600_000_000_000L;
 
     private static final long RETRY_NS = 200_000_000L;
-    
-/** Further orders need free memory. */
-private static final int MAX_ORDERS = 50_000;
+
+    /** Further orders need free memory. */
+    private static final int MAX_ORDERS = 50_000;
 
     private static final int ORDER_BYTES = 256;
 

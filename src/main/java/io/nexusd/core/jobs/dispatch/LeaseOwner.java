@@ -109,7 +109,8 @@ public final class LeaseOwner {
 
     /** Answers when the disk and the replicas have the ends that a node has reported. */
     public void onFlush(NodeId from, LeaseNote request) {
-        store.durability().awaitSuccess(() -> post.send(from, request.toBuilder().setFlushed(true), List.of()));
+        store.durability()
+                .awaitSuccess(() -> post.send(from, request.toBuilder().setFlushed(true), List.of()));
     }
 
     private static boolean mayRun(Job job) {

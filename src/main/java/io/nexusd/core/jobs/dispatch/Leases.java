@@ -68,7 +68,7 @@ public final class Leases {
     private long lastId;
 
     public Leases(NotePeers peers, Workers workers, Attempts attempts, JobEffects effects, JobPost post) {
- ends = new ReportedEnds(peers, post);
+        ends = new ReportedEnds(peers, post);
         this.peers = peers;
         this.workers = workers;
         this.attempts = attempts;
@@ -289,7 +289,10 @@ public final class Leases {
         List<JobOutcome> outcomes = new ArrayList<>();
         Predicate<JobId> isAsked = job ->
                 inquiry.getSourcesList().isEmpty() || inquiry.getSourcesList().contains(job.source());
-        Stream.concat(ends.all(), completed.stream()).distinct().filter(isAsked).forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));
+        Stream.concat(ends.all(), completed.stream())
+                .distinct()
+                .filter(isAsked)
+                .forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));
         if (attempts.keepsStatus(inquirer)) {
             failures.values().stream()
                     .filter(failure -> isAsked.test(failure.job()))

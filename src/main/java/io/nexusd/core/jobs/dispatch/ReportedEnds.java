@@ -110,7 +110,8 @@ final class ReportedEnds {
     /** All these ends, some more than once. */
     Stream<JobId> all() {
         expire();
-        return Stream.concat(orphans.keySet().stream(), byOwner.values().stream().flatMap(ends -> ends.jobs.stream()));
+        return Stream.concat(
+                orphans.keySet().stream(), byOwner.values().stream().flatMap(ends -> ends.jobs.stream()));
     }
 
     long bytes() {

@@ -89,7 +89,7 @@ final class PeerLink {
     }
 
     /** Sends a comparison. The answer to a question is {@linkplain #isComparing awaited}. */
-void send(Compare.Builder compare, boolean isQuestion, Consumer<Stored> onAnswer) {
+    void send(Compare.Builder compare, boolean isQuestion, Consumer<Stored> onAnswer) {
         questions += isQuestion ? 1 : 0;
         send(
                 SegmentNote.newBuilder().setCompare(compare),

@@ -107,7 +107,7 @@ final class SegmentSender {
     }
 
     private void send(PeerLink link, Compare.Builder compare, boolean isQuestion) {
- link.send(compare, isQuestion, answer -> {
+        link.send(compare, isQuestion, answer -> {
             syncs.isReviewDue = true;
             onAnswer(link, answer);
         });
