@@ -57,6 +57,28 @@ class TakeoverSimulationTest {
         sim.checkNothingLost();
     }
 
+    /** The sidecar reaches neither the owner nor its replica, and repeats the submission at a server that reaches both. */
+    @Test
+    void shouldAskTheWorkersAboutARepeatedSubmission() {
+        Simulation sim = new Simulation(1, 4).declare("workers", "jobs");
+        sim.node(3).set("node.role", "sidecar");
+        sim.up(0, 1, 3);
+        Worker first = sim.worker("workers", "jobs", 0);
+        Publisher publisher = sim.publisher(3).publish("jobs", 1).awaitConfirmed();
+        sim.run(ofSeconds(2));
+        sim.cutOneWay(sim.select(0, 1), sim.select(3));
+
+        publisher.publish("jobs", 1);
+        sim.run(ofMillis(100));
+        sim.node(2).start();
+        Worker second = sim.worker("workers", "jobs", 2);
+        publisher.awaitConfirmed();
+        sim.run(ofSeconds(10));
+
+        assertThat(first.started()).isEqualTo(publisher.publications());
+        assertThat(second.started()).isEmpty();
+    }
+
     /** The sidecar loses the key owner before its answer, and repeats the submission on the other side. */
     @Test
     void shouldRetryAJobOnceThatBothSidesOfAPartitionHaveAdmitted() {

@@ -100,7 +100,7 @@ class DispatchMeshTest {
         mesh.pass(40);
         mesh.kill(owner);
         standby.worker(GROUP, 1);
-        mesh.pass(5250);
+        mesh.pass(7000);
         assertThat(standby.effects.leases.get(0).job().deliveries()).isOne();
     }
 

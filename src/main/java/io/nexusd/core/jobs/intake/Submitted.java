@@ -15,6 +15,7 @@ import io.nexusd.core.jobs.replication.IdStore;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.replication.Whereabouts;
+import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
@@ -502,7 +503,11 @@ public final class Submitted {
                                 : admissions.mayMiss(group) ? Verdict.Kind.MISSED : Verdict.Kind.NO_ROOM,
                         "on the node " + peers.name(peers.self()) + ", " + refusal.get());
             }
-            return switch (batch.add(job, isKeyed, isKeyed || !submission.getShared())) {
+            Admission admission = batch.add(job, isKeyed, isKeyed || !submission.getShared());
+            if (submission.getRepeated()) {
+                store.suspectTwin(job.id());
+            }
+            return switch (admission) {
                 case QUEUED -> TAKEN;
                 case UNATTENDED -> UNATTENDED;
                 case DISPLACING -> DISPLACING;

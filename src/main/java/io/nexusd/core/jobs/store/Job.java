@@ -98,6 +98,9 @@ public final class Job {
     /** Whether it leaves the memory once it is confirmed. */
     boolean isSurplus;
 
+    /** Whether an owner that its sender has lost may have admitted it too. */
+    boolean mayHaveTwin;
+
     /** A publisher that waits for the outcome of a job. */
     public interface Receipt {
         /** The node of the publisher. A lease on any other one counts as the delivery, as it does for plain messages. */

@@ -126,7 +126,20 @@ public final class JobStore {
 
     /** Gives an unconfirmed job to the workers. */
     public void confirm(Job job) {
-        rest(job, Transition.CONFIRM);
+        if (job.mayHaveTwin) {
+            segments.inquire();
+            table.move(job, Transition.CONFIRM, State.UNCERTAIN, null, 0);
+        } else {
+            rest(job, Transition.CONFIRM);
+        }
+    }
+
+    /** Has the nodes of the workers asked about a new job before it is granted, because another owner may have admitted it too. */
+    public void suspectTwin(JobId id) {
+        Job job = get(id);
+        if (job != null) {
+            job.mayHaveTwin = true;
+        }
     }
 
     /** Makes the waits that begin now cover the second copy of a job that was admitted earlier. */

@@ -22,7 +22,7 @@ public enum Transition {
     /** A publish, an operator or a node of an older release makes a job. */
     ADMIT(Set.of(NEW), UNCONFIRMED, UNCERTAIN, DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
     /** Disk and replica have it. */
-    CONFIRM(Set.of(UNCONFIRMED), DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
+    CONFIRM(Set.of(UNCONFIRMED), UNCERTAIN, DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
     /** No worker turns out to have it. */
     RESOLVE(Set.of(UNCERTAIN), DETACHED, WAITING, DELAYED, BLOCKED),
     /** It comes from the disk, or from a segment that this node has begun to own. */
