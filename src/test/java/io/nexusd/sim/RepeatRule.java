@@ -122,7 +122,7 @@ final class RepeatRule {
         return last.flatMap(stopped -> events.completions.stream()
                 .filter(end -> end.sinceNs() > stopped.endNs
                         && reach.arrivalNs(end.sinceNs()) < end.by().stopNs
-                        && end.by().stopNs < grant.atNs()
+                        && end.by().stopNs < owner.startNs
                         && reach.canAsk(stopped, end.by(), stopped.endNs)
                         && reach.canAsk(end.by(), stopped, stopped.stopNs - 1))
                 .map(Held::by)
