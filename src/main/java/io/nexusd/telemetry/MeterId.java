@@ -111,7 +111,7 @@ public enum MeterId {
     JOBS_COPIES(
             "nexusd.jobs.copies",
             Kind.GAUGE,
-            "Nodes that have a job when this node confirms it: 2 with a standby, otherwise 1"),
+            "Nodes that have each confirmed job of this node: 2 if no job lacks its replica, otherwise 1"),
     JOBS_UNREPLICATED(
             "nexusd.jobs.unreplicated", Kind.GAUGE, "Spilled jobs that may have no replica on a running node"),
     MESSAGE_SIZE("nexusd.message.size.bytes", Kind.SUMMARY, "Payload size of accepted publishes"),

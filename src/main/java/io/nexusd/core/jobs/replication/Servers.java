@@ -7,6 +7,7 @@ import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.RowStates;
+import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.ServerGreeting;
@@ -32,7 +33,6 @@ public final class Servers {
     /** Servers that start within this time do so together. */
     private static final long TOGETHER_NS = 2_000_000_000L;
 
-    private static final long FORGOTTEN_NS = TimeUnit.DAYS.toNanos(30);
     private static final int SERVER_BYTES = 400;
 
     private static final class Server {
@@ -324,7 +324,7 @@ public final class Servers {
                 store(server);
             } else if (server.node == null
                     && !server.isAwaited()
-                    && peers.clock().sinceNs(server.row.getChangedAt()) > FORGOTTEN_NS) {
+                    && peers.clock().sinceNs(server.row.getChangedAt()) > SegmentTable.REMEMBERED_ON_DISK_NS) {
                 forget(server);
             }
         }
