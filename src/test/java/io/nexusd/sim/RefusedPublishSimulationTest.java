@@ -213,4 +213,21 @@ class RefusedPublishSimulationTest {
         mesh.checkNothingLost();
         assertThat(subscriber.messages()).isEqualTo(publisher.publications());
     }
+
+    @Test
+    void shouldConfirmNoHeldMessageAfterADrainHasClosedTheLog() {
+        Simulation mesh = new Simulation(1, 3).declare("workers", "jobs").up();
+        mesh.publisher(1).with(job -> job.orderKey("key")).publish("jobs", 1).awaitConfirmed();
+        Subscriber subscriber = mesh.subscriber("jobs", 0, 2);
+        Publisher publisher = mesh.publisher(0).publish("news", 1).awaitConfirmed();
+        mesh.node(1).vanish();
+
+        publisher.with(job -> job.orderKey("key")).publish("jobs", 1);
+        mesh.run(Duration.ofMillis(100));
+        mesh.node(0).drain();
+        mesh.run(ofSeconds(60));
+
+        assertThat(publisher.confirmed()).hasSize(1);
+        assertThat(subscriber.messages()).isEmpty();
+    }
 }

@@ -12,8 +12,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -27,6 +29,7 @@ final class HeldPublishes {
 
     private final Vertx vertx;
     private final Map<Integer, Deque<Held>> byPublisher = new HashMap<>();
+    private final Set<Held> all = new LinkedHashSet<>();
 
     HeldPublishes(Vertx vertx) {
         this.vertx = vertx;
@@ -52,14 +55,22 @@ final class HeldPublishes {
                 : byPublisher.computeIfAbsent(publisher, first -> new ArrayDeque<>());
         Held held = new Held(verdicts, Promise.promise());
         queue.add(held);
+        all.add(held);
         // A verdict arrives within a step of the jobs, which routing must not enter again.
         verdicts.onComplete(all -> vertx.runOnContext(v -> release(publisher, queue)));
         return held.turn().future().compose(v -> routing.get());
     }
 
+    /** Fails the publishes that still wait, because a drain is about to close the log. Their publishers repeat them at another node. */
+    void abandon() {
+        List.copyOf(all).forEach(held -> held.turn().tryFail("this node is draining"));
+    }
+
     private void release(int publisher, Deque<Held> queue) {
         while (!queue.isEmpty() && queue.element().verdicts().isComplete()) {
-            queue.remove().turn().complete();
+            Held next = queue.remove();
+            all.remove(next);
+            next.turn().tryComplete();
         }
         if (queue.isEmpty()) {
             byPublisher.remove(publisher, queue);
