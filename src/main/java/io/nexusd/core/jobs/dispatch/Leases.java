@@ -51,7 +51,7 @@ public final class Leases {
     /** The acknowledgement of a returned job may still come. */
     private final Map<Long, Lease> returned = new BoundedMap<>(REMEMBERED);
 
-    private final Map<JobId, Worker> failedAt = new BoundedMap<>(REMEMBERED);
+    private final Map<JobId, Lease> failedAt = new BoundedMap<>(REMEMBERED);
     private final Set<JobId> completed = BoundedMap.newSet(REMEMBERED);
 
     /** The last failed deliveries, whose reports may have ended with their owner. */
@@ -100,9 +100,10 @@ public final class Leases {
             }
             return;
         }
+        Lease earlier = failedAt.remove(id);
         Worker worker = isClaimed
                 ? workers.find(claimant).orElse(null)
-                : workers.choose(job.group(), job.deliveries() == 0 ? null : failedAt.remove(id));
+                : workers.choose(job.group(), job.deliveries() == 0 || earlier == null ? null : earlier.worker());
         Lease lease = new Lease(
                 id,
                 worker,
@@ -121,6 +122,10 @@ public final class Leases {
                                     : job.status()));
             return;
         }
+        if (earlier != null) {
+            // During a partition, the owner of that attempt may still have the job.
+            earlier.owners().stream().filter(this::isRunning).forEach(other -> addOwner(lease, other));
+        }
         open.put(++lastId, lease);
         byJob.put(id, lease);
         failures.remove(id);
@@ -129,6 +134,10 @@ public final class Leases {
         }
         worker.onLeased(lastId, lease.bytes());
         effects.lease(lastId, worker.handle, job, isClaimed);
+    }
+
+    private boolean isRunning(NodeId node) {
+        return node.equals(peers.self()) || peers.isMember(node);
     }
 
     private int holdMs(Lease lease) {
@@ -174,7 +183,7 @@ public final class Leases {
         extendedMs.remove(lease.job());
         if (comesBack(outcome)) {
             returned.put(end.lease(), lease);
-            failedAt.put(lease.job(), lease.worker());
+            failedAt.put(lease.job(), lease);
             if (!end.error().isEmpty() || outcome.status().hasLease()) {
                 failures.put(lease.job(), outcome);
             }
