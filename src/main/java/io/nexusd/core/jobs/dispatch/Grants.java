@@ -111,7 +111,7 @@ public final class Grants {
         this.effects = effects;
         this.post = post;
         claims = attempts.claims;
-        store.segments().setAwaitsAnswers(this::awaitsAnswers);
+        store.segments().setWaits(this::awaitsAnswers, claims::awaits);
     }
 
     private Offers offers(GroupQueue queue) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Turns the segments that this node owns into jobs of the store, and takes those away when another node owns them. Does no I/O. Not thread-safe. */
 public final class OwnedSegments implements Ownership {
@@ -28,6 +29,7 @@ public final class OwnedSegments implements Ownership {
     private final JobStore store;
     private final Map<Segment, OwnedSegment> bySegment = new LinkedHashMap<>();
     private BooleanSupplier awaitsAnswers = () -> false;
+    private Predicate<String> awaitsClaims = group -> false;
     private Consumer<String> onOrderedJobs = name -> {};
     private boolean needsInquiry;
     private long serial;
@@ -39,9 +41,10 @@ public final class OwnedSegments implements Ownership {
         this.store = store;
     }
 
-    /** Sets the test for whether nodes with workers have yet to answer an inquiry. */
-    public void setAwaitsAnswers(BooleanSupplier test) {
-        awaitsAnswers = test;
+    /** Sets the tests for whether nodes with workers have yet to answer an inquiry, and whether workers may yet claim the jobs of a group. */
+    public void setWaits(BooleanSupplier forAnswers, Predicate<String> forClaims) {
+        awaitsAnswers = forAnswers;
+        awaitsClaims = forClaims;
     }
 
     /** Sets what gets the name of the group of each ordered segment that this node begins to own. */
@@ -224,7 +227,9 @@ public final class OwnedSegments implements Ownership {
     @Override
     public boolean mayHandOver(Segment segment) {
         OwnedSegment owned = of(segment);
-        return owned == null || (!needsInquiry && !awaitsAnswers.getAsBoolean());
+        // The next owner may not know that workers have lost their node.
+        return !awaitsClaims.test(segment.group())
+                && (owned == null || (!needsInquiry && !awaitsAnswers.getAsBoolean()));
     }
 
     @Override
