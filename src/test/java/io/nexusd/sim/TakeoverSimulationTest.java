@@ -107,16 +107,21 @@ class TakeoverSimulationTest {
         assertThat(worker.started()).hasSize(21);
     }
 
+    /** The former replica drains, and the node that was to replace it is out of reach. */
     @Test
-    void shouldLeaveAFailedJobAloneWhileAllServersDrain() {
-        Simulation sim = new Simulation(1, 2).declare("workers", "jobs").up();
+    void shouldLeaveAFailedJobAloneWhoseSuccessorWouldHaveFewerCopies() {
+        Simulation sim = new Simulation(1, 3).declare("workers", "jobs").up(0, 1);
         JobDesk desk = new JobDesk(sim, 0);
         desk.put("jobs", 1);
         desk.fail("workers", "jobs");
+        sim.node(2).start();
+        sim.awaitMesh().run(ofSeconds(2));
+        // A running job keeps the draining server in the mesh.
+        sim.worker("others", "other", 1).takes(ofSeconds(20));
+        sim.publisher(1).publish("other", 1).awaitConfirmed();
+        sim.cut(sim.select(0), sim.select(2));
         sim.node(1).drain();
-        sim.run(ofMillis(20));
-        sim.node(0).drain();
-        sim.run(ofMillis(20));
+        sim.run(ofSeconds(3));
 
         ActionResult result = desk.act("RetryJobs", JobDesk.all("workers").setState(JobState.STATE_FAILED));
 

@@ -132,7 +132,7 @@ public final class Submitted {
             return;
         }
         if (note.getSubmissions().getKeyless()) {
-            decideOrDecline(new Decision(origin, note, IdTable.MARKS), jobs);
+            decideOrDecline(new Decision(origin, note, IdTable.MARKS, false), jobs);
             return;
         }
         KeyClaim claim = holders.learn(note.getHolder());
@@ -141,7 +141,13 @@ public final class Submitted {
         boolean lacksReplica = peers.placement().isOnlyNewServer()
                 && intake.needsReplica(note.getSubmissions().getMinCopies());
         if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer() && !lacksReplica) {
-            decideOrDecline(new Decision(origin, note, claim.group), jobs);
+            decideOrDecline(
+                    new Decision(
+                            origin,
+                            note,
+                            claim.group,
+                            claim.mayLackJobs(peers.clock().nowNs())),
+                    jobs);
         } else {
             holders.find(claim);
             post.send(
@@ -260,6 +266,7 @@ public final class Submitted {
         private final String idGroup;
         private final boolean isKeyed;
         private final boolean asks;
+        private final boolean mayLackJobs;
         private final UUID markId;
         private final Intake.Batch batch;
         private final Verdicts.Builder verdicts = Verdicts.newBuilder();
@@ -275,7 +282,8 @@ public final class Submitted {
         /** Whether an earlier note has failed, on whose ids or mark this one may have relied. */
         private boolean followsFailure;
 
-        Decision(NodeId origin, KeyNote note, String idGroup) {
+        Decision(NodeId origin, KeyNote note, String idGroup, boolean mayLackJobs) {
+            this.mayLackJobs = mayLackJobs;
             this.origin = origin;
             this.note = note;
             this.idGroup = idGroup;
@@ -384,7 +392,7 @@ public final class Submitted {
 
         /** An id or mark shows that a job has arrived, but not that a damaged disk still has it. In doubt, the job is taken again. */
         private Verdict confirmAgain(Submission repeated, JobCopy job) {
-            return keep(job) || !whereabouts.hasLost(job.group(), Submitter.TIMEOUT_NS) ? TAKEN : add(repeated, job);
+            return keep(job) || !(mayLackJobs || whereabouts.hasLost(job.group())) ? TAKEN : add(repeated, job);
         }
 
         /** Returns whether this node has a job in memory already. The confirmation then waits for its second copy. */

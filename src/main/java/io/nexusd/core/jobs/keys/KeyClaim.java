@@ -48,7 +48,11 @@ public final class KeyClaim {
     /** For how many ticks its ordered jobs have waited for missing ones. */
     int stalledTicks;
 
+    /** Until when an id may belong to a job that another server has just lost. */
+    long lossUntilNs;
+
     KeyClaim(String group, long nowNs) {
+        lossUntilNs = nowNs;
         this.group = group;
         retryNs = nowNs;
         holder = KeyHolder.newBuilder().setGroup(group).build();
@@ -79,6 +83,11 @@ public final class KeyClaim {
 
     Bytes row() {
         return Bytes.wrap(StoredKeyHolder.newBuilder().setHolder(holder).build().toByteArray());
+    }
+
+    /** Whether another server has lately said that its disk has lost jobs of the group. */
+    public boolean mayLackJobs(long nowNs) {
+        return lossUntilNs - nowNs > 0;
     }
 
     public KeyHolder holder() {

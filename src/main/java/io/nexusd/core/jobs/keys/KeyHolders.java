@@ -208,6 +208,7 @@ public final class KeyHolders {
                 .addAllStranded(servers.stranded())
                 .setHasKeys(hasIds(claim) || ordered.isUnread() || older.awaitsIds(claim))
                 .setHasOrderedJobs(hasOrderedJobs(claim))
+                .setHasLostJobs(groups.named(claim.group).stream().anyMatch(group -> whereabouts.hasLost(group.key)))
                 .setKnewHolder(true);
         if (ordered.lastNumber() > 0) {
             state.addLastNumbers(ordered.lastNumber());
@@ -461,6 +462,9 @@ public final class KeyHolders {
         }
         Whereabouts.Ordered ordered = whereabouts.ordered(claim.group);
         boolean wasReady = claim.isReady;
+        if (others.getHasLostJobs()) {
+            claim.lossUntilNs = peers.clock().nowNs() + Whereabouts.RECENT_LOSS_NS;
+        }
         others.getLastNumbersList().forEach(store.keyQueues()::onNumber);
         store.keyQueues().onNumber(ordered.lastNumber());
         claim.isReady |= !others.getHasKeys() && !ordered.isUnread();

@@ -116,6 +116,9 @@ public final class JobChanges {
         if (targetOf(first).isEmpty()) {
             return false;
         }
+        if (!parts.replication().mayReplace(first.place().segment())) {
+            return true;
+        }
         List<Job> due = store.keyQueues().sameKey(first).stream()
                 .takeWhile(job -> job.state() == State.BLOCKED
                         && store.keyQueues().isBeforeDisk(job)

@@ -108,6 +108,10 @@ final class JobTask {
         return command.getVerb() == Verb.MOVE && !command.getDryRun();
     }
 
+    private boolean makesSuccessors() {
+        return moves() || (command.getVerb() == Verb.RETRY && !command.getDryRun());
+    }
+
     boolean movesFrom(String group) {
         return moves() && !isEnded() && command.getGroupsList().contains(group);
     }
@@ -137,14 +141,9 @@ final class JobTask {
             return;
         }
         hasSelected = true;
-        // A successor would end with this node, while its predecessor may have a copy on another one.
-        boolean lacksHeir = !mayWait
-                && (moves() || command.getVerb() == Verb.RETRY)
-                && !parts.replication().canCopy()
-                && command.getGroupsList().stream().anyMatch(store::has);
-        isIncomplete = isUnsettled || lacksHeir;
-        // The jobs of a key would arrive out of order.
-        if (lacksHeir || (isUnsettled && moves())) {
+        isIncomplete = isUnsettled;
+        if (isUnsettled && moves()) {
+            // The jobs of a key would arrive out of order.
             return;
         }
         command.getGroupsList().stream()
@@ -273,10 +272,14 @@ final class JobTask {
             stopIf(segment.hasJobs() && (moves() || items.isEmpty()));
             return;
         }
+        if (makesSuccessors() && !parts.replication().mayReplace(segment)) {
+            stopIf(true);
+            return;
+        }
         if (moves() && beginsLookup(items.get())) {
             return;
         }
-        List<Step> overlapping = command.getVerb() == Verb.DELETE || isQuery() ? List.of() : overlapping(segment);
+        List<Step> overlapping = makesSuccessors() ? overlapping(segment) : List.of();
         List<Place> closed = new ArrayList<>();
         for (Item item : items.get()) {
             step.slots().clear(item.slot());

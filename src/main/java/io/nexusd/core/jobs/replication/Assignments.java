@@ -44,7 +44,7 @@ final class Assignments {
     /** The segments that this node has begun to own, until the servers in reach have answered. */
     private final Set<SegmentSync> clearing = new LinkedHashSet<>();
 
-    /** The names of the last members that were removed, for the log. */
+    /** The names of the last members that were removed. */
     private final Map<NodeId, String> names = new BoundedMap<>(MAX_NAMES);
 
     /** By the name of a group, the node that has to own its ordered jobs; empty if none is known. */
@@ -81,6 +81,11 @@ final class Assignments {
     /** A member is about to be removed. */
     void onDown(NodeId member) {
         names.put(member, peers.name(member));
+    }
+
+    /** Whether a node was among the last members that were removed. */
+    boolean wasRemoved(NodeId node) {
+        return names.containsKey(node);
     }
 
     /** Whether the last review has left steps that only time or a later review brings about. */
@@ -230,6 +235,7 @@ final class Assignments {
             }
             if (holder != null
                     && links.keepsSegments(holder)
+                    && choice.canComplete(links.to(holder), sync)
                     && (links.to(holder).isResponsive() || (peers.canStandBy(holder) && !peers.isDraining(self)))) {
                 return closed(sync) ? links.to(holder) : null;
             }

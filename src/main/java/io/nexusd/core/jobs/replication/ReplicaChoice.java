@@ -121,7 +121,8 @@ final class ReplicaChoice {
         return link.hasDiskRoom() || (hasRows && lacking(link, sync) == 0);
     }
 
-    private boolean canComplete(PeerLink link, SegmentSync sync) {
+    /** Whether a node has all jobs of a segment, or can be expected to take the others. */
+    boolean canComplete(PeerLink link, SegmentSync sync) {
         return lacking(link, sync) == 0 || repairs.takes(link, sync.segment);
     }
 

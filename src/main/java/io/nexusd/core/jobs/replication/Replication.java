@@ -73,6 +73,9 @@ public final class Replication {
     private boolean isPollDue;
     private boolean isRecovering;
 
+    /** After a partition, the other servers need until then to meet this node. */
+    private long reunitedNs;
+
     public Replication(NotePeers peers, JobDisk disk, JobEffects effects, Freezes freezes, Supplier<JobRules> rules) {
         this.peers = peers;
         this.disk = disk;
@@ -98,6 +101,7 @@ public final class Replication {
         reviewedNs = peers.clock().nowNs();
         polledNs = reviewedNs;
         endsSentNs = reviewedNs;
+        reunitedNs = reviewedNs;
     }
 
     private final class ReadResults implements SegmentReader.Listener {
@@ -169,6 +173,17 @@ public final class Replication {
         syncs.onChanged(sync);
         sync.progress.onAdded();
         return new Place(sync.segment, slot);
+    }
+
+    /** Whether jobs of a segment may get successors now. Their ends would otherwise delete a copy on a node that cannot get the successors. */
+    public boolean mayReplace(Segment segment) {
+        SegmentSync sync = syncs.of(segment);
+        return links.partner() != null
+                || !links.isEnabled()
+                || (sync.target != null && sync.target.answers())
+                || sync.reports.entrySet().stream()
+                        .noneMatch(report -> peers.isReachable(report.getKey())
+                                && report.getValue().lacking() < segment.jobs());
     }
 
     /** Gives a new job its row. */
@@ -289,6 +304,12 @@ public final class Replication {
     /** A member was added to the table of peers. Servers with disks meet even if they are no neighbours. */
     public void onUp(NodeId member) {
         review();
+        boolean wasDivided = assignments.wasRemoved(member)
+                && (links.isServer(member) || links.witnesses().isEmpty());
+        if (wasDivided && !syncs.all().isEmpty()) {
+            isRecovering = true;
+            reunitedNs = peers.clock().nowNs() + Freezes.THAW_NS;
+        }
         if (disk.isOn() && peers.placement().hasDisk(member)) {
             onReset(member);
         }
@@ -352,9 +373,10 @@ public final class Replication {
         }
     }
 
-    /** Whether the servers in reach have yet to say what has happened during a freeze. */
+    /** Whether the servers in reach have yet to say what has happened during a freeze or a partition. */
     public boolean isRecovering() {
-        isRecovering = isRecovering && (freezes.isThawing() || links.isComparing());
+        isRecovering = isRecovering
+                && (freezes.isThawing() || reunitedNs - peers.clock().nowNs() > 0 || links.isComparing());
         return isRecovering;
     }
 

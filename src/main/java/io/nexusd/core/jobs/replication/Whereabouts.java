@@ -54,6 +54,9 @@ public final class Whereabouts {
         }
     }
 
+    /** As long as a sender repeats a submission. */
+    public static final long RECENT_LOSS_NS = 20_000_000_000L;
+
     private static final Ordered NONE = new Ordered();
 
     private final NotePeers peers;
@@ -147,15 +150,16 @@ public final class Whereabouts {
                 || !ownersByGroup.getOrDefault(group, Set.of()).stream().allMatch(peers::isReachable);
     }
 
-    /** Whether this node has found within a time that jobs of a group are neither on its disk nor with a server in reach. */
-    public boolean hasLost(String group, long withinNs) {
+    /** Whether this node has lately found that jobs of a group are neither on its disk nor with a server in reach. */
+    public boolean hasLost(String group) {
         return servers.isRestart()
                 && syncs.all().stream()
-                        .anyMatch(sync -> sync.segment.assignment().names(peers.self())
-                                && sync.segment.group().equals(group)
-                                && sync.segment.missingJobs() > 0
-                                && peers.clock().nowNs() - sync.completeNs < withinNs
-                                && sync.reports.values().stream().noneMatch(SegmentSync.Report::hasMore));
+                        .anyMatch(sync ->
+                                (sync.isRestored || sync.segment.assignment().names(peers.self()))
+                                        && sync.segment.group().equals(group)
+                                        && sync.segment.missingJobs() > 0
+                                        && peers.clock().nowNs() - sync.completeNs < RECENT_LOSS_NS
+                                        && sync.reports.values().stream().noneMatch(SegmentSync.Report::hasMore));
     }
 
     public Ordered ordered(String name) {

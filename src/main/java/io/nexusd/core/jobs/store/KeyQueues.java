@@ -100,6 +100,10 @@ public final class KeyQueues {
 
     private final Deque<KeyQueue> changed = new ArrayDeque<>();
     private final List<KeyQueue> unconfirmed = new ArrayList<>();
+
+    /** The queues whose next job can neither start nor move at present. */
+    private final Set<KeyQueue> postponed = new LinkedHashSet<>();
+
     private final Set<KeyQueue> onHold = new LinkedHashSet<>();
     private KeyHolds holds;
     /** The keys whose first job waits for a job on the disk, or for the end of a move. */
@@ -214,7 +218,7 @@ public final class KeyQueues {
                 || backlog.withOrderedJobs(job.keyQueue.group.name).isEmpty();
     }
 
-    /** Sets what gets each job whose turn has come, and returns whether it has removed the job. */
+    /** Sets what gets each job whose turn has come, and returns whether the job is not to start. If it leaves the job, it gets it again a second later. */
     public void beforeUnblocking(Predicate<Job> action) {
         divert = action;
     }
@@ -237,6 +241,8 @@ public final class KeyQueues {
     }
 
     void endHolds(long nowNs) {
+        changed.addAll(postponed);
+        postponed.clear();
         if (holds.expire(nowNs)) {
             reviewHolds();
         }
@@ -429,6 +435,8 @@ public final class KeyQueues {
         if (next != null && next.state == State.BLOCKED && !divert.test(next)) {
             queue.unblocked = next;
             table.rest(next, Transition.UNBLOCK);
+        } else if (next != null && next.state == State.BLOCKED) {
+            postponed.add(queue);
         }
     }
 
