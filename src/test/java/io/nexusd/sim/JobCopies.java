@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -23,6 +24,9 @@ final class JobCopies {
 
         /** The machines that still had a copy once the packets on their way had arrived. */
         final Set<SimNode> survivors = new HashSet<>();
+
+        /** The machines that had a copy at that moment. */
+        final Set<SimNode> holders = new HashSet<>();
 
         private Loss(Daemon process) {
             this.process = process;
@@ -98,14 +102,17 @@ final class JobCopies {
             recorded.put(job, new Loss(process));
             losses.computeIfAbsent(job, first -> new ArrayList<>()).add(recorded.get(job));
         }
+        addHolders(recorded, loss -> loss.holders);
         // A packet on its way can still create a copy, or acknowledge one so that its sender rightly deletes its own.
-        sim.world.after(
-                World.MS + sim.timeline.delayNs(ip),
-                () -> byMachine()
-                        .forEach((machine, present) -> recorded.forEach((job, loss) -> {
-                            if (present.contains(job)) {
-                                loss.survivors.add(machine);
-                            }
-                        })));
+        sim.world.after(World.MS + sim.timeline.delayNs(ip), () -> addHolders(recorded, loss -> loss.survivors));
+    }
+
+    private void addHolders(Map<Publication, Loss> recorded, Function<Loss, Set<SimNode>> machines) {
+        byMachine()
+                .forEach((machine, present) -> recorded.forEach((job, loss) -> {
+                    if (present.contains(job)) {
+                        machines.apply(loss).add(machine);
+                    }
+                }));
     }
 }

@@ -33,7 +33,7 @@ final class JobHistory implements Calls.Observer {
     }
 
     /** The node of a worker has got a job, after this many deliveries. */
-    record Lease(Daemon by, long sinceNs, int deliveries) {}
+    record Lease(Daemon by, long sinceNs, int deliveries, boolean isClaim) {}
 
     /** The place of a job. An operator's retry or move gives its successor another one. */
     record Identity(SegmentId segment, int slot) {}
@@ -92,7 +92,9 @@ final class JobHistory implements Calls.Observer {
         } else if (first instanceof Job job) {
             onCompletion(now, job);
         } else if (second instanceof JobCopy job) {
-            of(job.id(), job.message()).leases.add(new Lease(now.by, now.sinceNs, job.deliveries()));
+            of(job.id(), job.message())
+                    .leases
+                    .add(new Lease(now.by, now.sinceNs, job.deliveries(), method.equals("Leases.acceptClaimed")));
         } else if (second instanceof JobOutcome outcome
                 && outcome.result() == JobOutcome.Result.DONE
                 && byId.containsKey(outcome.job())) {

@@ -50,6 +50,7 @@ final class LossRule {
             Daemon successor = room.getKey();
             if (room.getValue() >= CopyRule.sizeOf(job)
                     && successor.stopNs > drained.endNs
+                    && !loss.holders.contains(sim.nodeOf(successor))
                     && !loss.survivors.contains(sim.nodeOf(successor))
                     && servers.isSuccessor(successor, drained, drained.stopNs)
                     && servers.capacityBytes(drained, successor) * Reach.SHARE_OF_JOBS >= backlogBytes) {

@@ -142,6 +142,7 @@ final class RepeatRule {
                 .toList();
         // The worker of an earlier attempt claims the job only to repeat its rejection.
         return leases.stream()
+                .filter(lease -> lease.sinceNs() <= run.startNs() || lease.isClaim())
                 .filter(lease -> lease.deliveries() >= leases.get(0).deliveries())
                 .reduce((one, next) -> next)
                 .map(Lease::by)

@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
+import io.nexusd.client.SubscriptionEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +41,22 @@ public final class Worker {
                 .manual()
                 .concurrency(CONCURRENCY)
                 .awaitInterest(Subscriber.INTEREST_WAIT)
-                .onEvent(event -> sim.world.journal().add(application.host.name(), event.toString())));
+                .onEvent(this::onEvent));
         application.await(client -> client.subscribeAsync(options, this::onJob));
         group.sinceNs = Math.min(group.sinceNs, sim.world.nowNs());
         sim.note(application.host.name() + " works for " + name + " at " + application.host.lastSender());
+    }
+
+    /** To a node that thaws, a worker that has given up its connection looks like one that was killed. */
+    private void onEvent(SubscriptionEvent event) {
+        sim.world.journal().add(application.host.name(), event.toString());
+        Daemon daemon = application.daemon();
+        if (event instanceof SubscriptionEvent.Interrupted
+                && daemon != null
+                && daemon.end == null
+                && sim.nodeOf(daemon).isPaused()) {
+            sim.timeline.mark(Timeline.Kind.WORKER, application.host.name());
+        }
     }
 
     /** Sets the time of later jobs; the default is a millisecond. */
