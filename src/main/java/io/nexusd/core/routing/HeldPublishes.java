@@ -57,13 +57,19 @@ final class HeldPublishes {
         queue.add(held);
         all.add(held);
         // A verdict arrives within a step of the jobs, which routing must not enter again.
-        verdicts.onComplete(all -> vertx.runOnContext(v -> release(publisher, queue)));
+        verdicts.onComplete(done -> vertx.runOnContext(v -> release(publisher, queue)));
         return held.turn().future().compose(v -> routing.get());
+    }
+
+    /** The number of batches that wait. */
+    int size() {
+        return all.size();
     }
 
     /** Fails the publishes that still wait, because a drain is about to close the log. Their publishers repeat them at another node. */
     void abandon() {
         List.copyOf(all).forEach(held -> held.turn().tryFail("this node is draining"));
+        all.clear();
     }
 
     private void release(int publisher, Deque<Held> queue) {
@@ -96,7 +102,7 @@ final class HeldPublishes {
                 parts.add(routing.apply(publish.envelopes().subList(from, end), source.publisher()));
             }
         }
-        return Future.all(parts).map(all -> join(all.list()));
+        return Future.all(parts).map(outcomes -> join(outcomes.list()));
     }
 
     private static Published join(List<Published> parts) {

@@ -225,12 +225,12 @@ public final class RouterVerticle extends VerticleBase {
         retainedDrain = new RetainedDrain(notes.peers());
         Departure departure =
                 new Departure(notes, List.of(new JobDrain(jobs), roaming, replay, retainedDrain), disk, meters);
-        bus.answer(Lifecycle.FLUSH_ROUTES, flush -> {
-            held.abandon();
-            return DrainWait.until(vertx, forwarder::inFlight, flush.withinMs())
-                    .eventually(disk::committed)
-                    .map(Lifecycle.Flushed::new);
-        });
+        bus.answer(
+                Lifecycle.FLUSH_ROUTES,
+                flush -> DrainWait.until(vertx, () -> held.size() + forwarder.inFlight(), flush.withinMs())
+                        .andThen(left -> held.abandon())
+                        .eventually(disk::committed)
+                        .map(Lifecycle.Flushed::new));
         bus.answer(
                 Lifecycle.FLUSH_JOBS,
                 flush -> DrainWait.until(vertx, jobs::unhandable, flush.withinMs())
