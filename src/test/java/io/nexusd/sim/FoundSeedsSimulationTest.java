@@ -11,7 +11,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FoundSeedsSimulationTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(
-            longs = {770_326, 770_525, 770_783, 770_806, 770_847, 771_094, 771_418, 771_571, 771_859, 772_016, 772_055, 772_456, 772_483, 772_706, 772_837, 772_944})
+            longs = {
+                770_326, 770_525, 770_783, 770_806, 770_847, 771_094, 771_418, 771_571, 771_859, 772_016, 772_055,
+                772_456, 772_483, 772_706, 772_837, 772_944
+            })
     void shouldKeepThePromises(long seed) {
         assertThat(new RandomRun(seed, RandomRun.Step.all()).run()).isEmpty();
     }

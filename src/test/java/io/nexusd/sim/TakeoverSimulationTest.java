@@ -57,6 +57,27 @@ class TakeoverSimulationTest {
         sim.checkNothingLost();
     }
 
+    /** Only the replica knows that the worker has lost its node. The worker notices that at its next ping. */
+    @Test
+    void shouldNotHandOverAJobBeforeItsWorkerCanClaimIt() {
+        Simulation sim = new Simulation(1, 2).declare("workers", "jobs").up();
+        Worker slow = sim.worker("workers", "jobs", 0).takes(ofSeconds(15));
+        sim.run(ofSeconds(1));
+        sim.publisher(0).publish("jobs", 1);
+        sim.awaitClosely("the start of the job", () -> !slow.started().isEmpty());
+        sim.run(ofMillis(2));
+
+        sim.node(0).vanish();
+        sim.node(1).drain();
+        sim.run(ofMillis(500));
+        sim.node(0).start();
+        sim.await("the start of the server", sim.node(0)::isStarted);
+        Worker other = sim.worker("workers", "jobs", 0);
+        sim.await("the end of the job", () -> !slow.done().isEmpty());
+
+        assertThat(other.started()).isEmpty();
+    }
+
     /** The sidecar reaches neither the owner nor its replica, and repeats the submission at a server that reaches both. */
     @Test
     void shouldAskTheWorkersAboutARepeatedSubmission() {

@@ -223,6 +223,7 @@ class DispatchMeshTest {
         assertThat(mesh.open()).isEqualTo(4);
         mesh.connect(owner);
         assertThat(standby.node.members().mayMissNodes()).isFalse();
+        mesh.pass(SECOND);
         assertThat(standby.work()).isEqualTo(ids);
     }
 

@@ -14,9 +14,11 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -28,6 +30,10 @@ public final class OwnedSegments implements Ownership {
     private final JobEffects effects;
     private final JobStore store;
     private final Map<Segment, OwnedSegment> bySegment = new LinkedHashMap<>();
+
+    /** The disowned segments with jobs that workers may yet claim. The next owner may not know that these have lost their node. */
+    private final Set<Segment> unclaimed = new HashSet<>();
+
     private BooleanSupplier awaitsAnswers = () -> false;
     private Predicate<String> awaitsClaims = group -> false;
     private Consumer<String> onOrderedJobs = name -> {};
@@ -167,6 +173,12 @@ public final class OwnedSegments implements Ownership {
     public void onDisowned(Segment segment) {
         OwnedSegment owned = of(segment);
         BitSet unloaded = owned.unloaded();
+        unclaimed.removeIf(earlier -> !awaitsClaims.test(earlier.group()));
+        if (awaitsClaims.test(segment.group())
+                && (!owned.doubtful.isEmpty()
+                        || owned.loaded().stream().anyMatch(job -> job.state == Job.State.UNCERTAIN))) {
+            unclaimed.add(segment);
+        }
         owned.isOwned = false;
         owned.known.clear();
         unloaded.stream().forEach(slot -> store.backlog().remove(owned, slot));
@@ -227,8 +239,7 @@ public final class OwnedSegments implements Ownership {
     @Override
     public boolean mayHandOver(Segment segment) {
         OwnedSegment owned = of(segment);
-        // The next owner may not know that workers have lost their node.
-        return !awaitsClaims.test(segment.group())
+        return !(unclaimed.contains(segment) && awaitsClaims.test(segment.group()))
                 && (owned == null || (!needsInquiry && !awaitsAnswers.getAsBoolean()));
     }
 
