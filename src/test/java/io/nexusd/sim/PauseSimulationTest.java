@@ -16,7 +16,6 @@ class PauseSimulationTest {
 
     private Simulation sim;
     private Publisher publisher;
-    private Worker worker;
     private int published;
 
     private void start() {
@@ -26,7 +25,7 @@ class PauseSimulationTest {
         sim.select(3, 4).forEach(sidecar -> sidecar.set("node.role", "sidecar"));
         sim.up().run(ofSeconds(3));
         ordered().publish("jobs", BACKLOG).awaitConfirmed();
-        worker = sim.worker("workers", "jobs", 4).takes(ofMillis(50));
+        sim.worker("workers", "jobs", 4).takes(ofMillis(50));
         publisher = ordered().every(ofMillis(50), "jobs");
         sim.run(ofSeconds(2));
     }
