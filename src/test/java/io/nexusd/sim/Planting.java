@@ -72,12 +72,7 @@ final class Planting implements Callable<Integer> {
             Explore.run(seed, RandomRun.Step.all(), false, new TreeMap<>());
             return Optional.empty();
         } catch (Throwable e) {
-            // Any change of the code makes some seeds show this known failure, so it is no evidence.
-            return String.valueOf(e.getMessage())
-                    .lines()
-                    .takeWhile(line -> !line.startsWith("seed "))
-                    .filter(line -> !line.contains("finished jobs that ran again"))
-                    .findFirst();
+            return String.valueOf(e.getMessage()).lines().findFirst();
         }
     }
 }
