@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * An open job has a second copy once the mesh has been free of faults for ten seconds, provided that another server has room for its segment. While a server
+ * An open job has a second copy once the mesh has been free of faults for ten seconds, provided that another server has room for it. While a server
  * with a disk is away, the others may wait a further minute for that disk.
  */
 final class CopyRule {
@@ -16,9 +16,6 @@ final class CopyRule {
 
     /** What the manual states for a job besides its payload. */
     private static final int OVERHEAD_BYTES = 300;
-
-    /** A segment has one replica, and closes with the job that takes it beyond this size. */
-    private static final int SEGMENT_BYTES = 1024 * 1024;
 
     private final Simulation sim;
     private final List<String> late = new ArrayList<>();
@@ -58,8 +55,7 @@ final class CopyRule {
                 .toList();
         if (machines.size() == 1) {
             servers.stream()
-                    .filter(other ->
-                            !machines.contains(other) && other.daemon().roomForCopies() >= SEGMENT_BYTES + sizeOf(job))
+                    .filter(other -> !machines.contains(other) && other.daemon().roomForCopies() >= sizeOf(job))
                     .findFirst()
                     .ifPresent(other -> late.add(job + " was only on " + machines + " at " + sim.now() + ", but "
                             + other + " had room for " + other.daemon().roomForCopies() + " bytes"));

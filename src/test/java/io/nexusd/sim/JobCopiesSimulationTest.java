@@ -213,4 +213,24 @@ class JobCopiesSimulationTest {
         sim.checkNothingLost();
         assertThat(workers).flatMap(Worker::started).hasSize(1);
     }
+
+    @Test
+    void shouldCopyPartOfASegmentToAServerThatLacksRoomForAll() {
+        Simulation sim = new Simulation(9, 3)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j")
+                .up();
+        int jobs = (int) (sim.node(0).daemon().backlogBytes() * 0.98 / 66_000);
+        List.of(0, 1, 2)
+                .forEach(node -> sim.publisher(node).publish("j", jobs, 65_536).awaitConfirmed());
+
+        sim.node(2).kill();
+        sim.run(ofSeconds(15));
+
+        assertThat(sim.select(0, 1))
+                .allSatisfy(
+                        server -> assertThat(server.daemon().roomForCopies()).isLessThan(66_000));
+        sim.worker("w", "j", 0);
+        sim.checkNothingLost();
+    }
 }

@@ -20,6 +20,9 @@ import java.util.stream.Collectors;
 final class MergeDraft {
     final Merge.Builder merge = Merge.newBuilder();
 
+    /** Whether its answer shows if the receiver has room for further jobs. */
+    boolean testsRoom = true;
+
     private final PeerLink link;
     private final List<JobCopy> jobs = new ArrayList<>();
     private final List<Runnable> onReceived = new ArrayList<>();
@@ -78,7 +81,7 @@ final class MergeDraft {
         List<Runnable> receipts = onReceived;
         List<Consumer<Stored>> answers = onAnswer;
         PeerLink to = link;
-        long offeredBytes = jobs.isEmpty() && merge.getIdsCount() == 0 ? 0 : bytes;
+        long offeredBytes = !testsRoom || (jobs.isEmpty() && merge.getIdsCount() == 0) ? 0 : bytes;
         boolean needsDisk = merge.getNeedsDisk();
         link.send(merge, jobs, () -> receipts.forEach(Runnable::run), answer -> {
             // With digests, the receiver has declined because of the assignment.

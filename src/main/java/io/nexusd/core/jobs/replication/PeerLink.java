@@ -187,6 +187,11 @@ final class PeerLink {
                 || (sinceDeclinedNs() > LAG_NS / 2 && (hasDiskRoom() || state.getRoomBytes() >= declinedBytes));
     }
 
+    /** The memory that it had left for copies at its last answer. */
+    long roomBytes() {
+        return state.getRoomBytes();
+    }
+
     /** Whether its last answer may be outdated in a way that matters. */
     boolean needsProbe() {
         return !hasRoom()

@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentReader;
 import io.nexusd.proto.jobs.SegmentPart;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -61,10 +62,16 @@ final class Repairs {
         if (hasOnlyCopies()) {
             return link.hasRoom() || link.sinceDeclinedNs() >= RETRY_NS;
         }
-        return link.hasRoom()
-                && (link.hasDiskRoom()
-                        || !needsDisk(segment)
-                        || !peers.placement().hasDisk(link.node));
+        return link.hasRoom() && (link.hasDiskRoom() || mayUseMemory(link, segment));
+    }
+
+    /** Whether a node that has declined jobs has the memory for at least one job of a segment. */
+    boolean takesPart(PeerLink link, Segment segment) {
+        return !link.hasRoom() && mayUseMemory(link, segment) && link.roomBytes() >= segment.jobBytes();
+    }
+
+    private boolean mayUseMemory(PeerLink link, Segment segment) {
+        return !needsDisk(segment) || !peers.placement().hasDisk(link.node);
     }
 
     private boolean needsDisk(Segment segment) {
@@ -85,7 +92,7 @@ final class Repairs {
                 link.behind.remove(sync);
             } else if (sync.isCompared
                     && !sync.isRepairing
-                    && takes(link, sync.segment)
+                    && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync.segment)))
                     && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
                 begin(link, sync);
             }
@@ -105,6 +112,7 @@ final class Repairs {
             return;
         }
         long bytes = slots.cardinality() * segment.jobBytes();
+        long limitBytes = takes(link, segment) ? Long.MAX_VALUE : link.roomBytes();
         int generation = sync.generation;
         sync.isRepairing = true;
         link.repairBytes += bytes;
@@ -114,16 +122,30 @@ final class Repairs {
             link.isRepairDue |= continues;
         };
         reader.read(segment, slots, items -> {
-            if (items.isEmpty() || items.get().isEmpty() || generation != sync.generation) {
-                end.accept(items.isPresent());
+            List<Item> fitting = fitting(items.orElse(List.of()), limitBytes);
+            if (fitting.isEmpty() || generation != sync.generation) {
+                end.accept(items.isPresent() && limitBytes == Long.MAX_VALUE);
             } else {
-                send(link, sync, items.get(), end);
+                MergeDraft draft = new MergeDraft(link);
+                draft.testsRoom = limitBytes == Long.MAX_VALUE;
+                send(link, draft, sync, fitting, end);
             }
         });
     }
 
-    private void send(PeerLink link, SegmentSync sync, List<Item> items, Consumer<Boolean> end) {
-        MergeDraft draft = new MergeDraft(link);
+    private static List<Item> fitting(List<Item> items, long limitBytes) {
+        List<Item> fitting = new ArrayList<>();
+        long leftBytes = limitBytes;
+        for (Item item : items) {
+            if (Segment.bytes(item.job()) <= leftBytes) {
+                leftBytes -= Segment.bytes(item.job());
+                fitting.add(item);
+            }
+        }
+        return fitting;
+    }
+
+    private void send(PeerLink link, MergeDraft draft, SegmentSync sync, List<Item> items, Consumer<Boolean> end) {
         SegmentPart.Builder part = draft.addPart(sync.segment);
         BitSet sent = new BitSet();
         for (Item item : items) {

@@ -95,9 +95,19 @@ final class ReplicaChoice {
         return Stream.concat(Stream.of(current, partner), known)
                 .filter(link -> link != null && (link.isFit() || link.equals(partner)) && canComplete(link, sync))
                 .min(preference(sync))
+                .or(() -> Optional.ofNullable(current)
+                        .filter(link -> link.isFit() && repairs.takesPart(link, sync.segment)))
+                .or(() -> roomiest().filter(link -> repairs.takesPart(link, sync.segment)))
                 .or(() -> Optional.ofNullable(current).filter(link -> peers.canStandBy(link.node)))
                 .or(this::fallback)
                 .orElse(current);
+    }
+
+    /** Where no server has room for a whole segment, some of its jobs can still get a second copy. */
+    private Optional<PeerLink> roomiest() {
+        return links.all().stream()
+                .filter(link -> links.isServer(link.node) && link.isFit())
+                .max(Comparator.comparingLong(PeerLink::roomBytes));
     }
 
     private Optional<PeerLink> fallback() {
