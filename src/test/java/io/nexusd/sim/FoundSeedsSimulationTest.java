@@ -13,7 +13,7 @@ class FoundSeedsSimulationTest {
     @ValueSource(
             longs = {
                 770_326, 770_525, 770_783, 770_806, 770_847, 771_094, 771_418, 771_571, 771_859, 772_016, 772_055,
-                772_456, 772_483, 772_706, 772_837, 772_944
+                772_456, 772_483, 772_706, 772_837, 772_944, 771_186, 771_338, 772_211, 772_632, 772_696
             })
     void shouldKeepThePromises(long seed) {
         assertThat(new RandomRun(seed, RandomRun.Step.all()).run()).isEmpty();

@@ -410,6 +410,7 @@ public final class JobNode {
         replication.onReset(peer);
         holders.onChanged(peer, true);
         submitter.onReset(peer);
+        submitted.onReset(peer);
     }
 
     /** A member was removed. To be called before the table of peers forgets it. */
@@ -425,6 +426,7 @@ public final class JobNode {
         grants.onDown(peer);
         holders.onChanged(peer, false);
         submitter.onReset(peer);
+        submitted.onReset(peer);
     }
 
     /** A drain has reached its handover, or a later phase. Segments leave before, as soon as a member takes them. */
@@ -487,7 +489,6 @@ public final class JobNode {
     }
 
     private boolean step() {
-
         members.relay();
         if (mayWorkersDiffer) {
             mayWorkersDiffer = false;

@@ -309,7 +309,7 @@ public abstract class JobFixture {
     /** Gets jobs from an owner that then leaves. No other server may be a member. */
     protected void inherit(List<JobCopy> jobs) {
         NodeId former = server("former");
-        SegmentId id = new SegmentId(Series.of(jobs.get(0).group(), clock.next(), false), 0);
+        SegmentId id = new SegmentId(Series.of(jobs.get(0).group(), clock.next(), Series.Kind.PLAIN), 0);
         BitSet offered = new BitSet();
         offered.set(0, jobs.size());
         Head head = new Head(id, new Assignment(2, SELF, Optional.empty()), jobs.size(), new BitSet(), offered);

@@ -73,6 +73,7 @@ class RemovalTest {
                 .containsOnly(
                         "JobStore.complete",
                         "JobStore.onEnded",
+                        "JobStore.yieldToTwin",
                         "OwnedSegments.update",
                         "OwnedSegments.countLeaving",
                         "JobTask.change",

@@ -325,7 +325,7 @@ public final class Grants {
                 job = queue.nextFor(node)) {
             if (store.isExpired(job)) {
                 store.drop(job, Removal.EXPIRED);
-            } else {
+            } else if (!store.yieldToTwin(job)) {
                 room -= job.noteBytes();
                 jobs.add(job.copy());
                 lease.accept(job);

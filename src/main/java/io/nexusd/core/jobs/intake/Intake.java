@@ -146,6 +146,20 @@ public final class Intake {
          * @param isSoleReceiver whether slowing the publisher delays nobody else
          */
         public Admission add(JobCopy job, boolean isKeyed, boolean isSoleReceiver) {
+            return add(job, entry, isKeyed, isSoleReceiver);
+        }
+
+        /** Adds a submitted job that another server may have admitted before. */
+        Admission addRepeated(JobCopy job, boolean isKeyed, boolean isSoleReceiver) {
+            return add(job, JobStore.Entry.REPEATED, isKeyed, isSoleReceiver);
+        }
+
+        /** The jobs that wait for the confirmation, or have waited for it. */
+        List<Job> jobs() {
+            return unconfirmed;
+        }
+
+        private Admission add(JobCopy job, JobStore.Entry ofJob, boolean isKeyed, boolean isSoleReceiver) {
             Group group = groups.get(job.group());
             BacklogPolicy policy = room.policy(group);
             Admission displacing = policy.dropsJobs() && !room.spills() && !isKeyed
@@ -157,7 +171,7 @@ public final class Intake {
                 return displacing;
             }
             boolean leavesMemory = room.spills() && !room.fitsInMemory(group, job);
-            Job added = store.admit(job, entry, leavesMemory);
+            Job added = store.admit(job, ofJob, leavesMemory);
             hasJobs = true;
             if (entry != JobStore.Entry.AT_ONCE) {
                 unconfirmed.add(added);

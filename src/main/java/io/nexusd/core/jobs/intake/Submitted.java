@@ -14,6 +14,7 @@ import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.replication.IdStore;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
+import io.nexusd.core.jobs.replication.Twins;
 import io.nexusd.core.jobs.replication.Whereabouts;
 import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.core.jobs.store.Job;
@@ -90,6 +91,7 @@ public final class Submitted {
 
     private final Freezes freezes;
     private final Promises promises;
+    private final LastSubmissions last;
 
     /** Creates the owner's side. The predicate tests whether a node of an older release has sent a mark here that covers a sequence number. */
     public Submitted(
@@ -102,6 +104,7 @@ public final class Submitted {
         peers = parts.peers();
         freezes = parts.freezes();
         promises = new Promises(peers);
+        last = new LastSubmissions(peers, parts.replication().twins());
         groups = parts.groups();
         store = parts.store();
         ids = store.ids();
@@ -207,6 +210,12 @@ public final class Submitted {
     public void expire() {
         forgetDeclined();
         promises.expire();
+        last.expire();
+    }
+
+    /** A member is gone, or notes to or from it may have been lost. */
+    public void onReset(NodeId member) {
+        last.onReset(member);
     }
 
     /** Forgets the senders that were declined long ago. */
@@ -218,7 +227,7 @@ public final class Submitted {
     }
 
     public long bytes() {
-        return (long) DECLINED_BYTES * declinedNs.size() + promises.bytes();
+        return (long) DECLINED_BYTES * declinedNs.size() + promises.bytes() + last.bytes();
     }
 
     /** Answers a node whose owner has ended with open submissions. */
@@ -271,6 +280,7 @@ public final class Submitted {
         private final Intake.Batch batch;
         private final Verdicts.Builder verdicts = Verdicts.newBuilder();
         private final List<IdTable.Entry> entries = new ArrayList<>();
+        private final List<JobId> readmitted = new ArrayList<>(0);
         /** By order key, the verdict on its first job that was not taken. The later ones get the same. */
         private final Map<String, Verdict> stopped = new HashMap<>();
 
@@ -363,6 +373,7 @@ public final class Submitted {
                     follow(jobs.get(i).id(), origin, submission.getReceipt());
                 }
             }
+            last.onTaken(new LastSubmissions.Lane(origin, note.getHolder().getGroup(), isKeyed), batch.jobs());
             open.computeIfAbsent(idGroup, first -> new ArrayList<>(1)).add(this);
             batch.confirm(
                     () -> ids.store(
@@ -511,9 +522,12 @@ public final class Submitted {
                                 : admissions.mayMiss(group) ? Verdict.Kind.MISSED : Verdict.Kind.NO_ROOM,
                         "on the node " + peers.name(peers.self()) + ", " + refusal.get());
             }
-            Admission admission = batch.add(job, isKeyed, isKeyed || !submission.getShared());
-            if (submission.getRepeated()) {
-                store.suspectTwin(job.id());
+            boolean isSoleReceiver = isKeyed || !submission.getShared();
+            Admission admission = submission.getRepeated()
+                    ? batch.addRepeated(job, isKeyed, isSoleReceiver)
+                    : batch.add(job, isKeyed, isSoleReceiver);
+            if (submission.getRepeated() && admission != Admission.DROPPED) {
+                readmitted.add(job.id());
             }
             return switch (admission) {
                 case QUEUED -> TAKEN;
@@ -529,7 +543,9 @@ public final class Submitted {
             if (others.isEmpty()) {
                 open.remove(idGroup);
             }
-            if (outcome.failure().isPresent() && !outcome.areKept()) {
+            if (outcome.failure().isEmpty()) {
+                replication.twins().add(Twins.Fact.READMITTED, readmitted);
+            } else if (!outcome.areKept()) {
                 ids.remove(idGroup, entries);
                 submissions.forEach(submission -> raiseMark(submission.getSequence(), false));
                 ids.store(

@@ -19,6 +19,9 @@ public final class IdTable {
     /** No group has this name. The marks of keyless submissions are kept under it, and have no holder. */
     public static final String MARKS = "/";
 
+    /** Nor has any group this name, under which the facts of {@link Twins} are kept. */
+    static final String TWINS = "//";
+
     private static final int NUMBERS = 5;
 
     /** The size of an id in a note. */
@@ -125,6 +128,8 @@ public final class IdTable {
 
     /** The names of the groups that have ids. */
     public List<String> names() {
-        return byGroup.keySet().stream().filter(name -> !name.equals(MARKS)).toList();
+        return byGroup.keySet().stream()
+                .filter(name -> !name.equals(MARKS) && !name.equals(TWINS))
+                .toList();
     }
 }

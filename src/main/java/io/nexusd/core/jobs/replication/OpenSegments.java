@@ -5,8 +5,8 @@ import io.nexusd.core.jobs.segment.Assignment;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentId;
 import io.nexusd.core.jobs.segment.Series;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -39,20 +39,22 @@ final class OpenSegments {
     }
 
     private final ReplicationParts parts;
-    private final Map<String, Open> plain = new LinkedHashMap<>();
-    private final Map<String, Open> ordered = new LinkedHashMap<>();
+    private final Map<Series.Kind, Map<String, Open>> byKind = new EnumMap<>(Series.Kind.class);
     private final Digests digests = new Digests();
     private long lastSeries;
 
     OpenSegments(ReplicationParts parts) {
         this.parts = parts;
+        for (Series.Kind kind : Series.Kind.values()) {
+            byKind.put(kind, new LinkedHashMap<>());
+        }
     }
 
     /** The segment for the next job of a group, with the given replica unless that is null. */
-    SegmentSync next(String group, boolean isOrdered, PeerLink partner) {
-        Open open = (isOrdered ? ordered : plain).computeIfAbsent(group, first -> {
+    SegmentSync next(String group, Series.Kind kind, PeerLink partner) {
+        Open open = byKind.get(kind).computeIfAbsent(group, first -> {
             UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
-            return new Open(Series.of(group, name.getMostSignificantBits(), isOrdered));
+            return new Open(Series.of(group, name.getMostSignificantBits(), kind));
         });
 
         SegmentSync last = open.sync;
@@ -85,7 +87,7 @@ final class OpenSegments {
 
     /** Admits no further job into a segment, which need not be open. */
     void close(Segment segment) {
-        Open open = (segment.isOrdered() ? ordered : plain).get(segment.group());
+        Open open = byKind.get(segment.id.series().kind()).get(segment.group());
         if (open != null && open.sync != null && open.sync.segment.equals(segment)) {
             close(open);
         }
@@ -102,7 +104,7 @@ final class OpenSegments {
     /** Closes the idle segments, and forgets the series of groups that have ended. To be called about once a second. */
     void tick(Predicate<String> isGroup) {
         long nowNs = parts.peers().clock().nowNs();
-        for (Map<String, Open> byGroup : List.of(plain, ordered)) {
+        for (Map<String, Open> byGroup : byKind.values()) {
             byGroup.values().removeIf(open -> {
                 if (open.sync != null && open.sync.segment.size() != open.sizeAtTick) {
                     open.sizeAtTick = open.sync.segment.size();
@@ -116,6 +118,7 @@ final class OpenSegments {
     }
 
     long bytes() {
-        return (long) SERIES_BYTES * (plain.size() + ordered.size());
+        return (long) SERIES_BYTES
+                * byKind.values().stream().mapToInt(Map::size).sum();
     }
 }

@@ -16,6 +16,7 @@ import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentReader;
 import io.nexusd.core.jobs.segment.SegmentTable;
+import io.nexusd.core.jobs.segment.Series;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
@@ -58,6 +59,7 @@ public final class Replication {
     private final Servers servers;
     private final IdSender idSender = new IdSender();
     private final IdStore ids;
+    private final Twins twins;
     private final Durability durability;
     private final SegmentSender sender;
     private final SegmentReceiver receiver;
@@ -88,6 +90,7 @@ public final class Replication {
         links = new PeerLinks(peers);
         servers = new Servers(peers, disk, effects, rules);
         ids = new IdStore(peers.clock(), disk, idSender::add);
+        twins = new Twins(peers, links, ids);
         durability = new Durability(disk, table, this::openProgress, this::expected);
         sender = new SegmentSender(peers, table, disk, syncs, servers, idSender, durability);
         receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
@@ -158,12 +161,12 @@ public final class Replication {
     }
 
     /** Adds a new job, which is in memory only until {@link #write}. A replica that takes it ends its predecessor, which may be null. */
-    public Place admit(JobCopy job, boolean isOrdered, Place predecessor) {
+    public Place admit(JobCopy job, Series.Kind kind, Place predecessor) {
         PeerLink replica = links.partner();
         if (replica == null && predecessor != null) {
             replica = syncs.of(predecessor.segment()).target;
         }
-        SegmentSync sync = admitting.next(job.group(), isOrdered, replica);
+        SegmentSync sync = admitting.next(job.group(), kind, replica);
         int slot = table.admit(sync.segment, job);
         sync.unconfirmed.set(slot);
         sync.unsent.set(slot);
@@ -318,7 +321,7 @@ public final class Replication {
     /** A member is a new neighbour, or notes to or from it may have been lost. The two nodes then compare all their copies. */
     public void onReset(NodeId member) {
         boolean areBothStored = disk.isOn() && peers.placement().hasDisk(member);
-        PeerLink link = links.isServer(member) && (areBothStored || !syncs.all().isEmpty())
+        PeerLink link = links.isServer(member) && (areBothStored || !syncs.all().isEmpty() || !twins.isEmpty())
                 ? links.to(member)
                 : links.find(member);
         review();
@@ -327,6 +330,9 @@ public final class Replication {
         }
         link.reset();
         idSender.onReset(link);
+        if (links.isServer(member)) {
+            twins.sendAll(link);
+        }
         link.isGreetingDue = areBothStored;
         link.areEndsDue |= areBothStored;
         for (SegmentSync sync : syncs.all()) {
@@ -414,6 +420,7 @@ public final class Replication {
         if (idSender.progress.isOpen() || idSender.hasTarget() || ids.heldCount() > 0) {
             idSender.follow(links.partner(), ids);
         }
+        twins.flush();
         for (PeerLink link : links.all()) {
             if (peers.isReachable(link.node)) {
                 sender.flush(link);
@@ -536,7 +543,6 @@ public final class Replication {
 
     /** Whether a new job can be expected to get a second copy. */
     public boolean canCopy() {
-
         return links.partner() != null || expectsPartner();
     }
 
@@ -580,6 +586,10 @@ public final class Replication {
 
     public IdStore ids() {
         return ids;
+    }
+
+    public Twins twins() {
+        return twins;
     }
 
     public Servers servers() {

@@ -1,16 +1,28 @@
 package io.nexusd.core.jobs.segment;
 
 /**
- * The segments in which one process admits the jobs of one group. Ordered jobs have a series of their own, because they all need one owner.
+ * The segments in which one process admits one kind of the jobs of one group.
  *
  * @param name differs for each process, so a disk that goes back in time cannot cause a segment to be begun twice
  */
 public record Series(String group, String name) {
-    private static final String ORDERED = "o";
-    private static final String PLAIN = "p";
+    /** The first letter of a name. */
+    public enum Kind {
+        PLAIN('p'),
+        /** These jobs all need one owner. */
+        ORDERED('o'),
+        /** These jobs have no order key, and another server may have admitted them before. */
+        REPEATED('r');
 
-    public static Series of(String group, long process, boolean isOrdered) {
-        return new Series(group, (isOrdered ? ORDERED : PLAIN) + Long.toUnsignedString(process, Character.MAX_RADIX));
+        private final char letter;
+
+        Kind(char letter) {
+            this.letter = letter;
+        }
+    }
+
+    public static Series of(String group, long process, Kind kind) {
+        return new Series(group, kind.letter + Long.toUnsignedString(process, Character.MAX_RADIX));
     }
 
     /** Reads the key of a row. */
@@ -24,6 +36,14 @@ public record Series(String group, String name) {
     }
 
     public boolean isOrdered() {
-        return name.startsWith(ORDERED);
+        return is(Kind.ORDERED);
+    }
+
+    public Kind kind() {
+        return isOrdered() ? Kind.ORDERED : is(Kind.REPEATED) ? Kind.REPEATED : Kind.PLAIN;
+    }
+
+    private boolean is(Kind kind) {
+        return name.indexOf(kind.letter) == 0;
     }
 }

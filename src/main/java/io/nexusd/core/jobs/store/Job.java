@@ -101,6 +101,8 @@ public final class Job {
     /** Whether an owner that its sender has lost may have admitted it too. */
     boolean mayHaveTwin;
 
+    boolean isDone;
+
     /** A publisher that waits for the outcome of a job. */
     public interface Receipt {
         /** The node of the publisher. A lease on any other one counts as the delivery, as it does for plain messages. */
@@ -159,6 +161,11 @@ public final class Job {
 
     public boolean isOpen() {
         return state != State.CLOSED;
+    }
+
+    /** Whether it has ended because a worker has done it. */
+    public boolean isDone() {
+        return isDone;
     }
 
     /** Whether a worker has it, or may have it. */

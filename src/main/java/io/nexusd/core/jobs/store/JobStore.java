@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Series;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
@@ -78,6 +79,8 @@ public final class JobStore {
         UNCONFIRMED,
         /** The same, and its row waits for {@link #writeRow}. */
         UNWRITTEN,
+        /** The same, and after {@link #resolve}, because another owner may have admitted it too. */
+        REPEATED,
         /** After {@link #resolve}, because a worker may have it from a node of an older release. */
         UNCERTAIN
     }
@@ -98,13 +101,17 @@ public final class JobStore {
             return known;
         }
         effects.entered(1);
-        Place place = replication.admit(copy, OrderKey.of(copy.message()) != null, predecessor);
+        Series.Kind kind = OrderKey.of(copy.message()) != null
+                ? Series.Kind.ORDERED
+                : entry == Entry.REPEATED ? Series.Kind.REPEATED : Series.Kind.PLAIN;
+        Place place = replication.admit(copy, kind, predecessor);
         Job job = table.add(copy, segments.of(place.segment()), place.slot(), entry == Entry.UNCERTAIN);
         job.isSurplus = isSurplus;
+        job.mayHaveTwin = entry == Entry.REPEATED;
         if (!isSurplus) {
             offer(job);
         }
-        if (entry != Entry.UNWRITTEN) {
+        if (entry != Entry.UNWRITTEN && entry != Entry.REPEATED) {
             writeRow(job);
         }
         if (entry == Entry.AT_ONCE || (entry == Entry.UNCERTAIN && job.status.isFailed())) {
@@ -134,12 +141,15 @@ public final class JobStore {
         }
     }
 
-    /** Has the nodes of the workers asked about a new job before it is granted, because another owner may have admitted it too. */
-    public void suspectTwin(JobId id) {
-        Job job = get(id);
-        if (job != null) {
-            job.mayHaveTwin = true;
+    /** Ends a waiting job, and returns true, if another admission of it is done or runs instead. A twin at this node would end with the job. */
+    public boolean yieldToTwin(Job job) {
+        boolean yields = replication.twins().isDone(job.id)
+                || (replication.twins().isReplaced(job.id, job.owned.segment.id.series()) && !twins.containsKey(job));
+        if (yields) {
+            job.receipt = null;
+            drop(job, Removal.MOVED);
         }
+        return yields;
     }
 
     /** Makes the waits that begin now cover the second copy of a job that was admitted earlier. */
@@ -414,6 +424,10 @@ public final class JobStore {
         queue.done += isDone && !job.isLeaving() ? 1 : 0;
         queue.deadLetters += isDone || isExpired(job) || job.isLeaving() ? 0 : 1;
         settle(job, isDone);
+        job.isDone = isDone;
+        if (isDone) {
+            replication.twins().onDone(job.id);
+        }
     }
 
     /** Ends a job. The caller accounts for it. */

@@ -29,7 +29,11 @@ class SegmentReceiverTest extends JobFixture {
 
     private Merge.Builder merge(int slot) {
         Head head = new Head(
-                new SegmentId(Series.of(GROUP, 1, false), 0), assignment, slot + 1, new BitSet(), new BitSet());
+                new SegmentId(Series.of(GROUP, 1, Series.Kind.PLAIN), 0),
+                assignment,
+                slot + 1,
+                new BitSet(),
+                new BitSet());
         return Merge.newBuilder()
                 .addParts(SegmentPart.newBuilder()
                         .setHead(SegmentCodec.encode(head))

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** A table on the disk of the fixture. */
 abstract class SegmentFixture extends JobFixture {
-    static final Series SERIES = Series.of(GROUP, 1, false);
+    static final Series SERIES = Series.of(GROUP, 1, Series.Kind.PLAIN);
     static final Assignment OWN = new Assignment(1, SELF, Optional.empty());
 
     final SegmentTable table = new SegmentTable(SELF, clock, disk);

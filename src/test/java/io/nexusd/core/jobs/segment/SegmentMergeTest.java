@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Copies that have changed independently merge to one result, in any order and grouping, and any number of times. */
 class SegmentMergeTest extends JobFixture {
     private static final int SLOTS = 12;
-    private static final SegmentId ID = new SegmentId(Series.of(GROUP, 1, false), 3);
+    private static final SegmentId ID = new SegmentId(Series.of(GROUP, 1, Series.Kind.PLAIN), 3);
 
     private final List<JobCopy> jobs = Stream.generate(this::job).limit(SLOTS).toList();
 
@@ -198,7 +198,7 @@ class SegmentMergeTest extends JobFixture {
     void shouldMergeFinishedRangesToTheirUnion(long seed) {
         Random random = Seeds.random(seed);
         List<SegmentId> ids = IntStream.range(0, 40)
-                .mapToObj(i -> new SegmentId(Series.of(GROUP, i % 2, false), i / 2))
+                .mapToObj(i -> new SegmentId(Series.of(GROUP, i % 2, Series.Kind.PLAIN), i / 2))
                 .toList();
         Set<SegmentId> expected = new HashSet<>();
         List<FinishedSeries> notes = new ArrayList<>();

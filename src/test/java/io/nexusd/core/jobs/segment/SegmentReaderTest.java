@@ -51,7 +51,7 @@ class SegmentReaderTest extends SegmentFixture {
     @Test
     void shouldLetTheSeriesTakeTurns() {
         written(0, 9);
-        Segment other = table.obtain(new SegmentId(Series.of(OTHER, 1, true), 7), OWN);
+        Segment other = table.obtain(new SegmentId(Series.of(OTHER, 1, Series.Kind.ORDERED), 7), OWN);
         table.merge(other, new Item(0, 0, new JobCopy(OTHER, ordered("k", 42).message(), JobStatus.NEW)), true);
         Restarted next = restart();
         assertThat(next.events).containsExactly("read 7", "read 0");

@@ -1,0 +1,73 @@
+package io.nexusd.core.jobs.intake;
+
+import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.replication.Twins;
+import io.nexusd.core.jobs.store.Job;
+import io.nexusd.model.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The jobs that each node has submitted last. Only its next note shows that the node has got the answer, so it may submit these jobs to another
+ * server too. Does no I/O. Not thread-safe.
+ */
+final class LastSubmissions {
+    /** A job that has ended, without its message. */
+    private static final int JOB_BYTES = 160;
+
+    /** A node has one open note for each group and kind of jobs. */
+    record Lane(NodeId origin, String name, boolean isKeyed) {}
+
+    private record Taken(Lane lane, List<Job> jobs, long untilNs) {}
+
+    private final NotePeers peers;
+    private final Twins twins;
+    private final Map<Lane, Taken> byLane = new LinkedHashMap<>();
+    private long jobs;
+
+    LastSubmissions(NotePeers peers, Twins twins) {
+        this.peers = peers;
+        this.twins = twins;
+    }
+
+    void onTaken(Lane lane, List<Job> taken) {
+        if (!lane.origin().equals(peers.self())) {
+            Taken before = byLane.put(lane, new Taken(lane, taken, peers.clock().nowNs() + Submitter.TIMEOUT_NS));
+            jobs += taken.size() - (before == null ? 0 : before.jobs().size());
+        }
+    }
+
+    /** A member is gone, or notes to it may have been lost. A node that drains waits for its answers. */
+    void onReset(NodeId member) {
+        for (Taken last : remove(taken -> taken.lane().origin().equals(member))) {
+            if (!peers.isDraining(member)) {
+                add(Twins.Fact.DONE, last, Job::isDone);
+                add(Twins.Fact.UNANSWERED, last, job -> !job.isDone());
+            }
+        }
+    }
+
+    private void add(Twins.Fact fact, Taken last, Predicate<Job> applies) {
+        twins.add(fact, last.jobs().stream().filter(applies).map(job -> job.id).toList());
+    }
+
+    /** Forgets the jobs that their nodes would have given up by now. */
+    void expire() {
+        remove(taken -> taken.untilNs() - peers.clock().nowNs() <= 0);
+    }
+
+    private List<Taken> remove(Predicate<Taken> condition) {
+        List<Taken> removed = byLane.values().stream().filter(condition).toList();
+        for (Taken taken : removed) {
+            byLane.remove(taken.lane());
+            jobs -= taken.jobs().size();
+        }
+        return removed;
+    }
+
+    long bytes() {
+        return JOB_BYTES * (jobs + byLane.size());
+    }
+}
