@@ -65,9 +65,14 @@ final class Repairs {
         return link.hasRoom() && (link.hasDiskRoom() || mayUseMemory(link, segment));
     }
 
-    /** Whether a node that has declined jobs has the memory for at least one job of a segment. */
-    boolean takesPart(PeerLink link, Segment segment) {
-        return !link.hasRoom() && mayUseMemory(link, segment) && link.roomBytes() >= segment.jobBytes();
+    /** Whether a node that has declined jobs has the memory for any job that the target of a segment lacks. */
+    boolean takesPart(PeerLink link, SegmentSync sync) {
+        Segment segment = sync.segment;
+        return !link.hasRoom()
+                && mayUseMemory(link, segment)
+                && sync.missing().stream()
+                        .mapToObj(segment::inMemory)
+                        .anyMatch(job -> (job == null ? segment.jobBytes() : Segment.bytes(job)) <= link.roomBytes());
     }
 
     private boolean mayUseMemory(PeerLink link, Segment segment) {
@@ -92,7 +97,7 @@ final class Repairs {
                 link.behind.remove(sync);
             } else if (sync.isCompared
                     && !sync.isRepairing
-                    && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync.segment)))
+                    && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync)))
                     && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
                 begin(link, sync);
             }

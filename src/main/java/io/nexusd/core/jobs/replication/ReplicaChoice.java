@@ -95,9 +95,8 @@ final class ReplicaChoice {
         return Stream.concat(Stream.of(current, partner), known)
                 .filter(link -> link != null && (link.isFit() || link.equals(partner)) && canComplete(link, sync))
                 .min(preference(sync))
-                .or(() -> Optional.ofNullable(current)
-                        .filter(link -> link.isFit() && repairs.takesPart(link, sync.segment)))
-                .or(() -> roomiest().filter(link -> repairs.takesPart(link, sync.segment)))
+                .or(() -> Optional.ofNullable(current).filter(link -> link.isFit() && repairs.takesPart(link, sync)))
+                .or(() -> roomiest().filter(link -> repairs.takesPart(link, sync)))
                 .or(() -> Optional.ofNullable(current).filter(link -> peers.canStandBy(link.node)))
                 .or(this::fallback)
                 .orElse(current);
