@@ -177,4 +177,22 @@ class TakeoverSimulationTest {
                         .sum())
                 .isEqualTo(2);
     }
+
+    /** The sidecar has kept the job while the only server restarted, and its copy stays. */
+    @Test
+    void shouldRetryAJobOfWhichASidecarHasACopy() {
+        Simulation sim = new Simulation(1, 2).declare("workers", "jobs");
+        sim.node(1).set("node.role", "sidecar");
+        sim.up();
+        JobDesk desk = new JobDesk(sim, 1);
+        desk.put("jobs", 1);
+        desk.fail("workers", "jobs");
+        sim.node(0).stop();
+        sim.node(0).start();
+        sim.awaitMesh().run(ofSeconds(10));
+
+        ActionResult result = desk.act("RetryJobs", JobDesk.all("workers").setState(JobState.STATE_FAILED));
+
+        assertThat(result.getJobs()).isOne();
+    }
 }

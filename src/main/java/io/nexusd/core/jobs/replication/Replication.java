@@ -178,14 +178,15 @@ public final class Replication {
         return new Place(sync.segment, slot);
     }
 
-    /** Whether jobs of a segment may get successors now. Their ends would otherwise delete a copy on a node that cannot get the successors. */
+    /** Whether jobs of a segment may get successors now. Their ends would otherwise delete a copy on a server that cannot get the successors. */
     public boolean mayReplace(Segment segment) {
         SegmentSync sync = syncs.of(segment);
         return links.partner() != null
                 || !links.isEnabled()
                 || (sync.target != null && sync.target.answers())
                 || sync.reports.entrySet().stream()
-                        .noneMatch(report -> peers.isReachable(report.getKey())
+                        .noneMatch(report -> links.isServer(report.getKey())
+                                && peers.isReachable(report.getKey())
                                 && report.getValue().lacking() < segment.jobs());
     }
 
