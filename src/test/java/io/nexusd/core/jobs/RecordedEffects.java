@@ -17,7 +17,11 @@ public final class RecordedEffects implements JobEffects {
     /** A job that a worker has. */
     public record Lease(long id, long worker, JobCopy job, boolean isClaimed) {}
 
+    /** Jobs that have come from another node or format, or have gone to another node. */
+    public record Moved(Move move, String otherNode, long jobs) {}
+
     public final List<Lease> leases = new ArrayList<>();
+    public final List<Moved> moves = new ArrayList<>();
     public final Map<Removal, Long> removed = new EnumMap<>(Removal.class);
     /** The effects outside the ledger, as text. */
     public final List<String> events = new ArrayList<>();
@@ -58,7 +62,7 @@ public final class RecordedEffects implements JobEffects {
 
     @Override
     public void moved(Move move, String otherNode, long jobs) {
-        // Only the log shows it.
+        moves.add(new Moved(move, otherNode, jobs));
     }
 
     @Override
