@@ -303,23 +303,33 @@ final class Migration {
                     .forEach(row -> arrivals.add(rows.replica(row), true));
             parts.effects().moved(Move.TAKEN_OVER, lost.row.getName(), page.size());
         };
-        Consumer<List<Row>> takeIds = page -> page.forEach(row -> {
-            RememberedIds ids = RowStates.parse(row, RememberedIds.parser());
-            arrivals.addIds(
-                    ids.getGroup(),
-                    IdTable.decode(ids, disk.rowMs(), peers.clock().nowNs()));
+        migrate(Table.JOB_REPLICAS, key, takeJobs, () -> adoptIds(key, new IdTable(), 0));
+    }
+
+    /** Reads all ids of an owner before it takes any, because a later row may withdraw one. Then deletes the replicas under that key. */
+    private void adoptIds(String key, IdTable ids, long afterRow) {
+        isWaiting = true;
+        disk.read(Table.JOB_REPLICAS, key + StoredCopies.IDS, afterRow, PAGE_BYTES, page -> {
+            hasFailed = page.isEmpty();
+            if (hasFailed) {
+                isWaiting = false;
+            } else if (page.get().isEmpty()) {
+                arrivals.addIds(ids);
+                Optional.ofNullable(replicas.get(key)).ifPresent(head -> {
+                    takeovers.add(head.getOwner(), head.getThrough());
+                    head.getTakeoversMap().forEach(takeovers::add);
+                    deleteReplicas(head::equals);
+                });
+                parts.store().durability().await(Durability.Scope.ADDITIONS, outcome -> isWaiting = false);
+            } else {
+                long nowNs = peers.clock().nowNs();
+                for (Row row : page.get()) {
+                    IdTable.decode(RowStates.parse(row, RememberedIds.parser()), disk.rowMs(), nowNs)
+                            .forEach(id -> ids.put(id, nowNs));
+                }
+                adoptIds(key, ids, page.get().get(page.get().size() - 1).number());
+            }
         });
-        migrate(
-                Table.JOB_REPLICAS,
-                key,
-                takeJobs,
-                () -> migrate(Table.JOB_REPLICAS, key + StoredCopies.IDS, takeIds, () -> {
-                    Optional.ofNullable(replicas.get(key)).ifPresent(head -> {
-                        takeovers.add(head.getOwner(), head.getThrough());
-                        head.getTakeoversMap().forEach(takeovers::add);
-                        deleteReplicas(head::equals);
-                    });
-                }));
     }
 
     /** Passes on each run with replicas of the spilled jobs of a volume. */

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The copies that this node keeps as the standby of one owner of an older release. Does no I/O. Not thread-safe. */
 final class StandbyCopies {
@@ -36,6 +37,9 @@ final class StandbyCopies {
     /** The copies from before the owner began to send all jobs again. They serve until it has done so. */
     private final Set<JobId> unconfirmed = new HashSet<>();
 
+    /** The same for ids. One that has outlasted its job would make the retry of a failed publish a duplicate. */
+    private final IdTable unconfirmedIds = new IdTable();
+
     private long jobBytes;
 
     /** Applies a note. Returns false if earlier notes are missing or its jobs need more than this room; its ends apply in any case. */
@@ -53,10 +57,15 @@ final class StandbyCopies {
                 .mapToLong(Job::noteBytes)
                 .sum();
         if (!(note.getFirst() || note.getSerial() == serial + 1) || (bytes > 0 && bytes > roomBytes)) {
+            for (RememberedIds group : note.getIdsList()) {
+                List<IdTable.Entry> entries = IdTable.decode(group, 0, nowNs);
+                removeIds(group.getGroup(), entries.stream().filter(id -> id.untilNs() == nowNs), nowNs);
+            }
             return false;
         }
         if (note.getFirst()) {
             unconfirmed.addAll(jobs.keySet());
+            ids.all().forEach(id -> unconfirmedIds.put(id, nowNs));
         }
         serial = note.getSerial();
         storedThrough = Math.max(storedThrough, note.getStoredThrough());
@@ -66,19 +75,36 @@ final class StandbyCopies {
             put(job);
         }
         for (RememberedIds group : note.getIdsList()) {
-            List<IdTable.Entry> entries = IdTable.decode(group, 0, nowNs);
-            entries.forEach(id -> ids.put(id, nowNs));
-            if (stored != null) {
-                stored.putIds(group.getGroup(), entries);
-            }
+            putIds(group.getGroup(), IdTable.decode(group, 0, nowNs), nowNs);
         }
         hasKeys |= !ids.names().isEmpty();
         JobCodec.decodeIds(note.getReplacedList()).forEach(this::remove);
         if (note.getComplete()) {
             unconfirmed.forEach(this::remove);
             unconfirmed.clear();
+            for (String group : List.copyOf(unconfirmedIds.groups())) {
+                removeIds(group, unconfirmedIds.of(group).stream(), nowNs);
+            }
         }
         return true;
+    }
+
+    private void putIds(String group, List<IdTable.Entry> entries, long nowNs) {
+        for (IdTable.Entry id : entries) {
+            ids.put(id, nowNs);
+            unconfirmedIds.put(ended(id, nowNs), nowNs);
+        }
+        if (stored != null && !entries.isEmpty()) {
+            stored.putIds(group, entries);
+        }
+    }
+
+    private void removeIds(String group, Stream<IdTable.Entry> entries, long nowNs) {
+        putIds(group, entries.map(id -> ended(id, nowNs)).toList(), nowNs);
+    }
+
+    private static IdTable.Entry ended(IdTable.Entry id, long nowNs) {
+        return new IdTable.Entry(id.group(), id.digest(), id.high(), id.low(), nowNs);
     }
 
     private void put(JobCopy job) {
@@ -105,6 +131,6 @@ final class StandbyCopies {
     }
 
     long bytes() {
-        return jobBytes + ids.bytes() + (stored == null ? 0 : stored.bytes());
+        return jobBytes + ids.bytes() + unconfirmedIds.bytes() + (stored == null ? 0 : stored.bytes());
     }
 }

@@ -331,4 +331,42 @@ class FoundReplicasTest extends CompatFixture {
         assertThat(owned()).hasSize(adopted);
         assertDeleted();
     }
+
+    /** The retry of a failed publish would otherwise count as a duplicate of a job that does not exist. */
+    @Test
+    void shouldNotAdoptAnIdThatItsOwnerHasWithdrawn() {
+        IdTable.Entry withdrawn = id(1, MINUTE);
+        IdTable.Entry retried = id(2, MINUTE);
+        writeIds(2, withdrawn);
+        writeIds(3, retried);
+        writeIds(4, id(2, 0));
+        writeIds(5, id(1, 0));
+        writeIds(6, retried);
+        start();
+        replaceVolume();
+        run();
+
+        assertThat(remembers(withdrawn)).isFalse();
+        assertThat(remembers(retried)).isTrue();
+        assertDeleted();
+    }
+
+    @Test
+    void shouldRepeatAFailedReadOfIds() {
+        IdTable.Entry id = id(1, MINUTE);
+        disk.delete(Table.JOB_REPLICAS, "k", 1, 1);
+        writeIds(2, id);
+        start();
+        replaceVolume();
+        older.advance();
+        // The rows of jobs are read, and the disk fails before those of ids are.
+        disk.whenCommitted(committed -> disk.whenCommitted(read -> disk.unreadable.add(Table.JOB_REPLICAS)));
+        run();
+        assertThat(disk.reads).hasSize(2);
+
+        disk.unreadable.clear();
+        tick();
+
+        assertThat(remembers(id)).isTrue();
+    }
 }

@@ -290,4 +290,36 @@ class StandbyCopiesTest extends CompatFixture {
                 .containsExactly(5L, 8L);
         assertThat(older.copyBytes()).isEqualTo(2 * 160);
     }
+
+    /** The retry of a failed publish would otherwise count as a duplicate of a job that does not exist. */
+    @Test
+    void shouldForgetAWithdrawnIdWithItsJobEvenIfItDeclinesTheNote() {
+        IdTable.Entry withdrawn = id(1, MINUTE);
+        IdTable.Entry declined = id(2, MINUTE);
+        IdTable.Entry repeated = id(3, MINUTE);
+        copy(owner, snapshot(1).addIds(encode(withdrawn, repeated)), first);
+        older.setRoom(0, 0);
+
+        copy(owner, next(2).addAllOutcomes(done(first)).addIds(encode(id(1, 0), declined, repeated)), second);
+
+        assertThat(inherited()).isEmpty();
+        assertThat(List.of(withdrawn, declined, repeated))
+                .filteredOn(this::remembers)
+                .containsExactly(repeated);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldForgetTheIdsThatASnapshotLacksWhenItIsComplete(boolean isComplete) {
+        IdTable.Entry withdrawn = id(1, MINUTE);
+        IdTable.Entry repeated = id(2, MINUTE);
+        copy(owner, snapshot(1).addIds(encode(withdrawn, repeated)), first, second);
+
+        copy(owner, next(5).setFirst(true).addIds(encode(repeated)));
+        copy(owner, next(6).setComplete(isComplete), second);
+        remove(owner);
+
+        assertThat(remembers(withdrawn)).isEqualTo(!isComplete);
+        assertThat(remembers(repeated)).isTrue();
+    }
 }

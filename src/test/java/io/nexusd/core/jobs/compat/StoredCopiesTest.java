@@ -276,4 +276,19 @@ class StoredCopiesTest extends CompatFixture {
 
         assertThat(askAbout(oldServer("b2"), "b1").getThrough()).isZero();
     }
+
+    @Test
+    void shouldNotReviveWithdrawnIdsAfterAPowerLoss() {
+        IdTable.Entry withdrawn = id(1, HOUR);
+        IdTable.Entry omitted = id(2, HOUR);
+        IdTable.Entry kept = id(3, HOUR);
+        store(snapshot(1).addIds(encode(withdrawn, omitted, kept)));
+
+        store(snapshot(5).addIds(encode(withdrawn, kept)));
+        store(next(9).addIds(encode(id(1, 0))));
+
+        assertThat(List.of(withdrawn, omitted, kept))
+                .filteredOn(survivor()::remembers)
+                .containsExactly(kept);
+    }
 }
