@@ -1,0 +1,74 @@
+package io.nexusd.core.jobs.dispatch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.model.JobId;
+import io.nexusd.model.NodeId;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ReportedEndsTest extends JobFixture {
+    private final NodeId owner = server("owner");
+    private final ReportedEnds ends = new ReportedEnds(peers, post);
+    private int reported;
+
+    private static JobId jobId(long number) {
+        return new JobId(GROUP, "origin", number);
+    }
+
+    /** Reports further ends, and returns the serials of the requests to confirm them. */
+    private List<Long> report(int count) {
+        IntStream.range(0, count).forEach(i -> ends.add(owner, jobId(++reported)));
+        ends.onSent(owner);
+        return sentTo(owner).stream()
+                .map(note -> note.getLeases().getNote().getSerial())
+                .toList();
+    }
+
+    @Test
+    void shouldAskForOneConfirmationAtATimeFrom256Ends() {
+        assertThat(report(0)).isEmpty();
+        assertThat(report(255)).isEmpty();
+        assertThat(report(1)).containsExactly(1L);
+        assertThat(report(256)).isEmpty();
+        ends.onFlushed(owner, 2);
+        ends.onFlushed(SELF, 1);
+        assertThat(ends.bytes()).isEqualTo(512 * 112);
+        ends.onFlushed(owner, 1);
+        assertThat(ends.bytes()).isEqualTo(256 * 112);
+        assertThat(ends.all()).hasSize(256).startsWith(jobId(257));
+        assertThat(report(0)).containsExactly(2L);
+    }
+
+    @Test
+    void shouldKeepTheEndsOfALostOwnerForTwoHours() {
+        report(2);
+        assertThat(ends.isOrphan(jobId(1))).isFalse();
+        ends.onReset(owner);
+        ends.onReset(owner);
+        assertThat(List.of(jobId(1), jobId(3))).map(ends::isOrphan).containsExactly(true, false);
+        assertThat(ends.bytes()).isEqualTo(2 * 112);
+        assertBeyond(2 * HOUR, () -> ends.all().findAny().isEmpty());
+    }
+
+    @Test
+    void shouldForgetOldOrphansWithTheNextOrphanOrConfirmation() {
+        NodeId gone = new NodeId("gone");
+        ends.add(gone, jobId(-1));
+        pass(3 * HOUR);
+        ends.add(gone, jobId(-2));
+        assertThat(List.of(jobId(-1), jobId(-2))).map(ends::isOrphan).containsExactly(false, true);
+        pass(3 * HOUR);
+        ends.onFlushed(owner, report(256).get(0));
+        assertThat(ends.bytes()).isZero();
+    }
+
+    @Test
+    void shouldKeepNothingForAnOwnerThatConfirmsNoEnds() {
+        ends.add(TestPeers.add(peers, "older", RELEASE_0_4), jobId(1));
+        assertThat(ends.all()).isEmpty();
+    }
+}
