@@ -1,0 +1,67 @@
+package io.nexusd.core.retained;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Retention;
+import io.nexusd.bus.SharedState;
+import io.nexusd.model.Envelope;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The limits of the pages and responses of a {@link RetainedStore}. */
+class RetainedPagesTest {
+    private final RetainedStore store = new RetainedStore(100, 1 << 20);
+
+    private void store(String... topics) {
+        Stream.of(topics).forEach(topic -> store.offer(TestValues.message(topic, 1), 0));
+    }
+
+    private String page(String filter, String after, int limit, long maxBytes) {
+        SharedState.Page page = store.page(filter, after, limit, maxBytes, 0);
+        return page.messages().stream().map(Envelope::topic).collect(Collectors.joining(" "))
+                + (page.more() ? " ..." : "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a/1, a, 9, 9999, a/1",
+        "a/1, a/1, 9, 9999, ''",
+        "a/9, '', 9, 9999, ''",
+        "a/#, '', 9, 9999, a a/1 a/2 a/2/x",
+        "a/#, a, 9, 9999, a/1 a/2 a/2/x",
+        "a/+, a/1, 9, 9999, a/2",
+        "a/+, '', 2, 2048, a/1 a/2",
+        "a/+, '', 1, 2048, a/1 ...",
+        "a/+, '', 2, 2047, a/1 ...",
+        "a/+, '', 2, 1, a/1 ..."
+    })
+    void shouldPageBehindATopicWithinBothLimits(String filter, String after, int limit, long maxBytes, String page) {
+        store("0", "a", "a/1", "a/2", "a/2/x", "b");
+        assertThat(page(filter, after, limit, maxBytes)).isEqualTo(page);
+    }
+
+    @Test
+    void shouldFillAResponseUpTo256KiBOrWithOneMessage() {
+        store("a", "b");
+        store.offer(TestValues.sized("fits", 1, 255 * 1024), 0);
+        store.offer(TestValues.sized("large", 1, 257 * 1024), 0);
+        assertThat(store.some(List.of("none", "a", "fits", "b"), 0))
+                .map(Envelope::topic)
+                .containsExactly("a", "fits");
+        assertThat(store.some(List.of("large", "a"), 0)).map(Envelope::topic).containsExactly("large");
+    }
+
+    @Test
+    void shouldWantNoPresentValueOfAGoneHost() {
+        Retention.Version value = RetainedStore.version(TestValues.present("host", "client", "t", "x", 1));
+        assertThat(store.wants(value)).isTrue();
+        store.refuseHosts("host"::equals);
+        assertThat(store.wants(value)).isFalse();
+        assertThat(store.wants(RetainedStore.version(TestValues.present("host", "client", "t", "", 2))))
+                .isTrue();
+    }
+}

@@ -1,0 +1,48 @@
+package io.nexusd.core.retained;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Retention.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RetainedTombstonesTest {
+    private static final long NOW = TimeUnit.DAYS.toNanos(100);
+    private static final long HOUR = TimeUnit.HOURS.toNanos(1);
+
+    private final RetainedTombstones tombstones = new RetainedTombstones();
+
+    private void add(String topic) {
+        tombstones.add(new Version(topic, 1, "n", "id", false), NOW);
+    }
+
+    @Test
+    void shouldKeepTheNewestForThirtyDaysAndOthersForAnHour() {
+        add("old");
+        add("new");
+        tombstones.add(RetainedStore.version(TestValues.present("host", "client", "left", "", 1)), NOW);
+        tombstones.keepLong(1);
+        tombstones.reap(NOW + HOUR);
+        assertThat(List.of(tombstones.size(), tombstones.departures())).containsExactly(2, 1);
+        tombstones.reap(NOW + HOUR + 1);
+        assertThat(tombstones.versions()).map(Version::topic).containsExactly("new");
+        tombstones.reap(NOW + 720 * HOUR);
+        assertThat(tombstones.size()).isOne();
+        tombstones.reap(NOW + 720 * HOUR + 1);
+        assertThat(tombstones.size()).isZero();
+    }
+
+    @Test
+    void shouldDropTheOldestBeyondItsLimit() {
+        IntStream.range(0, RetainedTombstones.MAX_TOMBSTONES).forEach(i -> add(Integer.toString(i)));
+        assertThat(tombstones.get("0").cleared()).isTrue();
+        List<String> changed = new ArrayList<>();
+        tombstones.watch(changed::add);
+        add("further");
+        assertThat(tombstones.get("0")).isNull();
+        assertThat(changed).containsExactly("further", "0");
+    }
+}
