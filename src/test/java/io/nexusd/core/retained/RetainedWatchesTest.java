@@ -134,6 +134,7 @@ class RetainedWatchesTest {
         change("a/1", 5, SIZE);
         allowQueues((5 + 2 * 8) * SIZE + spareBytes);
         assertThat(watches.next(handle).result().changes()).hasSize(changes);
+        assertThat(budget.held(Holder.QUEUES)).isEqualTo((5L - changes) * SIZE);
     }
 
     @Test

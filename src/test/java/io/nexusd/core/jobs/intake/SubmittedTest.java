@@ -28,6 +28,7 @@ import io.nexusd.proto.jobs.Verdicts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -229,7 +230,8 @@ class SubmittedTest extends JobFixture {
     @Test
     void shouldSendOldJobsBackOnceAndRememberThatForFiveSeconds() {
         JobCopy old = job();
-        pass(2501);
+        pass(SECOND);
+        nowNs += ns(2500) - clock.sinceNs(old.message().number());
         assertThat(note(first(1), old).kinds()).isEmpty();
         assertThat(submitted.bytes()).isEqualTo(112);
         assertThat(note(first(1), old).kinds()).containsExactly(Kind.TAKEN);
@@ -565,5 +567,35 @@ class SubmittedTest extends JobFixture {
                 .flatMap(row -> IdTable.decode(RowStates.parse(row, RememberedIds.parser()), disk.rowMs(), nowNs))
                 .map(IdTable.Entry::low)
                 .containsExactly(0L, 1L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true, LATER", "0, true, NO_ROOM", "1, false, NO_ROOM"})
+    void shouldLetAJobWaitForRoomOnlyBehindAKeyThatMakesProgress(int minCopies, boolean moves, Kind kind) {
+        disk.isOn = false;
+        rules.whenFull = Settings.BacklogPolicy.REFUSE;
+        becomeHolder();
+        worker(GROUP);
+        List<Job> jobs = Stream.generate(() -> admit(ordered("k"))).limit(40).toList();
+        store.advanceKeys();
+        pass(MINUTE);
+        if (moves) {
+            store.lease(jobs.get(0), SELF, 0);
+            store.complete(jobs.get(0), true);
+        }
+        Draft next = note(first(1), job(JobHeaders.ORDER_KEY, "k"));
+        next.submissions.setMinCopies(minCopies);
+        assertThat(next.kinds()).containsExactly(kind);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSlowAPublisherOnlyIfNobodyElseGetsItsMessage(boolean isShared) {
+        disk.isOn = false;
+        worker(GROUP);
+        admit(58, GROUP);
+        note(first(1).setShared(isShared), job()).send();
+        settle();
+        assertThat(sentTo(sidecar).stream().anyMatch(note -> note.hasKeys())).isEqualTo(isShared);
     }
 }

@@ -17,6 +17,7 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rank;
 import io.nexusd.model.Sender;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.jobs.Found;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.Settled;
@@ -451,5 +452,40 @@ class SubmitterTest extends JobFixture {
         answer(sent().get(0), Kind.NO_ROOM);
         assertThat(reasons()).hasSize(2).startsWith("why");
         assertThat(sent()).map(SubmitterTest::size).contains(1);
+    }
+
+    @Test
+    void shouldRepeatASubmissionAtTheServerThatHasItsMark() {
+        publish(message());
+        KeyNote lost = next();
+        TestPeers.add(peers, "better", Rank.SERVER_WITH_DISK);
+        submitter.onReset(server);
+        TestPeers.remove(peers, server);
+        server = server("replica");
+        KeyNote search = next();
+        assertThat(search.getSerial()).isGreaterThan(lost.getSerial());
+        submitter.onNote(server, search.toBuilder().setFound(Found.OWNED).build());
+        assertThat(sequences(next())).isEqualTo(sequences(lost));
+    }
+
+    @Test
+    void shouldStateTheClaimOnlyForJobsWithKeys() {
+        publishOrdered("k", 1);
+        publish(message());
+        assertThat(sent()).map(note -> note.getHolder().getEpoch()).containsExactly(1L, 0L);
+    }
+
+    @Test
+    void shouldFailAMessageWithTheReasonOfTheGroupThatHasNotAnswered() {
+        holders.learn(KeyHolder.newBuilder()
+                .setGroup("o")
+                .setNode(server.value())
+                .setEpoch(1)
+                .build());
+        publish(message(JobHeaders.ORDER_KEY, "k"), OTHER, GROUP);
+        answer(sent().get(0), Kind.TAKEN);
+        pass(20 * SECOND);
+        submitter.advance();
+        assertThat(reasons()).singleElement().asString().contains("the group 'w'");
     }
 }

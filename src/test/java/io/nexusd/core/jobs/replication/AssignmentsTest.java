@@ -12,6 +12,8 @@ import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Rank;
 import io.nexusd.proto.admin.Peer;
 import io.nexusd.proto.jobs.Compare;
+import io.nexusd.proto.jobs.SegmentNote;
+import io.nexusd.proto.jobs.ServerGreeting;
 import io.nexusd.proto.jobs.StoredServer;
 import java.util.List;
 import java.util.Optional;
@@ -363,5 +365,39 @@ class AssignmentsTest extends OwnerFixture {
         assertThat(replica.jobs()).isZero();
         tick();
         assertThat(replica.jobs()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2048, false, 2", "2047, false, 0", "2047, true, 2"})
+    void shouldNotCopyALargeBacklogForADrainingDiskThatWillReturn(long backlogBytes, boolean retires, int copied) {
+        rules.backlogBytes = backlogBytes;
+        Peer first = peer("first");
+        first.state.setRetiring(retires);
+        first.send(
+                SegmentNote.newBuilder()
+                        .setCompare(Compare.newBuilder()
+                                .setGreeting(ServerGreeting.newBuilder().setDirectory("d"))),
+                List.of());
+        own(2);
+        Peer second = peer("second");
+        first.drain();
+        run();
+        assertThat(second.jobs()).isEqualTo(copied);
+    }
+
+    @Test
+    void shouldBeginAnewOnlyIfTheRemovedMemberWasTheReplica() {
+        Peer replica = peer("replica");
+        Segment segment = own(1);
+        Peer other = peer("other");
+        run();
+        replica.takeDigests();
+        other.leave();
+        run();
+        assertThat(replica.takeDigests()).isZero();
+        replica.leave();
+        assertThat(replication.whereabouts().onlyHere()).isOne();
+        run();
+        assertThat(holders(segment)).isEqualTo("self");
     }
 }

@@ -43,11 +43,16 @@ class DurabilityTest extends PartsFixture {
         jobs.onAdded();
         jobs.onChanged();
         durability.await(Scope.CHANGES, outcomes::add);
-        durability.await(Scope.ADDITIONS, outcomes::add);
         jobs.onAnswered(1, Kept.ON_DISK);
         advance();
+        assertThat(outcomes).isEmpty();
+        jobs.onAdded();
+        jobs.onChanged();
+        durability.await(Scope.ADDITIONS, outcomes::add);
+        jobs.onAnswered(2, Kept.ON_DISK);
+        advance();
         assertThat(outcomes).map(Outcome::replica).containsExactly(Kept.ON_DISK);
-        jobs.onAnswered(2, Kept.IN_MEMORY);
+        jobs.onAnswered(3, Kept.IN_MEMORY);
         advance();
         assertThat(outcomes).map(Outcome::replica).containsExactly(Kept.ON_DISK, Kept.IN_MEMORY);
     }

@@ -290,4 +290,36 @@ class ReplicaChoiceTest extends OwnerFixture {
         run();
         assertThat(segment.assignment().owner()).isEqualTo(SELF);
     }
+
+    @Test
+    void shouldHandOverToAReplicaWithAllJobsIfTheHigherRankIsFull() {
+        removeDisk();
+        peer("replica");
+        Segment segment = own(1);
+        peer("superior", Rank.SERVER_WITH_DISK).fill();
+        drain(DrainPhase.HANDOVER);
+        assertThat(holders(segment)).isEqualTo("replica");
+    }
+
+    @Test
+    void shouldPassOverAnHeirThatDeclinesTheJobs() {
+        removeDisk();
+        replication.setEnabled(false);
+        Segment segment = own(1);
+        peer("a").fill();
+        peer("b");
+        drain(DrainPhase.HANDOVER);
+        assertThat(holders(segment)).isEqualTo("b");
+    }
+
+    @Test
+    void shouldStayWithAnHeirThatIsGettingTheJobs() {
+        replication.setEnabled(false);
+        Segment segment = own(1);
+        peer("b").isSilent = true;
+        drain(DrainPhase.HANDOVER);
+        having("a", Rank.SERVER_WITH_DISK, segment, 1);
+        run();
+        assertThat(holders(segment)).isEqualTo("self b");
+    }
 }

@@ -608,4 +608,53 @@ class ReplicationTest extends ScriptedMeshFixture {
                 .map(SegmentDigest::getOnDisk)
                 .containsOnly(false);
     }
+
+    @Test
+    void shouldSendASuccessorToAFullReplica() {
+        Peer replica = met("replica");
+        Job predecessor = confirm(job());
+        replica.fill();
+        confirm(job());
+        replica.requests.clear();
+        store.admitSuccessor(job(OTHER, JobStatus.NEW), predecessor.place(), false);
+        run();
+        assertThat(jobsPerMerge(replica)).contains(1);
+    }
+
+    @Test
+    void shouldCloseASegmentThatIsIdleForAMinute() {
+        Segment segment = confirm(job()).place().segment();
+        tick();
+        assertAfter(MINUTE, () -> {
+            tick();
+            return segment.hasEnded(1);
+        });
+    }
+
+    @Test
+    void shouldNotWaitForIdsThatNoPartnerCanTake() {
+        replication.ids().putAll("w", ids(1));
+        replication.durability().await(Scope.ADDITIONS, outcomes::add);
+        run();
+        assertThat(outcomes).map(Outcome::replica).containsExactly(Kept.NOWHERE);
+    }
+
+    @Test
+    void shouldGiveTheHeldIdsToAPartnerThatComesLater() {
+        replication.ids().setHeld("w", true);
+        replication.ids().putAll("w", ids(1));
+        run();
+        Peer partner = peer("partner");
+        run();
+        assertThat(partner.merges()).map(Merge::getIdsCount).containsExactly(1);
+    }
+
+    @Test
+    void shouldSayInADrainWhetherJobsAreYetToBeSent() {
+        confirm(job());
+        drain(DrainPhase.STREAMS);
+        assertThat(peers.hasJobsToSend()).isTrue();
+        met("heir");
+        assertThat(peers.hasJobsToSend()).isFalse();
+    }
 }

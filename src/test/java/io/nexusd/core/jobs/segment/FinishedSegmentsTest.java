@@ -74,9 +74,9 @@ class FinishedSegmentsTest extends JobFixture {
         assertThat(finished.bytes()).isEqualTo(800);
         assertBeyond(DAY, () -> {
             finished.expire(ns(DAY));
-            return finished.isEmpty();
+            return disk.rows(Table.FINISHED_SEGMENTS).isEmpty();
         });
-        assertThat(disk.rows(Table.FINISHED_SEGMENTS)).isEmpty();
+        assertThat(finished.isEmpty()).isTrue();
     }
 
     @Test
