@@ -609,7 +609,8 @@ public final class JobNode {
                 + leaseOwner.bytes()
                 + holders.bytes()
                 + submitter.fences().bytes()
-                + submitted.bytes();
+                + submitted.bytes()
+                + submitted.lastJobsBytes();
     }
 
     /** The memory of the copies that this node keeps for others. */

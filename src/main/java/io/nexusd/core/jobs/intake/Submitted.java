@@ -227,7 +227,12 @@ public final class Submitted {
     }
 
     public long bytes() {
-        return (long) DECLINED_BYTES * declinedNs.size() + promises.bytes() + last.bytes();
+        return (long) DECLINED_BYTES * declinedNs.size() + promises.bytes();
+    }
+
+    /** The memory for the last jobs of each submitting node. */
+    public long lastJobsBytes() {
+        return last.bytes();
     }
 
     /** Answers a node whose owner has ended with open submissions. */
