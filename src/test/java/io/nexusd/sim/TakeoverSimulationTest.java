@@ -195,4 +195,24 @@ class TakeoverSimulationTest {
 
         assertThat(result.getJobs()).isOne();
     }
+
+    /** The drain ends before the distant server has answered, so the new owner never grants the jobs. */
+    @Test
+    void shouldPassOnTheOnlyCopyWithoutWaitingForADistantServer() {
+        Simulation sim = new Simulation(1, 4).declare("workers", "jobs").set("delivery.drain-timeout-ms", 2000);
+        sim.up(0, 1).publisher(0).publish("jobs", 10).awaitConfirmed();
+        sim.select(2, 3).forEach(SimNode::start);
+        sim.awaitMesh().run(ofSeconds(2));
+        sim.slow(sim.select(3), sim.select(0, 1, 2), ofMillis(1000));
+        sim.run(ofSeconds(5));
+
+        sim.node(0).kill();
+        sim.node(1).drain();
+        sim.await("the end of the drain", () -> !sim.node(1).isUp());
+        sim.heal();
+
+        Worker worker = sim.worker("workers", "jobs", 2);
+        sim.await("the jobs", () -> worker.done().size() == 10);
+        sim.checkNothingLost();
+    }
 }

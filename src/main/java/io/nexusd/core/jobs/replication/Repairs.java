@@ -98,10 +98,15 @@ final class Repairs {
             } else if (sync.isCompared
                     && !sync.isRepairing
                     && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync)))
-                    && (sync.isCleared || sync.isLeaving || !syncs.isOwner(sync))) {
+                    && !awaitsComparison(sync)) {
                 begin(link, sync);
             }
         }
+    }
+
+    /** The other servers may tell a new owner that its jobs have ended. A node with the only copies has no time to find out. */
+    private boolean awaitsComparison(SegmentSync sync) {
+        return syncs.isOwner(sync) && !sync.isCleared && !sync.isLeaving && !hasOnlyCopies();
     }
 
     private void begin(PeerLink link, SegmentSync sync) {
