@@ -223,10 +223,10 @@ final class Assignments {
     /** Null if this node stays the owner for now. */
     private PeerLink heirOf(SegmentSync sync) {
         Segment segment = sync.segment;
-        if (!segment.hasOpenJobs() || !(sync.isCleared || sync.isLeaving)) {
+        boolean isLastAttempt = phase == DrainPhase.LAST_ATTEMPT;
+        if (!segment.hasOpenJobs() || !(sync.isCleared || sync.isLeaving || isLastAttempt)) {
             return null;
         }
-        boolean isLastAttempt = phase == DrainPhase.LAST_ATTEMPT;
         if (segment.isOrdered() && !isLastAttempt) {
             String name = SharedFilter.nameOf(segment.group());
             NodeId holder = holders.apply(name).orElse(null);
