@@ -87,6 +87,11 @@ enum PlantedFault {
         this.faulty = faulty;
     }
 
+    /** Any fault changes the timing of a run, which can bring out a failure of the jobs that a fault of roaming cannot cause. */
+    boolean explains(String failure) {
+        return !type.startsWith("core/roaming/") || failure.contains(Subsystem.SESSIONS.label());
+    }
+
     private Path file() {
         return Path.of("src/main/java/io/nexusd", type + ".java");
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -51,7 +52,7 @@ final class Planting implements Callable<Integer> {
             Optional<String> failure = Optional.empty();
             fault.plant();
             for (; seed <= SEEDS; seed++) {
-                failure = passes.getOrDefault(seed, true) ? failureOf(seed) : Optional.empty();
+                failure = passes.getOrDefault(seed, true) ? failureOf(seed, fault::explains) : Optional.empty();
                 if (failure.isPresent()) {
                     break;
                 }
@@ -60,19 +61,24 @@ final class Planting implements Callable<Integer> {
             if (failure.isEmpty()) {
                 throw new IOException("no seed has failed");
             }
-            if (passes.computeIfAbsent(seed, number -> failureOf(number).isEmpty())) {
+            if (passes.computeIfAbsent(
+                    seed, number -> failureOf(number, any -> true).isEmpty())) {
                 System.out.println("found " + fault + " with seed " + seed + ": " + failure.get());
                 return seed;
             }
         }
     }
 
-    private static Optional<String> failureOf(long seed) {
+    private static Optional<String> failureOf(long seed, Predicate<String> counts) {
         try {
             Explore.run(seed, RandomRun.Step.all(), false, new TreeMap<>());
             return Optional.empty();
         } catch (Throwable e) {
-            return String.valueOf(e.getMessage()).lines().findFirst();
+            return String.valueOf(e.getMessage())
+                    .lines()
+                    .takeWhile(line -> !line.startsWith("seed "))
+                    .filter(counts)
+                    .findFirst();
         }
     }
 }
