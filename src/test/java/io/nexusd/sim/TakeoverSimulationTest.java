@@ -203,7 +203,7 @@ class TakeoverSimulationTest {
         sim.up(0, 1).publisher(0).publish("jobs", 10).awaitConfirmed();
         sim.select(2, 3).forEach(SimNode::start);
         sim.awaitMesh().run(ofSeconds(2));
-        sim.slow(sim.select(3), sim.select(0, 1, 2), ofMillis(1000));
+        sim.slow(sim.select(3), sim.select(0, 1, 2), ofSeconds(1));
         sim.run(ofSeconds(5));
 
         sim.node(0).kill();
