@@ -3,12 +3,14 @@ package io.nexusd.k8s.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** From the manifests and the chart of the last release to the current ones. */
 class UpgradeKubeIT {
     private static final String RELEASED_IMAGE = System.getProperty("nexusd.kube.released-image", Kube.IMAGE);
     private static final String RELEASED = "target/released-deployment";
+    private static final Pattern CLUSTER_ID = Pattern.compile(", cluster (\\S+), with ");
     private static final String EXTRACT =
             "mkdir -p %1$s; git archive $(tail -n 1 scripts/releases | cut -d ' ' -f 2) k8s deploy | tar -x -C %1$s"
                     .formatted(RELEASED);
@@ -35,16 +37,21 @@ class UpgradeKubeIT {
     void shouldKeepTheClusterIdAndLoseNothingWithHelm() throws IOException {
         try (Kube kube = new Kube(Workloads.LARGE)) {
             kube.run(EXTRACT);
-            kube.run(helm(RELEASED, RELEASED_IMAGE)
+            String installed = kube.run(helm(RELEASED, RELEASED_IMAGE)
                     + " --install --create-namespace --set config.jobs.groups=workers/jobs");
             Workloads.storePrograms(kube);
             kube.awaitMesh("nexusd", 3);
 
             Continuity.assertNothingLost(kube, "nexusd-lb:5672", () -> {
-                assertThat(kube.run(helm(".", Kube.IMAGE) + " --reuse-values")).contains("cluster default,");
+                String upgraded = kube.run(helm(".", Kube.IMAGE) + " --reuse-values");
+                assertThat(clusterId(upgraded)).isEqualTo(clusterId(installed));
                 kube.awaitMesh("nexusd", 3);
             });
         }
+    }
+
+    private static String clusterId(String notes) {
+        return CLUSTER_ID.matcher(notes).results().findFirst().orElseThrow().group(1);
     }
 
     private static String helm(String checkout, String image) {
