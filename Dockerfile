@@ -1,5 +1,5 @@
 # syntax=docker/dockerfile:1
-# The image that k8s/ runs:  docker build -t nexusd:0.5.0 .
+# The image that k8s/ runs:  docker build -t nexusd:0.6.0 .
 
 # The JVM of the image is that of the build. Java 17 works too; with 25, the daemon starts faster.
 ARG BUILD_IMAGE=default-build

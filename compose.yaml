@@ -4,7 +4,7 @@
 # For MQTT, add: -f compose.yaml -f deploy/compose/mqtt.yaml
 # For data that survives a restart of all nodes, add: -f compose.yaml -f deploy/compose/data.yaml
 x-node: &node
-  image: nexusd:0.5.0
+  image: nexusd:0.6.0
   build: .
   command: [--config, /etc/nexusd]
   environment:

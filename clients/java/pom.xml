@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nexusd</groupId>
     <artifactId>nexusd-parent</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
     <relativePath>../../maven/parent/pom.xml</relativePath>
   </parent>
   <artifactId>nexusd-clients</artifactId>

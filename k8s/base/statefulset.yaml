@@ -42,7 +42,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: nexusd
-          image: nexusd:0.5.0
+          image: nexusd:0.6.0
           imagePullPolicy: IfNotPresent
           command: ["/app/nexusd"]
           args: ["--config", "/etc/nexusd"]

@@ -6,7 +6,7 @@
 
   <groupId>io.nexusd</groupId>
   <artifactId>nexusd-parent</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>NexusD project</name>
   <description>Brokerless publish/subscribe daemon: gRPC to the application, straight links between nodes.</description>

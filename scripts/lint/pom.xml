@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nexusd</groupId>
     <artifactId>nexusd-clients</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
     <relativePath>../../clients/java</relativePath>
   </parent>
   <artifactId>nexusd-lint</artifactId>

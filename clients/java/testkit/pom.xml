@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.nexusd</groupId>
     <artifactId>nexusd-clients</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>nexusd-testkit</artifactId>
   <name>NexusD testkit</name>

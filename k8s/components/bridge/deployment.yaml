@@ -38,7 +38,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: bridge
-          image: nexusd:0.5.0
+          image: nexusd:0.6.0
           imagePullPolicy: IfNotPresent
           command: ["/app/nexusd-bridge"]
           args: ["--config", "/etc/nexusd-bridge"]

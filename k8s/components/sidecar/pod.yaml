@@ -14,7 +14,7 @@ spec:
         - name: nexusd
           # A native sidecar: it starts before the application, is stopped after it, and does not keep a Job from completing.
           restartPolicy: Always
-          image: nexusd:0.5.0
+          image: nexusd:0.6.0
           imagePullPolicy: IfNotPresent
           args: ["--config", "/etc/nexusd"]
           env:

@@ -15,7 +15,7 @@ spec:
     spec:
       containers:
         - name: display
-          image: nexusd:0.5.0
+          image: nexusd:0.6.0
           command: ["/app/nexusd-cli", "SUBSCRIBE", "prices/#", "--retained"]
           securityContext:
             runAsNonRoot: true

@@ -10,7 +10,7 @@ spec:
       restartPolicy: OnFailure
       containers:
         - name: set-price
-          image: nexusd:0.5.0
+          image: nexusd:0.6.0
           command: ["/app/nexusd-cli", "PUBLISH", "prices/apple", "0.40", "--retain"]
           securityContext:
             runAsNonRoot: true

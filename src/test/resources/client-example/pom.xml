@@ -18,12 +18,12 @@
     <dependency>
       <groupId>io.nexusd</groupId>
       <artifactId>nexusd-client</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
     </dependency>
     <dependency>
       <groupId>io.nexusd</groupId>
       <artifactId>nexusd-testkit</artifactId>
-      <version>0.5.0</version>
+      <version>0.6.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

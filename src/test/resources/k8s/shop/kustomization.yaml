@@ -9,7 +9,7 @@ patches:
         path: /spec/template/spec/containers/0
         value:
           name: program
-          image: nexusd:0.5.0
+          image: nexusd:0.6.0
           command: [java, -Xmx64m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, io.nexusd.k8s.cluster.app.Shop, $(SERVICE)]
           env:
             - {name: CLASSPATH, value: "/programs:/app/nexusd.jar"}
