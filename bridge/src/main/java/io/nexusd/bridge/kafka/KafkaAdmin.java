@@ -26,24 +26,28 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Asks the brokers about topics and groups, with the rights that a consumer has. Fails with a {@link KafkaException}. */
 final class KafkaAdmin implements KafkaCatalog {
-    private static final int LIMIT_MS = (int) KafkaClients.ANSWER_WITHIN.toMillis();
-
     private final Admin admin;
+    private final int limitMs;
 
     KafkaAdmin(Admin admin) {
+        this(admin, KafkaClients.ANSWER_WITHIN);
+    }
+
+    KafkaAdmin(Admin admin, Duration answerWithin) {
         this.admin = admin;
+        limitMs = (int) answerWithin.toMillis();
     }
 
     /** Fails unless a broker answers. */
     void requireBrokers() {
-        answer(admin.describeCluster(new DescribeClusterOptions().timeoutMs(LIMIT_MS))
+        answer(admin.describeCluster(new DescribeClusterOptions().timeoutMs(limitMs))
                 .nodes());
     }
 
     /** Returns the topics that exist, by name. */
     Map<String, TopicDescription> describe(Collection<String> topics) {
         Map<String, TopicDescription> found = new HashMap<>();
-        admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(LIMIT_MS))
+        admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(limitMs))
                 .topicNameValues()
                 .forEach((name, topic) -> unless(UnknownTopicOrPartitionException.class, topic)
                         .ifPresent(description -> found.put(name, description)));
@@ -62,7 +66,7 @@ final class KafkaAdmin implements KafkaCatalog {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         return unless(
                 AuthorizationException.class,
-                admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(LIMIT_MS))
+                admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().timeoutMs(limitMs))
                         .values()
                         .get(resource));
     }
@@ -72,13 +76,13 @@ final class KafkaAdmin implements KafkaCatalog {
         return unless(
                                 GroupIdNotFoundException.class,
                                 admin.describeConsumerGroups(
-                                                List.of(group), new DescribeConsumerGroupsOptions().timeoutMs(LIMIT_MS))
+                                                List.of(group), new DescribeConsumerGroupsOptions().timeoutMs(limitMs))
                                         .describedGroups()
                                         .get(group))
                         .filter(found -> found.groupState() != GroupState.DEAD)
                         .isPresent()
                 && answer(admin.listConsumerGroupOffsets(
-                                        group, new ListConsumerGroupOffsetsOptions().timeoutMs(LIMIT_MS))
+                                        group, new ListConsumerGroupOffsetsOptions().timeoutMs(limitMs))
                                 .partitionsToOffsetAndMetadata())
                         .isEmpty();
     }

@@ -9,6 +9,7 @@ import io.nexusd.bridge.engine.Table;
 import io.nexusd.bridge.model.BridgeSettings.EngineSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -18,6 +19,9 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Kafka. Topics have to exist, unless the brokers create them for producers. */
 public final class KafkaEngine implements Engine {
+    /** A command asks only once, from a new JVM, whose first login with TLS and SCRAM takes many seconds if CPU time is short. */
+    private static final Duration PLACEMENT_WITHIN = Duration.ofSeconds(20);
+
     private final KafkaClients clients;
     /** Null until a source is opened. */
     private KafkaStarts starts;
@@ -77,7 +81,7 @@ public final class KafkaEngine implements Engine {
 
     @Override
     public String placement(OutboundRecord record) throws EngineException {
-        try (KafkaAdmin admin = new KafkaAdmin(clients.admin())) {
+        try (KafkaAdmin admin = new KafkaAdmin(clients.admin(), PLACEMENT_WITHIN)) {
             TopicDescription topic = admin.describe(List.of(record.target())).get(record.target());
             if (topic == null) {
                 return "the topic does not exist";
