@@ -73,10 +73,7 @@ public final class JobCodec {
                     .setGroup(job.group().equals(last.group()) ? "" : job.group())
                     .setSource(job.source().equals(last.source()) ? "" : job.source())
                     .setNumber(job.number())
-                    .setResult(
-                            outcome.result() == Result.FAILED
-                                    ? Wire.Result.GIVEN_UP
-                                    : Wire.Result.valueOf(outcome.result().name()))
+                    .setResult(encodeResult(outcome.result()))
                     .setEnded(outcome.result() == Result.GIVEN_UP)
                     .setDeliveries(status.deliveries())
                     .setDelayMs(status.delayMs(nowNs))
@@ -125,17 +122,36 @@ public final class JobCodec {
                     in.getGroup().isEmpty() ? job.group() : in.getGroup(),
                     in.getSource().isEmpty() ? job.source() : in.getSource(),
                     in.getNumber());
-            boolean isKept = in.getResult() == Wire.Result.GIVEN_UP && !in.getEnded();
+            Result result = decodeResult(in);
             String error = JobStatus.cut(in.getError());
             out.add(new JobOutcome(
                     job,
-                    isKept ? Result.FAILED : Result.valueOf(in.getResult().name()),
-                    isKept || in.hasFailedMs()
+                    result,
+                    result == Result.FAILED || in.hasFailedMs()
                             ? JobStatus.failed(in.getDeliveries(), in.getFailedMs(), error, nowNs)
                             : JobStatus.due(in.getDeliveries(), in.getDelayMs(), error, nowNs)
                                     .with(decodeLease(in.getLease()))));
         }
         return out;
+    }
+
+    private static Wire.Result encodeResult(Result result) {
+        return switch (result) {
+            case RUNNING -> Wire.Result.RUNNING;
+            case DONE -> Wire.Result.DONE;
+            case GIVEN_UP, FAILED -> Wire.Result.GIVEN_UP;
+            case RETURNED -> Wire.Result.RETURNED;
+        };
+    }
+
+    private static Result decodeResult(Wire.Outcome outcome) {
+        return switch (outcome.getResult()) {
+            case RUNNING -> Result.RUNNING;
+            case DONE -> Result.DONE;
+            case GIVEN_UP -> outcome.getEnded() ? Result.GIVEN_UP : Result.FAILED;
+            case RETURNED -> Result.RETURNED;
+            case UNRECOGNIZED -> throw new NoteRules.Invalid("a result is unknown");
+        };
     }
 
     private static LeaseState encodeLease(JobStatus.Lease lease) {

@@ -128,7 +128,12 @@ public final class GroupAssignment {
     /** Whether a node with members meets a condition. */
     public boolean hasNode(String sharedFilter, Predicate<NodeId> condition) {
         Holders holders = holdersBySharedFilter.get(sharedFilter);
-        return holders != null && holders.nodes.stream().anyMatch(condition);
+        for (int i = 0; holders != null && i < holders.nodes.size(); i++) {
+            if (condition.test(holders.nodes.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     List<Long> members(String sharedFilter) {

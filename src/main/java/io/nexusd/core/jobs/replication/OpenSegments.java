@@ -42,6 +42,7 @@ final class OpenSegments {
     private final Map<Series.Kind, Map<String, Open>> byKind = new EnumMap<>(Series.Kind.class);
     private final Digests digests = new Digests();
     private long lastSeries;
+    private int series;
 
     OpenSegments(ReplicationParts parts) {
         this.parts = parts;
@@ -53,6 +54,7 @@ final class OpenSegments {
     /** The segment for the next job of a group, with the given replica unless that is null. */
     SegmentSync next(String group, Series.Kind kind, PeerLink partner) {
         Open open = byKind.get(kind).computeIfAbsent(group, first -> {
+            series++;
             UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
             return new Open(Series.of(group, name.getMostSignificantBits(), kind));
         });
@@ -104,6 +106,7 @@ final class OpenSegments {
     /** Closes the idle segments, and forgets the series of groups that have ended. To be called about once a second. */
     void tick(Predicate<String> isGroup) {
         long nowNs = parts.peers().clock().nowNs();
+        series = 0;
         for (Map<String, Open> byGroup : byKind.values()) {
             byGroup.values().removeIf(open -> {
                 if (open.sync != null && open.sync.segment.size() != open.sizeAtTick) {
@@ -114,11 +117,11 @@ final class OpenSegments {
                 }
                 return open.sync == null && !isGroup.test(open.series.group());
             });
+            series += byGroup.size();
         }
     }
 
     long bytes() {
-        return (long) SERIES_BYTES
-                * byKind.values().stream().mapToInt(Map::size).sum();
+        return (long) SERIES_BYTES * series;
     }
 }
