@@ -52,8 +52,6 @@ public final class JobRace implements Callable<Integer> {
     private static final int JOBS = 100_000;
     private static final int WORKERS = 4;
     private static final int UNCONFIRMED = 1000;
-    private static final int WARM_UP_ROUNDS = 5;
-    private static final int ROUNDS = 5;
     private static final int KEYS = 10_000;
     private static final String SYNCED = "sync_interval: always";
 
@@ -76,6 +74,12 @@ public final class JobRace implements Callable<Integer> {
             names = "--sync-always",
             description = "With --stored, JetStream also runs with sync_interval: always, on a fiftieth of the jobs.")
     boolean hasSyncedPeer;
+
+    @Option(names = "--settle", description = "Rounds before those that count; 5.")
+    int warmUpRounds = 5;
+
+    @Option(names = "--rounds", description = "Turns of each candidate; 5.")
+    int rounds = 5;
 
     /** The CPU time of all servers for a job in the last round, in µs. */
     private final Map<Queue, Double> cpuUs = new HashMap<>();
@@ -127,7 +131,7 @@ public final class JobRace implements Callable<Integer> {
                         jar.toAbsolutePath().toString()))))
                 .<Queue>map(client -> job -> client.publishAsync(Message.of("jobs", job)))
                 .toList();
-        Turns<Queue, Double> rates = Turns.take(queues, WARM_UP_ROUNDS, ROUNDS, queue -> rate(queue, JOBS));
+        Turns<Queue, Double> rates = Turns.take(queues, warmUpRounds, rounds, queue -> rate(queue, JOBS));
         Table table = table();
         compare(table, "plain, beside " + otherJar, rates, queues.get(0), queues.get(1));
         table.print();
@@ -166,13 +170,13 @@ public final class JobRace implements Callable<Integer> {
             peers.put(SYNCED, plain(nats("-c", config.toString()), "jobs", nodes));
         }
         // Up to five JVMs compile on the same cores.
-        seconds(nexusd, new int[WARM_UP_ROUNDS * JOBS]);
+        seconds(nexusd, new int[warmUpRounds * JOBS]);
         List<Queue> queues = new ArrayList<>(peers.values());
         queues.addAll(isPlainOnly ? List.of(nexusd) : List.of(nexusd, withIds, jetStreamWithIds, withKeys));
         Turns<Queue, Double> rates = Turns.take(
                 queues,
-                WARM_UP_ROUNDS,
-                ROUNDS,
+                warmUpRounds,
+                rounds,
                 queue -> rate(queue, queue.equals(peers.get(SYNCED)) ? JOBS / 50 : JOBS));
         int[] mixed = new Random(1)
                 .ints(400, 0, 100)
