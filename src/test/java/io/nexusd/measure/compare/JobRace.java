@@ -131,7 +131,11 @@ public final class JobRace implements Callable<Integer> {
                         jar.toAbsolutePath().toString()))))
                 .<Queue>map(client -> job -> client.publishAsync(Message.of("jobs", job)))
                 .toList();
-        Turns<Queue, Double> rates = Turns.take(queues, warmUpRounds, rounds, queue -> rate(queue, JOBS));
+        Turns<Queue, Double> rates = Turns.take(queues, warmUpRounds, 0, queue -> rate(queue, JOBS));
+        // While the JVMs compile, each turn is faster than the one before, so neither release may always be the second.
+        for (int round = 0; round < rounds; round++) {
+            rates.round(List.of(queues.get(round % 2), queues.get(1 - round % 2)), queue -> rate(queue, JOBS));
+        }
         Table table = table();
         compare(table, "plain, beside " + otherJar, rates, queues.get(0), queues.get(1));
         table.print();
@@ -174,10 +178,7 @@ public final class JobRace implements Callable<Integer> {
         List<Queue> queues = new ArrayList<>(peers.values());
         queues.addAll(isPlainOnly ? List.of(nexusd) : List.of(nexusd, withIds, jetStreamWithIds, withKeys));
         Turns<Queue, Double> rates = Turns.take(
-                queues,
-                warmUpRounds,
-                rounds,
-                queue -> rate(queue, queue.equals(peers.get(SYNCED)) ? JOBS / 50 : JOBS));
+                queues, warmUpRounds, rounds, queue -> rate(queue, queue.equals(peers.get(SYNCED)) ? JOBS / 50 : JOBS));
         int[] mixed = new Random(1)
                 .ints(400, 0, 100)
                 .map(die -> die < 5 ? 1000 : die < 30 ? 200 : die < 60 ? 20 : 0)
