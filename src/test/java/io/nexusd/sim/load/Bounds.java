@@ -25,6 +25,7 @@ public final class Bounds {
             "jobs/dispatch/LeaseOwner.REMEMBERED",
             "jobs/dispatch/Leases.REMEMBERED",
             "jobs/dispatch/Leases.REMEMBERED_FAILURES",
+            "jobs/dispatch/ReportedEnds.BATCH",
             "jobs/intake/KeyFences.MAX_FENCES",
             "jobs/intake/Promises.MAX_PROMISES",
             "jobs/intake/Submitted.MAX_DECLINED",

@@ -17,7 +17,6 @@ class BoundsTest {
     /** A backlog cannot exceed these. They count nodes, groups, calls or characters, are floors, or divide a backlog into parts. */
     private static final List<String> NOT_SCALED = List.of(
             "jobs/dispatch/Pollers.POLL_BYTES",
-            "jobs/dispatch/ReportedEnds.BATCH",
             "jobs/groups/GroupIndex.CACHED_TOPICS",
             "jobs/groups/GroupIndex.MAX_IDLE",
             "jobs/groups/GroupTable.MAX_GROUPS",

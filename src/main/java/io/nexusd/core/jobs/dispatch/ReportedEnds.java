@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * owner of them, so no limit applies to their number. Does no I/O. Not thread-safe.
  */
 final class ReportedEnds {
-    /** An owner is asked to confirm this many ends at once. */
-    private static final int BATCH = 256;
+    /** An owner is asked to confirm this many ends at once, since each request makes it wait for its disk and its replica. */
+    private static final int BATCH = 2048;
 
     /** How long an end whose owner is gone waits for the inquiry of the next one, which may be behind a partition. */
     private static final long ORPHAN_NS = TimeUnit.HOURS.toNanos(2);

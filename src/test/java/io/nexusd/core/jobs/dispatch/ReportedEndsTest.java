@@ -29,17 +29,17 @@ class ReportedEndsTest extends JobFixture {
     }
 
     @Test
-    void shouldAskForOneConfirmationAtATimeFrom256Ends() {
+    void shouldAskForOneConfirmationAtATimeFrom2048Ends() {
         assertThat(report(0)).isEmpty();
-        assertThat(report(255)).isEmpty();
+        assertThat(report(2047)).isEmpty();
         assertThat(report(1)).containsExactly(1L);
-        assertThat(report(256)).isEmpty();
+        assertThat(report(2048)).isEmpty();
         ends.onFlushed(owner, 2);
         ends.onFlushed(SELF, 1);
-        assertThat(ends.bytes()).isEqualTo(512 * 112);
+        assertThat(ends.bytes()).isEqualTo(4096 * 112);
         ends.onFlushed(owner, 1);
-        assertThat(ends.bytes()).isEqualTo(256 * 112);
-        assertThat(ends.all()).hasSize(256).startsWith(jobId(257));
+        assertThat(ends.bytes()).isEqualTo(2048 * 112);
+        assertThat(ends.all()).hasSize(2048).startsWith(jobId(2049));
         assertThat(report(0)).containsExactly(2L);
     }
 
@@ -62,7 +62,7 @@ class ReportedEndsTest extends JobFixture {
         ends.add(gone, jobId(-2));
         assertThat(List.of(jobId(-1), jobId(-2))).map(ends::isOrphan).containsExactly(false, true);
         pass(3 * HOUR);
-        ends.onFlushed(owner, report(256).get(0));
+        ends.onFlushed(owner, report(2048).get(0));
         assertThat(ends.bytes()).isZero();
     }
 
