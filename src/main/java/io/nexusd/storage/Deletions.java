@@ -24,6 +24,8 @@ final class Deletions {
     private static final int STEP_ROWS = 1024;
     private static final String RANGE = " FROM entries WHERE tbl = ? AND key = ? AND number BETWEEN ? AND ?";
 
+    private static final String DELETE_FIRST = "DELETE FROM entries WHERE rowid IN (SELECT rowid" + RANGE + " LIMIT ?)";
+
     /** Workers end jobs out of order, which leaves many short spans. They share a statement, for the reason that {@link Inserts} gives. */
     private static final int LISTED_ROWS = 32;
 
@@ -176,9 +178,8 @@ final class Deletions {
     }
 
     private int deleteFirst(Span span, int rows) throws SQLException {
-        try (PreparedStatement part = connection.prepareStatement(
-                "DELETE FROM entries WHERE rowid IN (SELECT rowid" + RANGE + " LIMIT " + rows + ")")) {
-            return span.update(part);
-        }
+        PreparedStatement part = statements.get(DELETE_FIRST);
+        part.setInt(5, rows);
+        return span.update(part);
     }
 }

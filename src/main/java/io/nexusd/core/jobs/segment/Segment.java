@@ -166,6 +166,18 @@ public final class Segment {
         }
     }
 
+    /** The obsolete slots, and the ended ones between them, which have no rows. Workers end jobs out of order, and each run costs a deletion. */
+    BitSet obsoleteRuns() {
+        BitSet runs = new BitSet();
+        int from = obsolete.nextSetBit(0);
+        while (from >= 0) {
+            int open = ended.nextClearBit(from + 1);
+            runs.set(from, obsolete.previousSetBit(open - 1) + 1);
+            from = obsolete.nextSetBit(open);
+        }
+        return runs;
+    }
+
     /** Removes a body without ending its job. */
     void forget(int slot) {
         bodies.clear(slot);

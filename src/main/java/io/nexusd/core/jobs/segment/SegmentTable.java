@@ -217,7 +217,7 @@ public final class SegmentTable {
             segment.changedNs = clock.nowNs();
             if (disk.isOn()) {
                 rows.putHead(segment);
-                rows.ranges(segment.id, segment.obsolete).forEach(rows::delete);
+                rows.ranges(segment.id, segment.obsoleteRuns()).forEach(rows::delete);
             }
             segment.obsolete.clear();
         }

@@ -73,6 +73,17 @@ class SegmentTest extends JobFixture {
     }
 
     @Test
+    void shouldJoinObsoleteRowsOnlyAcrossEndedJobs() {
+        IntStream.range(0, 9).forEach(this::add);
+        segment.unwritten.clear();
+        IntStream.of(0, 2, 4, 8).forEach(segment::end);
+        segment.obsolete.clear();
+        assertThat(segment.obsoleteRuns().stream()).isEmpty();
+        IntStream.of(1, 3, 6).forEach(segment::end);
+        assertThat(segment.obsoleteRuns().stream()).containsExactly(1, 2, 3, 6);
+    }
+
+    @Test
     void shouldLeaveTrailingZerosOutOfItsDigest() {
         IntStream.range(0, 4).forEach(this::add);
         segment.update(1, 7, failed());
