@@ -5,10 +5,13 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteJDBCLoader;
+import org.sqlite.core.NativeDB;
 import org.sqlite.util.LibraryLoaderUtil;
 
 /**
@@ -35,7 +38,7 @@ final class NativeLibrary {
     }
 
     static synchronized void load(List<Path> directories) throws StorageException {
-        if (System.getProperty(PATH_PROPERTY) != null) {
+        if (System.getProperty(PATH_PROPERTY) != null || isLoaded()) {
             return;
         }
         List<String> problems = new ArrayList<>();
@@ -50,6 +53,18 @@ final class NativeLibrary {
         throw new StorageException("SQLite's library cannot be loaded (" + String.join("; ", problems)
                 + "); the data directory or the temporary one must be writable and not mounted with noexec,"
                 + " or -D" + PATH_PROPERTY + " must name a directory with " + LibraryLoaderUtil.getNativeLibName());
+    }
+
+    /**
+     * Whether an application in this process has used the driver already. The JVM would bind some native methods to each of two copies of the
+     * library, and crash when a connection passes from one to the other.
+     */
+    private static boolean isLoaded() {
+        try {
+            return !new NativeDB("", "", new SQLiteConfig()).libversion().isEmpty();
+        } catch (SQLException | UnsatisfiedLinkError e) {
+            return false;
+        }
     }
 
     private static void loadFrom(Path directory) throws Exception {
