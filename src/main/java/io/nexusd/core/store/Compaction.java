@@ -16,16 +16,16 @@ final class Compaction {
      *
      * @param last still gets records, and belongs to no run
      */
-    static Block start(Block first, Block last, int maxBlocks) {
-        Block emptiest = first;
-        Block cheapest = null;
+    static ChainBlock start(ChainBlock first, ChainBlock last, int maxBlocks) {
+        ChainBlock emptiest = first;
+        ChainBlock cheapest = null;
         double lowestCost = Double.MAX_VALUE;
-        for (Block freed = first; freed != last; freed = freed.next) {
+        for (ChainBlock freed = first; freed != last; freed = freed.next) {
             emptiest = freed.spareBytes() > emptiest.spareBytes() ? freed : emptiest;
             long needed = (long) freed.liveBytes + freed.array.length / MARGIN_DIVISOR;
             double limit = lowestCost * freed.array.length;
             long moved = freed.liveBytes;
-            Block start = freed;
+            ChainBlock start = freed;
             for (int count = 1; needed > 0 && moved < limit && count < maxBlocks && start != first; count++) {
                 start = start.previous;
                 needed -= start.spareBytes();

@@ -25,11 +25,10 @@ final class HistoryRecords {
 
     /** Returns the address of a record with this message. */
     long write(StoredTopic topic, Envelope message) {
-        if (topic.logSize() > 0 && message.source().equals(store.origin)) {
-            long last = topic.logged(topic.logEnd - 1);
-            if (records.number(last) == message.number() && !topic.isKept(records.historyIndex(last), last)) {
-                return last;
-            }
+        long shared =
+                message.source().equals(store.origin) ? store.logged.share(topic, message.number()) : Records.NONE;
+        if (shared != Records.NONE) {
+            return shared;
         }
         store.tidyUnlogged();
         byte[] tail = Packed.tail(message);

@@ -3,136 +3,122 @@ package io.nexusd.core.store;
 import io.nexusd.model.Packed;
 import io.nexusd.model.TopicTrie;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * One read of a log. Filters that match few topics merge the records of these; others follow the chain from the first missed message. So
- * no read visits all topics.
+ * One read of a log. It follows the indexes of the batches from the first missed message on. Filters that match few topics search only the
+ * batches that may have these. So no read visits all topics.
  */
 final class LogPage {
-    /** Merging pays while there are no more topics than messages in a page, at this size. */
+    /** Listing the topics pays while there are no more of them than messages in a page, at this size. */
     private static final int MESSAGE_BYTES = 256;
 
-    private static final int MIN_MERGED_TOPICS = 64;
-    private static final int MAX_MERGED_TOPICS = 1024;
-
-    /** The next record of a topic. */
-    private static final class Cursor {
-        final StoredTopic topic;
-        int index;
-        long number;
-
-        Cursor(StoredTopic topic, int index, long number) {
-            this.topic = topic;
-            this.index = index;
-            this.number = number;
-        }
-    }
+    private static final int MIN_LISTED_TOPICS = 64;
+    private static final int MAX_LISTED_TOPICS = 1024;
 
     private final Store store;
     private final Records records;
     private final long after;
     private final int maxBytes;
+    private final boolean isOrdered;
     private final List<Packed> messages = new ArrayList<>();
     private long bytes;
 
     /** The number of the first message that did not fit, 0 for none. */
     private long nextNumber;
 
-    LogPage(Store store, long after, int maxBytes) {
+    /** Creates an empty page. The messages of a log that is not in the order of its numbers have to be sorted. */
+    LogPage(Store store, long after, int maxBytes, boolean isOrdered) {
         this.store = store;
         this.records = store.records;
         this.after = after;
         this.maxBytes = maxBytes;
+        this.isOrdered = isOrdered;
     }
 
-    /** Copies the messages that match these filters. Only a chain that {@code isOrdered} can be followed. */
-    void fill(List<String> filters, boolean isOrdered) {
-        int merged = Math.max(MIN_MERGED_TOPICS, Math.min(MAX_MERGED_TOPICS, maxBytes / MESSAGE_BYTES));
-        Optional<Collection<StoredTopic>> few = store.topics.matching(filters, isOrdered ? merged : Integer.MAX_VALUE);
+    /** Copies the messages that match these filters. */
+    void fill(List<String> filters) {
+        int listed = Math.max(MIN_LISTED_TOPICS, Math.min(MAX_LISTED_TOPICS, maxBytes / MESSAGE_BYTES));
+        Optional<Collection<StoredTopic>> few = store.topics.matching(filters, listed);
         if (few.isPresent()) {
-            merge(few.get());
+            int[] slots = few.get().stream()
+                    .filter(topic -> topic.logBytes > 0 && topic.lastLogged > after)
+                    .mapToInt(topic -> topic.slot)
+                    .sorted()
+                    .toArray();
+            if (slots.length > 0) {
+                fill(batch -> batch.mayHave(slots), slot -> Arrays.binarySearch(slots, slot) >= 0);
+            }
             return;
         }
         TopicTrie<Boolean> trie = new TopicTrie<>();
         filters.forEach(filter -> trie.add(filter, true));
         Set<Boolean> matched = new HashSet<>();
-        follow(topic -> {
-            trie.match(topic.name, matched);
+        fill(batch -> true, slot -> {
+            trie.match(store.topics.at(slot).name, matched);
             return matched.remove(true);
         });
     }
 
     /** Copies the messages of all topics. */
-    void fillWithAll(boolean isOrdered) {
+    void fillWithAll() {
+        fill(batch -> true, slot -> true);
+    }
+
+    private void fill(Predicate<Batch> isSearched, IntPredicate isWanted) {
         if (isOrdered) {
-            follow(topic -> true);
-        } else {
-            merge(store.topics.all());
+            search(store.logged.above(after), isSearched, isWanted, this::add);
+            return;
         }
-    }
-
-    private void follow(Predicate<StoredTopic> isWanted) {
-        long address = store.logged.recordAbove(after);
-        while (address != Records.NONE) {
-            StoredTopic topic = store.topics.at(records.topic(address));
-            if (isWanted.test(topic) && !add(topic, address)) {
+        List<Long> addresses = new ArrayList<>();
+        search(store.logged.above(Long.MIN_VALUE), isSearched, isWanted, addresses::add);
+        addresses.sort(Comparator.comparingLong(records::number));
+        for (long address : addresses) {
+            if (!add(address)) {
                 return;
             }
-            address = store.logged.recordAfter(address);
         }
     }
 
-    private void merge(Collection<StoredTopic> topics) {
-        Queue<Cursor> cursors = new PriorityQueue<>(Comparator.comparingLong(cursor -> cursor.number));
-        for (StoredTopic topic : topics) {
-            int index = firstMissed(topic);
-            if (index != topic.logEnd) {
-                cursors.add(new Cursor(topic, index, records.number(topic.logged(index))));
-            }
-        }
-        while (!cursors.isEmpty()) {
-            Cursor cursor = cursors.remove();
-            if (!add(cursor.topic, cursor.topic.logged(cursor.index))) {
-                return;
-            }
-            if (++cursor.index != cursor.topic.logEnd) {
-                cursor.number = records.number(cursor.topic.logged(cursor.index));
-                cursors.add(cursor);
+    /** Passes on the addresses of the missed messages, until one is refused. */
+    private void search(
+            Iterable<Batch> batches, Predicate<Batch> isSearched, IntPredicate isWanted, LongPredicate takes) {
+        for (Batch batch : batches) {
+            int end = isSearched.test(batch) ? batch.runs : 0;
+            for (int run = batch.firstRun; run < end; run++) {
+                if (batch.lastNumber(run) > after && isWanted.test(batch.topic(run)) && !offer(batch, run, takes)) {
+                    return;
+                }
             }
         }
     }
 
-    private int firstMissed(StoredTopic topic) {
-        int low = 0;
-        int high = topic.logSize();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (records.number(topic.logged(topic.logFirst + middle)) <= after) {
-                low = middle + 1;
-            } else {
-                high = middle;
+    private boolean offer(Batch batch, int run, LongPredicate takes) {
+        for (int at = batch.start(run); at < batch.end(run); at += Records.length(batch.array, at)) {
+            if (Records.number(batch.array, at) > after && !takes.test(batch.address(at))) {
+                return false;
             }
         }
-        return topic.logFirst + low;
+        return true;
     }
 
     /** Copies a record; false if the page is full. */
-    private boolean add(StoredTopic topic, long address) {
+    private boolean add(long address) {
         bytes += records.contentBytes(address);
         if (bytes > maxBytes && !messages.isEmpty()) {
             nextNumber = records.number(address);
             return false;
         }
-        messages.add(new Packed(store.origin, topic.name, records.copy(address), 0));
+        messages.add(new Packed(store.origin, store.topics.at(records.topic(address)).name, records.copy(address), 0));
         return true;
     }
 

@@ -26,43 +26,19 @@ public final class OriginLog {
      */
     public record Page(List<Packed> messages, long through, long evictedThrough, boolean isComplete) {}
 
-    /** A topic keeps its messages while it holds less than this part of what the topic of an average byte holds. */
-    private static final int SHARE_DIVISOR = 4;
-
-    /** The part of the log that quiet topics must leave to the others. It bounds the records that are skipped for each evicted one. */
-    private static final int UNPROTECTED_DIVISOR = 16;
-
-    /** The part of the blocks that may be spare before messages are moved instead of evicted. */
-    private static final int SPARE_DIVISOR = 8;
-
-    private static final byte[] NO_SUFFIX = new byte[0];
-
     private final Store store;
     private final Records records;
     private final Topics topics;
-    private final Chain chain;
+    private final Batches batches;
+    private final Eviction eviction;
 
     private long size;
-    private long ringBytes;
-
-    /** The sum of the sizes of the topics, and of their squares. */
-    private long contentBytes;
-
-    private double squaredBytes;
-
     private long lastNumber;
     private long lastNumberAtRemoval;
     private long highestEvicted;
     private long displacedThrough;
-    private long displaced;
 
-    /** By how much more the hand has skipped than {@link #UNPROTECTED_DIVISOR} allows for what it has evicted. */
-    private long overSkippedBytes;
-
-    /** What is still to be evicted with a lower {@link #share}, because quiet topics had too much. */
-    private long owedBytes;
-
-    /** Whether the chain is in the order of the numbers. Nodes of release 0.2 hand a log over topic by topic. */
+    /** Whether the messages are in the order of the numbers. Nodes of release 0.2 hand a log over topic by topic. */
     private boolean isOrdered = true;
 
     /** Creates the log of a store, which has only one. */
@@ -70,7 +46,8 @@ public final class OriginLog {
         this.store = store;
         records = store.records;
         topics = store.topics;
-        chain = store.logged;
+        batches = store.logged;
+        eviction = new Eviction(topics, batches);
     }
 
     /** The one instance of a topic's name while the store has the topic. Maps then compare it without reading another string. */
@@ -85,22 +62,21 @@ public final class OriginLog {
         topic.wasLogged = true;
         byte[] tail = Packed.tail(message);
         int length = Packed.length(message, tail);
-        chain.sizeFor(maxBytes);
-        long growth = chain.growth(length);
+        batches.sizeFor(maxBytes);
+        long growth = batches.growth(length);
         if (growth > maxBytes / 2) {
             // Such a message would displace the quiet topics too.
             onEvicted(topic, message.number());
             displacedThrough = Math.max(displacedThrough, message.number());
             return isNew;
         }
-        shrinkTo(maxBytes - growth - (topic.logSize() == 0 ? topic.loggedBaseBytes() : 0));
-        long address = chain.append(topic.slot, message, tail, NO_SUFFIX);
-        if (topic.logSize() == 0) {
+        shrinkTo(maxBytes - growth - (topic.logBytes == 0 ? topic.baseBytes() : 0));
+        batches.append(topic, message, tail, length);
+        if (topic.logBytes == 0) {
             topics.countLogged(topic, 1);
         }
-        records.setLogIndex(address, topic.logEnd);
-        ringBytes += topic.addLogged(address);
-        count(topic, length);
+        topic.lastLogged = Math.max(topic.lastLogged, message.number());
+        eviction.onAdded(topic, length);
         size++;
         isOrdered &= message.number() > lastNumber;
         lastNumber = Math.max(lastNumber, message.number());
@@ -126,68 +102,25 @@ public final class OriginLog {
     /** Evicts messages until the log has at most this size. */
     public void shrinkTo(long maxBytes) {
         while (bytes() > maxBytes && size > 0) {
-            if (!chain.compact(SPARE_DIVISOR)) {
-                displace();
-            }
+            Batch batch = eviction.next();
+            displacedThrough = Math.max(displacedThrough, batch.lastNumber(batch.firstRun));
+            removeRun(batch);
         }
     }
 
-    /** Evicts the next message of a topic that is not below its share, and the earlier ones of that topic. */
-    private void displace() {
-        if (displaced++ % Prefetch.MESSAGES == 0) {
-            store.prefetch.evictions(Records.HEADER_BYTES + contentBytes / size);
-        }
-        double share = share();
-        long address = chain.advanceHand();
-        StoredTopic topic = topics.at(records.topic(address));
-        while (topic.logBytes < share) {
-            overSkippedBytes += records.contentBytes(address);
-            if (overSkippedBytes > contentBytes) {
-                overSkippedBytes = 0;
-                owedBytes = contentBytes / UNPROTECTED_DIVISOR + 1;
-                share = share();
-                chain.rewindHand();
-            }
-            address = chain.advanceHand();
-            topic = topics.at(records.topic(address));
-        }
-        long before = contentBytes;
-        displacedThrough = Math.max(displacedThrough, records.number(address));
-        for (int older = records.logIndex(address) - topic.logFirst; older > 0; older--) {
-            removeOldest(topic);
-        }
-        removeOldest(topic, address);
-        settle(before - contentBytes);
-    }
-
-    /** While quiet topics owe room, the measure is the average topic, which a flood hardly raises. The largest topic is above both. */
-    private double share() {
-        return (owedBytes > 0 ? (double) contentBytes / topics.logged() : squaredBytes / contentBytes) / SHARE_DIVISOR;
-    }
-
-    private void settle(long removedBytes) {
-        overSkippedBytes = Math.max(0, overSkippedBytes - (UNPROTECTED_DIVISOR - 1) * removedBytes);
-        owedBytes = Math.max(0, owedBytes - removedBytes);
-    }
-
-    /** Removes the messages up to this number, and some of the topics that have had none since. */
+    /** Removes the oldest messages while they are not above this number, and some of the topics that have had none since. */
     public void removeThrough(long number) {
-        long before = contentBytes;
-        if (isOrdered) {
-            long address = chain.firstRecord();
-            while (address != Records.NONE && records.number(address) <= number) {
-                long next = chain.recordAfter(address);
-                removeOldest(topics.at(records.topic(address)), address);
-                address = next;
+        for (Batch batch = batches.oldest(); batch != null; batch = batches.oldest()) {
+            long first = Records.number(batch.array, batch.start);
+            if (first > number) {
+                break;
             }
-        } else {
-            for (StoredTopic topic : topics.all()) {
-                while (topic.logSize() > 0 && records.number(topic.logged(topic.logFirst)) <= number) {
-                    removeOldest(topic);
-                }
+            if (batch.lastNumber(batch.firstRun) <= number) {
+                removeRun(batch);
+            } else {
+                remove(batch, 1, batch.start + Records.length(batch.array, batch.start), first);
             }
         }
-        settle(before - contentBytes);
         topics.sweep(number);
         // Under steady traffic the next block needs one, and new arrays would fill the old generation with garbage.
         if (lastNumber == lastNumberAtRemoval) {
@@ -204,33 +137,25 @@ public final class OriginLog {
         displacedThrough = 0;
     }
 
-    private void removeOldest(StoredTopic topic) {
-        removeOldest(topic, topic.logged(topic.logFirst));
+    private void removeRun(Batch batch) {
+        int run = batch.firstRun;
+        remove(batch, batch.count(run), batch.end(run), batch.lastNumber(run));
     }
 
-    /** For callers that know the address. With many topics, reading it from the ring is a cache miss. */
-    private void removeOldest(StoredTopic topic, long address) {
-        onEvicted(topic, records.number(address));
-        count(topic, -records.contentBytes(address));
-        ringBytes += topic.removeLogged();
-        if (topic.logSize() == 0) {
+    /** Removes the first messages of a batch, which are of one run and end with this offset and number. */
+    private void remove(Batch batch, int count, int end, long number) {
+        StoredTopic topic = topics.at(batch.topic(batch.firstRun));
+        onEvicted(topic, number);
+        eviction.onRemoved(topic, batches.remove(batch, topic, count, end));
+        size -= count;
+        if (topic.logBytes == 0) {
             topics.countLogged(topic, -1);
-        }
-        store.releaseLogged(topic, address);
-        if (--size == 0) {
-            squaredBytes = 0;
         }
     }
 
     private void onEvicted(StoredTopic topic, long number) {
         topic.evictedThrough = Math.max(topic.evictedThrough, number);
         highestEvicted = Math.max(highestEvicted, number);
-    }
-
-    private void count(StoredTopic topic, int bytes) {
-        squaredBytes += (2.0 * topic.logBytes + bytes) * bytes;
-        topic.logBytes += bytes;
-        contentBytes += bytes;
     }
 
     /**
@@ -240,8 +165,8 @@ public final class OriginLog {
      * @param isLive whether the reader gets the messages after the head without another fetch
      */
     public Page read(Fetch fetch, long head, boolean isLive) {
-        LogPage page = new LogPage(store, fetch.getAfter(), fetch.getMaxBytes());
-        page.fill(fetch.getFiltersList(), isOrdered);
+        LogPage page = new LogPage(store, fetch.getAfter(), fetch.getMaxBytes(), isOrdered);
+        page.fill(fetch.getFiltersList());
         return new Page(
                 page.messages(),
                 page.isLast() ? head : page.nextNumber() - 1,
@@ -273,8 +198,8 @@ public final class OriginLog {
                 if (isComplete) {
                     throw new NoSuchElementException();
                 }
-                LogPage page = new LogPage(store, after, partBytes);
-                page.fillWithAll(isOrdered);
+                LogPage page = new LogPage(store, after, partBytes, isOrdered);
+                page.fillWithAll();
                 isComplete = page.isLast();
                 after = page.nextNumber() - 1;
                 Map<String, Long> evicted = isComplete ? topics.evictedNumbers() : Map.of();
@@ -299,7 +224,7 @@ public final class OriginLog {
 
     /** The memory of the messages and of their topics. */
     public long bytes() {
-        return chain.bytes() + ringBytes + topics.loggedBytes();
+        return batches.bytes() + topics.loggedBytes();
     }
 
     /** The last number that was removed for lack of room, 0 for none. */

@@ -19,16 +19,13 @@ final class Prefetch {
 
     private final Records records;
     private final Topics topics;
-    private final Chain log;
     private final int[] slots = new int[MESSAGES];
-    private final long[] addresses = new long[MESSAGES];
 
     /** Keeps the compiler from dropping the reads. */
     @SuppressWarnings("UnusedVariable")
     private long sum;
 
-    Prefetch(Records records, Topics topics, Chain log) {
-        this.log = log;
+    Prefetch(Records records, Topics topics) {
         this.records = records;
         this.topics = topics;
     }
@@ -75,7 +72,7 @@ final class Prefetch {
         long read = 0;
         for (int i = 0; i < count; i++) {
             StoredTopic topic = topics.at(slots[i]);
-            read += topic.name.length() + topic.touchRings();
+            read += topic.name.length() + topic.touchRing();
         }
         sum += read;
     }
@@ -87,7 +84,7 @@ final class Prefetch {
             StoredTopic topic = topics.at(slots[i]);
             if (topic.historySize() > 0) {
                 long oldest = topic.kept(topic.historyFirst);
-                read += records.block(oldest).chain == log ? 0 : records.topic(oldest);
+                read += records.block(oldest) instanceof Batch ? 0 : records.topic(oldest);
             }
         }
         sum += read;
@@ -104,25 +101,7 @@ final class Prefetch {
         touchTopics(count);
         long read = 0;
         for (int i = 0; i < count; i++) {
-            read += topics.at(slots[i]).touchEntries(records.logIndex(moved[i]), records.historyIndex(moved[i]));
-        }
-        sum += read;
-    }
-
-    /** Prepares for evicting the next {@link #MESSAGES} records at the hand of the log. */
-    void evictions(long meanRecordBytes) {
-        sum += log.touchAtHand(MESSAGES * meanRecordBytes);
-        if (topics.size() < MIN_TOPICS) {
-            return;
-        }
-        int count = log.recordsAtHand(addresses);
-        for (int i = 0; i < count; i++) {
-            slots[i] = records.topic(addresses[i]);
-        }
-        touchTopics(count);
-        long read = 0;
-        for (int i = 0; i < count; i++) {
-            read += topics.at(slots[i]).isKept(records.historyIndex(addresses[i]), addresses[i]) ? 1 : 0;
+            read += topics.at(slots[i]).touchEntry(records.historyIndex(moved[i]));
         }
         sum += read;
     }

@@ -1,18 +1,21 @@
 package io.nexusd.core.store;
 
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
+import java.util.function.BiFunction;
 
 /**
  * The blocks of a store, and the layout of their records. An address is the slot of a block and an offset in it. A record is:
  *
  * <pre>
- * int32 length, int32 slot of the topic or -1 once released, int32 index in the log of the topic, int32 index in its history
+ * int32 length, int32 slot of the topic or -1 once released, int32 index in the history of the topic
  * the content, which begins with a {@link Packed} record
  * </pre>
  *
@@ -23,18 +26,19 @@ final class Records {
     /** The address of no record. */
     static final long NONE = -1;
 
-    static final int HEADER_BYTES = 16;
+    static final int HEADER_BYTES = 12;
 
     /** The length of the record of large content. Any other record is longer. */
     static final int STUB_BYTES = HEADER_BYTES + Integer.BYTES + Long.BYTES;
 
     static final int RELEASED = -1;
 
+    static final byte[] NO_SUFFIX = new byte[0];
+
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int TOPIC_AT = 4;
-    private static final int LOG_INDEX_AT = 8;
-    private static final int HISTORY_INDEX_AT = 12;
+    private static final int HISTORY_INDEX_AT = 8;
 
     /** A full store frees a block just before it needs one, so a few suffice. */
     private static final int MAX_SPARE_ARRAYS = 4;
@@ -43,11 +47,22 @@ final class Records {
     private final Slots<byte[]> large = new Slots<>();
     private final Deque<byte[]> spare = new ArrayDeque<>();
 
-    Block newBlock(Chain chain, int bytes) {
-        byte[] array = spare.isEmpty() || spare.peekLast().length != bytes ? new byte[bytes] : spare.removeLast();
-        Block block = new Block(chain, blocks.next(), array);
+    /** Creates a block from its slot and an array of this length. */
+    <B extends Block> B newBlock(int bytes, BiFunction<Integer, byte[], B> constructor) {
+        B block = constructor.apply(blocks.next(), takeArray(bytes));
         blocks.add(block);
         return block;
+    }
+
+    private byte[] takeArray(int bytes) {
+        for (Iterator<byte[]> lastFirst = spare.descendingIterator(); lastFirst.hasNext(); ) {
+            byte[] array = lastFirst.next();
+            if (array.length == bytes) {
+                lastFirst.remove();
+                return array;
+            }
+        }
+        return new byte[bytes];
     }
 
     void free(Block block) {
@@ -101,15 +116,6 @@ final class Records {
         return number(block(address).array, offset(address));
     }
 
-    /** Meaningless unless the log has the record. */
-    int logIndex(long address) {
-        return (int) INT.get(block(address).array, offset(address) + LOG_INDEX_AT);
-    }
-
-    void setLogIndex(long address, int index) {
-        INT.set(block(address).array, offset(address) + LOG_INDEX_AT, index);
-    }
-
     /** Meaningless unless the history has the record. */
     int historyIndex(long address) {
         return (int) INT.get(block(address).array, offset(address) + HISTORY_INDEX_AT);
@@ -119,11 +125,29 @@ final class Records {
         INT.set(block(address).array, offset(address) + HISTORY_INDEX_AT, index);
     }
 
-    /** Completes the record of large content. */
-    void attach(long address, byte[] content) {
-        byte[] array = block(address).array;
-        INT.set(array, offset(address) + HEADER_BYTES, large.add(content));
-        LONG.set(array, offset(address) + HEADER_BYTES + Integer.BYTES, Packed.numberAt(content, 0));
+    /**
+     * Completes a record that was begun with a message. Returns the memory of its large content, or 0.
+     *
+     * @param tail see {@link Packed#tail}
+     * @param suffix follows the packed record
+     */
+    long write(byte[] array, int at, Envelope message, byte[] tail, byte[] suffix) {
+        int packedBytes = Packed.length(message, tail);
+        boolean isLarge = length(array, at) == STUB_BYTES;
+        byte[] target = isLarge ? new byte[packedBytes + suffix.length] : array;
+        int offset = isLarge ? 0 : at + HEADER_BYTES;
+        Packed.write(message, tail, target, offset);
+        if (suffix.length > 0) {
+            System.arraycopy(suffix, 0, target, offset + packedBytes, suffix.length);
+        }
+        return isLarge ? attach(array, at, target) : 0;
+    }
+
+    /** Completes the record of large content, and returns the memory of that. */
+    long attach(byte[] array, int at, byte[] content) {
+        INT.set(array, at + HEADER_BYTES, large.add(content));
+        LONG.set(array, at + HEADER_BYTES + Integer.BYTES, Packed.numberAt(content, 0));
+        return BlockSizes.memoryOfLarge(content.length);
     }
 
     /** Removes and returns the large content of a record. */

@@ -2,8 +2,8 @@ package io.nexusd.core.store;
 
 /**
  * The messages that a node keeps for replay, each once, in large blocks that are used again. The {@link OriginLog} and the {@link History}
- * are its views: they hold addresses, and decide what stays. A record that only the history has is in a chain of its own, because it lives
- * for a different time. Not thread-safe.
+ * are its views, and decide what stays. The history holds addresses in the batches of the log. A record that only the history has is in a
+ * chain, because it lives for a different time. Not thread-safe.
  */
 public final class Store {
     /** The part of the blocks of the history that may be spare. */
@@ -11,9 +11,9 @@ public final class Store {
 
     final Records records = new Records();
     final Topics topics = new Topics();
-    final Chain logged = new Chain(records, this::onMoved);
+    final Batches logged = new Batches(this);
     final Chain unlogged = new Chain(records, this::onMoved);
-    final Prefetch prefetch = new Prefetch(records, topics, logged);
+    final Prefetch prefetch = new Prefetch(records, topics);
 
     /** The source of the messages of the log. */
     final String origin;
@@ -44,21 +44,24 @@ public final class Store {
         topics.get(topic).routeKey = key;
     }
 
-    /** Removes a record that the log has just given up, or keeps it for the history. */
-    void releaseLogged(StoredTopic topic, long address) {
+    /** Copies a record that leaves the log if the history has it, and returns whether it has. */
+    boolean keepForHistory(StoredTopic topic, long address) {
         int index = records.historyIndex(address);
-        if (topic.isKept(index, address)) {
+        boolean isKept = topic.isKept(index, address);
+        if (isKept) {
             tidyUnlogged();
             long moved = unlogged.append(topic.slot, records.view(address));
             records.setHistoryIndex(moved, index);
             topic.setKept(index, moved);
         }
-        logged.release(address);
+        return isKept;
     }
 
     /** Removes a record that the history has just given up, unless the log has it. */
     void releaseKept(long address) {
-        if (records.block(address).chain == unlogged) {
+        if (records.block(address) instanceof Batch batch) {
+            batch.kept--;
+        } else {
             unlogged.release(address);
         }
     }
@@ -75,13 +78,14 @@ public final class Store {
         }
     }
 
-    private void readdress(long from, long to) {
+    /** Gives the history the new address of a record if it has the old one, and returns whether it has. */
+    boolean readdress(long from, long to) {
         StoredTopic topic = topics.at(records.topic(to));
-        if (topic.isLogged(records.logIndex(to), from)) {
-            topic.setLogged(records.logIndex(to), to);
+        int index = records.historyIndex(to);
+        boolean isKept = topic.isKept(index, from);
+        if (isKept) {
+            topic.setKept(index, to);
         }
-        if (topic.isKept(records.historyIndex(to), from)) {
-            topic.setKept(records.historyIndex(to), to);
-        }
+        return isKept;
     }
 }

@@ -3,17 +3,13 @@ package io.nexusd.core.store;
 import io.nexusd.model.Envelope;
 
 /**
- * A topic of a store, with the addresses of its records in the log and in the history. Each is a ring whose indexes ascend and may
- * overflow. The rings are fields instead of objects, because each object costs a cache miss for each message of a node with many topics.
+ * A topic of a store, with the addresses of its records in the history. These are a ring whose indexes ascend and may overflow. The ring
+ * is fields instead of an object, because each object costs a cache miss for each message of a node with many topics.
  */
 final class StoredTopic {
     /** This object, its name, its entries in the indexes, and the ring of its history at its smallest. */
     private static final int OVERHEAD_BYTES = 256;
 
-    /** The ring of the log at its smallest. A topic that is published only on other nodes has none. */
-    private static final int MIN_LOG_BYTES = 48;
-
-    private static final int MIN_LOG_CAPACITY = 4;
     private static final int MIN_HISTORY_CAPACITY = 1;
 
     /** An entry of the history is: address, sequence number, position, and its size beside a hash of its id. */
@@ -24,11 +20,14 @@ final class StoredTopic {
     final String name;
     final int slot;
 
-    int logFirst;
-    int logEnd;
-
     /** The size of the contents in the log. */
     long logBytes;
+
+    /** The highest number that the log has had, 0 for none. */
+    long lastLogged;
+
+    /** The last pass of the {@link Eviction} that has skipped a message. */
+    int skippedInPass;
 
     /** The last number that has left the log, 0 for none. */
     long evictedThrough;
@@ -48,7 +47,6 @@ final class StoredTopic {
     /** See {@link Store#routeKey}. */
     long routeKey;
 
-    private long[] log = EMPTY;
     private long[] history = EMPTY;
 
     StoredTopic(String name, int slot) {
@@ -56,14 +54,9 @@ final class StoredTopic {
         this.slot = slot;
     }
 
-    /** The memory of the topic without its records, and without what its rings have grown by. */
+    /** The memory of the topic without its records, and without what its ring has grown by. */
     int baseBytes() {
-        return loggedBaseBytes() - (log == EMPTY ? MIN_LOG_BYTES : 0);
-    }
-
-    /** The value of {@link #baseBytes} from the first record in the log on. */
-    int loggedBaseBytes() {
-        return OVERHEAD_BYTES + MIN_LOG_BYTES + name.length();
+        return OVERHEAD_BYTES + name.length();
     }
 
     /** Reads both ends of this object, see {@link Prefetch}. */
@@ -72,49 +65,13 @@ final class StoredTopic {
     }
 
     /** Reads the entries that the next message will write. */
-    long touchRings() {
-        return touchEntries(logEnd, historyEnd) + (history.length == 0 ? 0 : kept(historyFirst));
+    long touchRing() {
+        return touchEntry(historyEnd) + touchEntry(historyFirst);
     }
 
-    /** Reads the entries with these indexes, which need not be in use. */
-    long touchEntries(int logIndex, int historyIndex) {
-        return (log.length == 0 ? 0 : logged(logIndex)) + (history.length == 0 ? 0 : kept(historyIndex));
-    }
-
-    int logSize() {
-        return logEnd - logFirst;
-    }
-
-    long logged(int index) {
-        return log[index & (log.length - 1)];
-    }
-
-    void setLogged(int index, long address) {
-        log[index & (log.length - 1)] = address;
-    }
-
-    /** Whether the log has this record under an index. */
-    boolean isLogged(int index, long address) {
-        return Integer.compareUnsigned(index - logFirst, logSize()) < 0 && logged(index) == address;
-    }
-
-    /** Adds a record to the log; returns by how many bytes the ring has grown. */
-    int addLogged(long address) {
-        int grown = logSize() == log.length ? resizeLog(Math.max(MIN_LOG_CAPACITY, 2 * log.length)) : 0;
-        setLogged(logEnd++, address);
-        return grown;
-    }
-
-    /** Removes the oldest record from the log; returns by how many bytes the ring has grown, which is at most 0. */
-    int removeLogged() {
-        logFirst++;
-        return log.length > MIN_LOG_CAPACITY && logSize() < log.length / 4 ? resizeLog(log.length / 2) : 0;
-    }
-
-    private int resizeLog(int capacity) {
-        int before = Math.max(MIN_LOG_CAPACITY, log.length);
-        log = resized(log, 1, logFirst, logEnd, capacity);
-        return (capacity - before) * Long.BYTES;
+    /** Reads the entry with this index, which need not be in use. */
+    long touchEntry(int index) {
+        return history.length == 0 ? 0 : kept(index);
     }
 
     int historySize() {
@@ -187,19 +144,15 @@ final class StoredTopic {
 
     private int resizeHistory(int capacity) {
         int before = historyRingBytes();
-        history = resized(history, HISTORY_FIELDS, historyFirst, historyEnd, capacity);
+        long[] resized = new long[capacity * HISTORY_FIELDS];
+        for (int at = historyFirst * HISTORY_FIELDS; at != historyEnd * HISTORY_FIELDS; at++) {
+            resized[at & (resized.length - 1)] = history[at & (history.length - 1)];
+        }
+        history = resized;
         return historyRingBytes() - before;
     }
 
     private int entryAt(int index) {
         return (index * HISTORY_FIELDS) & (history.length - 1);
-    }
-
-    private static long[] resized(long[] ring, int fields, int first, int end, int capacity) {
-        long[] copy = new long[capacity * fields];
-        for (int at = first * fields; at != end * fields; at++) {
-            copy[at & (copy.length - 1)] = ring[at & (ring.length - 1)];
-        }
-        return copy;
     }
 }

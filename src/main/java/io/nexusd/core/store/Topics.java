@@ -100,19 +100,18 @@ final class Topics {
     /** To be called with 1 before the log of a topic gets its first record, and with -1 after it has lost its last one. */
     void countLogged(StoredTopic topic, int change) {
         logged += change;
-        bytes += topic.loggedBaseBytes() - topic.baseBytes();
-        loggedBytes += (long) change * topic.loggedBaseBytes();
+        loggedBytes += (long) change * topic.baseBytes();
         idle -= topic.lastSequence == 0 ? change : 0;
     }
 
     /** To be called before a topic gets its first sequence number. */
     void onNumbered(StoredTopic topic) {
-        idle -= topic.logSize() == 0 ? 1 : 0;
+        idle -= topic.logBytes == 0 ? 1 : 0;
     }
 
     /** To be called after a topic has lost its sequence number. */
     void onUnnumbered(StoredTopic topic) {
-        if (topic.logSize() == 0) {
+        if (topic.logBytes == 0) {
             idle++;
             remove(topic);
         }
@@ -160,7 +159,7 @@ final class Topics {
             hand = hand + 1 < bySlot.end() ? hand + 1 : 0;
             StoredTopic topic = bySlot.get(hand);
             if (topic != null
-                    && topic.logSize() == 0
+                    && topic.logBytes == 0
                     && topic.lastSequence == 0
                     && topic.evictedThrough <= throughNumber) {
                 remove(topic);

@@ -3,8 +3,10 @@ package io.nexusd.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.model.Bytes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -30,13 +32,14 @@ class CompactionTest {
     void shouldNotMoveRecordsThatLeaveInOrderAfterLargerOnes() {
         AtomicInteger moves = new AtomicInteger();
         Chain chain = new Chain(new Records(), (from, to, count) -> moves.addAndGet(count));
+        Queue<Long> addresses = new ArrayDeque<>();
 
         for (int i = 0; i < 20_000; i++) {
             if (i >= 1000) {
-                chain.release(chain.firstRecord());
+                chain.release(addresses.remove());
             }
             chain.compact(4);
-            chain.append(0, Bytes.wrap(new byte[4097], 1, i < 2000 ? 4096 : 340));
+            addresses.add(chain.append(0, Bytes.wrap(new byte[4097], 1, i < 2000 ? 4096 : 340)));
         }
 
         assertThat(moves).hasValue(0);
@@ -44,9 +47,9 @@ class CompactionTest {
 
     /** The index of the chosen block among blocks that are full to these percentages. */
     private static int startAmong(int... livePercents) {
-        List<Block> blocks = new ArrayList<>();
+        List<ChainBlock> blocks = new ArrayList<>();
         for (int percent : livePercents) {
-            Block block = new Block(null, blocks.size(), new byte[1000]);
+            ChainBlock block = new ChainBlock(blocks.size(), new byte[1000]);
             block.size = block.array.length;
             block.liveBytes = 10 * percent;
             if (!blocks.isEmpty()) {

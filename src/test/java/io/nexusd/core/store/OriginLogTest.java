@@ -7,6 +7,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.notes.Wire.Fetch;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -46,8 +47,7 @@ class OriginLogTest {
                 append("steady", 256, 55L << 20);
             }
             log.removeThrough(number - 5000);
-            StoredTopic topic = store.topics.obtain("steady");
-            arrays.add(store.records.block(topic.logged(topic.logFirst)).array);
+            arrays.add(store.logged.oldest().array);
         }
         assertThat(arrays).hasSizeLessThan(20);
     }
@@ -84,6 +84,73 @@ class OriginLogTest {
         }
 
         assertThat(read("quiet", 0).messages()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void shouldEvictTheOldestMessagesOfATopicThatTurnsBusy(int seed) {
+        Random random = new Random(seed);
+        Map<String, List<Long>> published = new HashMap<>();
+        for (int phase = 0; phase < 30; phase++) {
+            String busy = "t/" + random.nextInt(10);
+            for (int i = random.nextInt(5000); i > 0; i--) {
+                String topic = random.nextInt(20) == 0 ? "t/" + random.nextInt(10) : busy;
+                append(topic, random.nextInt(100) == 0 ? 5000 : 100, 500_000);
+                published.computeIfAbsent(topic, any -> new ArrayList<>()).add(number);
+            }
+
+            published.forEach((topic, numbers) -> {
+                Page page = read(topic, 0);
+                assertThat(page.messages().stream().map(Packed::number).toList())
+                        .isEqualTo(numbers.stream()
+                                .filter(one -> one > page.evictedThrough())
+                                .toList());
+            });
+            assertThat(log.bytes()).isLessThanOrEqualTo(500_000);
+        }
+    }
+
+    @Test
+    void shouldKeepQuietTopicsThatAlternateWithBursts() {
+        for (int i = 0; i < 12_000; i++) {
+            append("quiet/" + i, 256, 12L << 20);
+            for (int burst = i % 800 == 0 ? 20_000 : 0; burst > 0; burst--) {
+                append("flood", 256, 12L << 20);
+            }
+        }
+
+        assertThat(read("quiet/#", 0).messages()).hasSize(12_000);
+    }
+
+    @Test
+    void shouldEvictLargeMessagesOneByOne() {
+        for (int i = 0; i < 300; i++) {
+            append("large", 100_000, 10_000_000);
+            assertThat(log.size()).isGreaterThan(Math.min(i, 90));
+        }
+    }
+
+    @Test
+    void shouldRemoveAPartOfARunByAge() {
+        for (int i = 0; i < 5; i++) {
+            append("t", 1, 1_000_000);
+        }
+
+        log.removeThrough(2);
+
+        assertThat(log.size()).isEqualTo(3);
+        assertThat(read("t", 0).messages()).extracting(Packed::number).containsExactly(3L, 4L, 5L);
+        assertThat(read("t", 0).evictedThrough()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldFindAMessageThatArrivesAfterASearch() {
+        append("a", 1, 1_000_000);
+        assertThat(read("a", 0).messages()).hasSize(1);
+
+        append("b", 1, 1_000_000);
+
+        assertThat(read("b", 0).messages()).hasSize(1);
     }
 
     @ParameterizedTest
