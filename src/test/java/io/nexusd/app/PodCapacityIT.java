@@ -39,9 +39,14 @@ class PodCapacityIT {
 
             PodDaemon.publish(first, JOBS, i -> Message.of("jobs", new byte[256]));
             PodDaemon.publish(second, JOBS, i -> Message.of("jobs", new byte[256]));
+            // The publishes of the first seconds are kept for older nodes, for less time than the promised events take.
+            await().atMost(LoopbackMesh.LIMIT).until(() -> PodDaemon.held(first, "links") == 0);
             PodDaemon.publish(first, EVENTS, i -> Message.of("devices/" + i % 10_000 + "/state", new byte[256]));
 
-            assertThat(PodDaemon.held(first, "job_copies")).isEqualTo(PodDaemon.held(second, "jobs"));
+            assertThat(second.metric("nexusd_jobs_copies")).isEqualTo(2);
+            // The pool of the replicas also has the index of all jobs.
+            double backlogBytes = second.metric("nexusd_jobs_bytes");
+            assertThat((double) PodDaemon.held(first, "job_copies")).isBetween(backlogBytes, 1.02 * backlogBytes);
             assertThat(first.metric("nexusd_memory_held_bytes")).isLessThan(first.metric("nexusd_memory_limit_bytes"));
             try (ForeignSubscription resumed = subscriber.resume(first)) {
                 await().atMost(LoopbackMesh.LIMIT)

@@ -39,6 +39,9 @@ public final class JobStore {
     /** Enough for an offer and a pull. */
     private static final long AVOID_NS = 250_000_000L;
 
+    /** What the objects of an owned job take beyond its size in the backlog, which is that of a replica too. */
+    private static final int OWNED_JOB_BYTES = 100;
+
     private final NodeId self;
     private final MeshClock clock;
     private final JobEffects effects;
@@ -702,6 +705,7 @@ public final class JobStore {
     /** The memory of the jobs and of all that belongs to them. */
     public long memory() {
         return table.bytes
+                + (long) OWNED_JOB_BYTES * table.jobs.size()
                 + table.errors.bytes()
                 + table.keyQueues.indexBytes()
                 + IdTable.ENTRY_BYTES * ids().heldCount()
