@@ -63,8 +63,8 @@ class DispatchMeshTest {
     @Test
     void shouldRunJobsOnAnotherNodeAndThenRest() {
         List<String> ids = owner.publish(6);
-        assertThat(List.of(owner.node.bytes(), owner.node.backlogBytes(), standby.node.copyBytes()))
-                .containsOnly(6L * JOB_BYTES);
+        assertThat(List.of(owner.node.backlogBytes(), standby.node.copyBytes())).containsOnly(6L * JOB_BYTES);
+        assertThat(owner.node.bytes()).isEqualTo(6L * (JOB_BYTES + 100));
         assertThat(standby.work()).isEqualTo(ids);
         mesh.pass(SECOND);
         assertThat(mesh.nodes)

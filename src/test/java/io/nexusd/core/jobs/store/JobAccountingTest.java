@@ -216,7 +216,7 @@ class JobAccountingTest extends JobFixture {
     @Test
     void shouldChargeEachErrorTextOnceAndReleaseIt() {
         List<Job> jobs = admit(2, GROUP, JobStatus.due(1, 0, "oops", 0));
-        assertThat(store.memory() - store.bytes()).isEqualTo(112 + 2 * 4 + 2 * 32);
+        assertThat(store.memory() - store.bytes()).isEqualTo(112 + 2 * 4 + 2 * (100 + 32));
         assertThat(jobs.get(0).noteBytes()).isEqualTo(JOB_BYTES + 3 * 4);
         store.merge(jobs.get(0), JobStatus.due(2, 0, "other", 0));
         store.purge(GROUP, Removal.DELETED);

@@ -101,7 +101,7 @@ class KeyQueuesTest extends JobFixture {
     void shouldChargeKeysAndTheirJobs() {
         first();
         admit(ordered("k"));
-        assertThat(store.memory() - store.bytes()).isEqualTo(176 + 2 * (112 + 1));
+        assertThat(store.memory() - store.bytes()).isEqualTo(176 + 2 * (100 + 112 + 1));
         store.purge(GROUP, Removal.DELETED);
         assertThat(store.memory()).isZero();
     }

@@ -47,7 +47,7 @@ class RoomTest extends JobFixture {
         admit(60, GROUP);
         assertFitsExactly(bytes(4), room::isFree);
         assertFitsExactly(bytes(4), size -> room.reserve(group, size));
-        effects.memoryBytes = bytes(62);
+        effects.memoryBytes = bytes(62) + 60 * 100;
         assertFitsExactly(bytes(2), room::isFree);
         assertFitsExactly(bytes(2), size -> room.reserve(group, size));
     }
