@@ -150,6 +150,6 @@ final class Batch extends Block {
     }
 
     private int bitOf(int topic) {
-        return (int) (Integer.toUnsignedLong(topic * GOLDEN_RATIO) * filter.length * Long.SIZE >>> Integer.SIZE);
+        return (int) ((Integer.toUnsignedLong(topic * GOLDEN_RATIO) * filter.length * Long.SIZE) >>> Integer.SIZE);
     }
 }
