@@ -40,9 +40,10 @@ final class Batch extends Block {
     /** The size of the contents that have not left. */
     long contentBytes;
 
-    /** The number of records that the history has too, and of those with large content. */
+    /** The number of records that the history has too. */
     int kept;
 
+    /** The number of records with large content. */
     int large;
 
     /** A Bloom filter of the topics of the first {@link #filteredRuns} runs. Null until somebody searches. */

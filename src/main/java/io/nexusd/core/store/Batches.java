@@ -11,9 +11,6 @@ import java.util.List;
  * hand, so that their batch can be used again. Not thread-safe.
  */
 final class Batches {
-    /** A batch that gets no further records is trimmed if more than this part of it is room. */
-    private static final int ROOM_DIVISOR = BlockSizes.RECORDS_OF_BLOCK;
-
     private final Store store;
     private final Records records;
     private final BlockSizes sizes = new BlockSizes();
@@ -188,9 +185,10 @@ final class Batches {
         skippedBytes = 0;
     }
 
+    /** Trims the last skipped batch, which gets no further records. */
     private void closeBehind() {
         Batch last = behind.peekLast();
-        if (last != null && last.room() > last.array.length / ROOM_DIVISOR) {
+        if (last != null && BlockSizes.isGap(last.room(), last.array.length)) {
             batchBytes -= Batch.memory(last.array.length);
             last.trim();
             batchBytes += Batch.memory(last.array.length);

@@ -5,7 +5,7 @@ import io.nexusd.core.memory.Heap;
 /** Chooses the sizes of the blocks and records of a log or a history, and says how much memory they take. Not thread-safe. */
 final class BlockSizes {
     /** A block has room for at least this many of its records, which bounds the unused room at its end. */
-    static final int RECORDS_OF_BLOCK = 6;
+    private static final int RECORDS_OF_BLOCK = 6;
 
     /** Four such arrays with their headers fill the smallest region of G1. */
     private static final int MAX_BLOCK_BYTES = 256 * 1024 - 64;
@@ -15,7 +15,7 @@ final class BlockSizes {
     /** The limit holds at least this many blocks, so that freeing one loses little. */
     private static final int BLOCKS_OF_LIMIT = 32;
 
-    /** A new block is at most this part of those before it, so that a small store stays small. */
+    /** A new block has at most a quarter of the size of all earlier blocks, so that a small store stays small. */
     private static final int GROWTH_DIVISOR = 4;
 
     private static final int BLOCK_OVERHEAD_BYTES = 64;
@@ -41,6 +41,11 @@ final class BlockSizes {
         long wanted =
                 Math.max(Math.max(MIN_BLOCK_BYTES, earlierBytes / GROWTH_DIVISOR), 2L * RECORDS_OF_BLOCK * length);
         return (int) Math.max(length, Math.min(maxBlockBytes, Long.highestOneBit(wanted)));
+    }
+
+    /** Whether a block has more room than filling it with records can leave. */
+    static boolean isGap(int roomBytes, int arrayBytes) {
+        return roomBytes > arrayBytes / RECORDS_OF_BLOCK;
     }
 
     static long memoryOfBlock(int arrayBytes) {

@@ -132,7 +132,7 @@ final class Chain {
 
     private void setGap(ChainBlock block) {
         int room = block.array.length - block.size;
-        int gap = block != last && room > block.array.length / BlockSizes.RECORDS_OF_BLOCK ? room : 0;
+        int gap = block != last && BlockSizes.isGap(room, block.array.length) ? room : 0;
         spareBytes += gap - block.gapBytes;
         block.gapBytes = gap;
     }
