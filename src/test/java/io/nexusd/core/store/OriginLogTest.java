@@ -143,6 +143,30 @@ class OriginLogTest {
         assertThat(read("t", 0).evictedThrough()).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void shouldReturnOrReportEachMessageWhileALogThatCameTopicByTopicAges(long agedThrough) {
+        Map<String, List<Long>> numbers = Map.of("a", List.of(1L, 4L, 5L), "b", List.of(2L, 3L, 6L));
+        for (String topic : List.of("a", "b")) {
+            for (long next : numbers.get(topic)) {
+                number = next - 1;
+                append(topic, 1, 1_000_000);
+            }
+        }
+
+        log.removeThrough(agedThrough);
+
+        numbers.forEach((topic, all) -> {
+            Page page = read(topic, 0);
+            assertThat(page.evictedThrough()).isLessThanOrEqualTo(agedThrough);
+            assertThat(page.messages().stream().map(Packed::number))
+                    .containsExactlyElementsOf(all.stream()
+                            .filter(kept -> kept > page.evictedThrough())
+                            .toList());
+        });
+        assertThat(log.size() == 0).as("empty once its newest message has aged").isEqualTo(agedThrough == 6);
+    }
+
     @Test
     void shouldFindAMessageThatArrivesAfterASearch() {
         append("a", 1, 1_000_000);
