@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.Subscribe;
 import io.nexusd.core.memory.Heap;
+import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a confirmation is worth when nodes are cut off or die. */
@@ -54,6 +57,55 @@ class JobCopiesSimulationTest {
                 .allSatisfy(job -> assertThat(job.failure()).hasMessageContaining("jobs.min-copies is 2"));
         sim.checkNothingLost();
         assertThat(worker.done()).hasSize(1);
+    }
+
+    @ParameterizedTest(name = "{0} servers, disks {1}, published on node {2} with the header {3} after {4} ms")
+    @CsvSource({
+        "2, false, 0, plain, 100",
+        "2, true, 0, plain, 2800",
+        "2, true, 2, plain, 100",
+        "3, true, 3, nexusd-dedup-id, 100",
+        "3, true, 3, nexusd-order-key, 2800",
+        "3, false, 0, nexusd-dedup-id, 2800"
+    })
+    void shouldRefuseNoJobWhileAllStandbysPauseForLessThanThePeerTimeout(
+            int servers, boolean hasDisks, int origin, String header, int afterMs) {
+        Simulation sim =
+                new Simulation(2, servers + 1).set("jobs.min-copies", 2).declare("w", "j");
+        sim.node(servers).set("node.role", "sidecar");
+        sim.select(0, servers).forEach(node -> node.set("node.zone", "a"));
+        if (hasDisks) {
+            sim.nodes().subList(0, servers).forEach(node -> node.set("data.dir", "data"));
+        }
+        sim.up();
+        PublishRequest.Builder job = GrpcClient.message("j", "order");
+        new JobDesk(sim, 0).publish(job.putHeaders(header, "first"), 1);
+        sim.run(ofSeconds(5));
+
+        sim.nodes().subList(1, servers).forEach(standby -> standby.pause().endAfter(ofMillis(3500)));
+        sim.run(ofMillis(afterMs));
+        JobDesk desk = new JobDesk(sim, origin);
+
+        assertThat(desk.publish(job.putHeaders(header, "second"), 1))
+                .map(PublishResponse::getCopies)
+                .containsExactly(2);
+        assertThat(desk.take("w", "j")).hasSize(2);
+    }
+
+    @Test
+    void shouldRefuseNoJobOfASidecarThatAsksForTwoCopiesWhileTheLinkToTheStandbyIsDialedAgain() {
+        Simulation sim = new Simulation(2, 3).declare("w", "j");
+        sim.node(2).set("node.role", "sidecar").set("jobs.min-copies", 2);
+        Publisher publisher = sim.up().publisher(2).every(ofMillis(1), "j");
+        sim.run(ofSeconds(1));
+
+        sim.resetConnections(sim.node(0), sim.node(1));
+        sim.run(ofSeconds(2));
+        publisher.stop();
+
+        assertThat(publisher.awaitConfirmed().confirmed())
+                .isNotEmpty()
+                .allMatch(job -> job.receipt().copies() == 2);
     }
 
     @Test

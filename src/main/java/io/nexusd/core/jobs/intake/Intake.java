@@ -184,6 +184,7 @@ public final class Intake {
 
         /** Runs an action when the jobs are safe or withdrawn, and their publishers need not be slowed any longer. */
         public void confirm(Consumer<Confirmation> proceed) {
+            requireCopies();
             store.durability().await(Durability.Scope.ADDITIONS, outcome -> {
                 Confirmation confirmation = settle(outcome);
                 pace(() -> proceed.accept(confirmation));
@@ -193,6 +194,7 @@ public final class Intake {
         /** Confirms submitted jobs, with the rows of their ids. The caller has to {@link #pace} its answer. */
         void confirm(Runnable writeIds, Consumer<Confirmation> proceed) {
             hasJobs = true;
+            requireCopies();
             store.durability()
                     .awaitReplicaFirst(
                             () -> {
@@ -200,6 +202,12 @@ public final class Intake {
                                 writeIds.run();
                             },
                             outcome -> proceed.accept(settle(outcome)));
+        }
+
+        private void requireCopies() {
+            if (needsStandby) {
+                store.durability().requireReplica();
+            }
         }
 
         private Confirmation settle(Durability.Outcome outcome) {

@@ -110,6 +110,7 @@ public final class Durability {
     private final Supplier<Kept> expected;
     private final List<Runnable> failed = new ArrayList<>();
     private List<Wait> waits = new ArrayList<>();
+    private boolean isReplicaRequired;
 
     /**
      * Creates the waits of a node.
@@ -166,6 +167,16 @@ public final class Durability {
         });
     }
 
+    /** Notes that a publish among the present waits is refused unless it gets a replica. */
+    public void requireReplica() {
+        isReplicaRequired = true;
+    }
+
+    /** Whether a publish has required a replica since the last time at which nobody waited. */
+    boolean isReplicaRequired() {
+        return isReplicaRequired;
+    }
+
     boolean wantsReceipt() {
         return waits.stream().anyMatch(wait -> !wait.isWritten && wait.order == Order.AFTER_RECEIPT);
     }
@@ -188,6 +199,7 @@ public final class Durability {
             }
         }
         waits.addAll(0, left);
+        isReplicaRequired &= !waits.isEmpty();
         return left.size() < earlier.size();
     }
 

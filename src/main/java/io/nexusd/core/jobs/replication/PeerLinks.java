@@ -20,6 +20,11 @@ final class PeerLinks {
     /** The replica for new jobs and for the ids; null for none. */
     private PeerLink partner;
 
+    /** The last partner if it went out of reach and left none, else null; and the time of that. */
+    private NodeId lostPartner;
+
+    private long lostNs;
+
     private boolean isChoiceDue = true;
     private boolean isEnabled;
 
@@ -90,9 +95,28 @@ final class PeerLinks {
     PeerLink partner() {
         if (isChoiceDue) {
             isChoiceDue = false;
+            PeerLink former = partner;
             choosePartner();
+            if (partner == null && former != null) {
+                lostPartner = peers.isReachable(former.node) ? null : former.node;
+                lostNs = peers.clock().nowNs();
+            }
         }
         return partner;
+    }
+
+    /** Whether the partner has just gone out of reach and may be back soon, as after a pause or when its link is dialed again. */
+    boolean mayRegainPartner() {
+        if (partner() != null) {
+            // The next choice replaces it or loses it.
+            return !partner.answers();
+        }
+        return lostPartner != null
+                && peers.clock().nowNs() - lostNs < NotePeers.PATIENCE_NS
+                && peers.isMember(lostPartner)
+                && !peers.isRefused(lostPartner)
+                && !peers.isDraining(lostPartner)
+                && !peers.isDraining(peers.self());
     }
 
     /** The members or their room may have changed. */

@@ -409,7 +409,7 @@ public final class Replication {
         reader.advance();
         long nowNs = peers.clock().nowNs();
         boolean isDraining = peers.isDraining(peers.self()) && !syncs.all().isEmpty();
-        boolean waits = isDraining || assignments.isBusy() || isAnyTargetUnfit();
+        boolean waits = isDraining || assignments.isBusy() || isAnyTargetUnfit() || awaitsLostPartner();
         if (isDraining
                 && nowNs - polledNs
                         >= Math.max(REVIEW_NS, POLL_NS_PER_SEGMENT * syncs.all().size())) {
@@ -471,17 +471,18 @@ public final class Replication {
         }
     }
 
-    /** One copy has to do, unless a member is about to become the replica. */
+    /** One copy has to do, unless a member is about to become the replica. A publish that needs two also waits for one that may return. */
     private void giveUpOnMissingTargets() {
         if (syncs.open.isEmpty() && !idSender.progress.isOpen()) {
             return;
         }
+        boolean awaitsPartner = expectsPartner() || awaitsLostPartner();
         for (SegmentSync sync : List.copyOf(syncs.open)) {
             if (sync.target == null
-                    ? !expectsPartner()
+                    ? !awaitsPartner
                     : sync.isDeclined
                             ? links.partner() == null || !syncs.isOwner(sync)
-                            : !sync.target.answers() && !expectsPartner()) {
+                            : !sync.target.answers() && !awaitsPartner) {
                 sender.giveUp(sync);
             } else if (sync.isDeclined) {
                 // The next review chooses the partner. If that is the same node, it has room again.
@@ -489,9 +490,13 @@ public final class Replication {
                 review();
             }
         }
-        if (idSender.progress.isOpen() && !idSender.hasTarget() && !expectsPartner()) {
+        if (idSender.progress.isOpen() && !idSender.hasTarget() && !awaitsPartner) {
             idSender.giveUp();
         }
+    }
+
+    private boolean awaitsLostPartner() {
+        return durability.isReplicaRequired() && links.mayRegainPartner();
     }
 
     private boolean expectsPartner() {
@@ -544,7 +549,7 @@ public final class Replication {
 
     /** Whether a new job can be expected to get a second copy. */
     public boolean canCopy() {
-        return links.partner() != null || expectsPartner();
+        return links.partner() != null || expectsPartner() || links.mayRegainPartner();
     }
 
     /** The number of nodes that have each confirmed job of this node. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.entry;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexusd.bus.Storage;
+import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.FakeDisk;
 import io.nexusd.core.jobs.replication.Durability.Kept;
 import io.nexusd.core.jobs.replication.Durability.Outcome;
@@ -241,6 +242,49 @@ class ReplicationTest extends ScriptedMeshFixture {
         assertThat(replication.canCopy()).isTrue();
         assertAfter(5 * SECOND, this::hasOutcome);
         assertThat(replication.canCopy()).isFalse();
+    }
+
+    private Peer lostReplica() {
+        Peer replica = met("replica");
+        confirm(job());
+        outcomes.clear();
+        TestPeers.setLinked(peers, replica.id, false);
+        tick();
+        return replica;
+    }
+
+    @Test
+    void shouldWaitFiveSecondsForALostReplicaOnlyIfAPublishRequiresIt() {
+        lostReplica();
+        confirm(job());
+        assertThat(outcomes).map(Outcome::replica).containsExactly(Kept.NOWHERE);
+        outcomes.clear();
+
+        replication.durability().requireReplica();
+        confirm(job());
+        assertThat(replication.canCopy()).isTrue();
+        assertAfter(5 * SECOND, this::hasOutcome);
+        assertThat(outcomes).map(Outcome::replica).containsExactly(Kept.NOWHERE);
+        assertThat(replication.canCopy()).isFalse();
+        assertThat(replication.durability().isReplicaRequired()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"has ended", "is removed", "drains", "has a draining owner"})
+    void shouldNotWaitForALostReplicaThat(String event) {
+        Peer replica = lostReplica();
+        replication.durability().requireReplica();
+        confirm(job());
+        assertThat(outcomes).isEmpty();
+
+        switch (event) {
+            case "has ended" -> TestPeers.refuse(peers, replica.id);
+            case "is removed" -> TestPeers.remove(peers, replica.id);
+            case "drains" -> peers.onDraining(replica.id);
+            default -> drain(DrainPhase.PUBLISHES);
+        }
+
+        assertThat(hasOutcome()).isTrue();
     }
 
     @Test
