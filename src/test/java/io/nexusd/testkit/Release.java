@@ -50,10 +50,15 @@ public enum Release {
 
     /** Returns a directory of the checkout, and a copy of it from this release unless they differ only in the version of NexusD. */
     public List<Path> withCurrent(Path sources, Path scratch) {
+        return withCurrent(sources, sources, scratch);
+    }
+
+    /** The same for a directory that had another path in this release. */
+    public List<Path> withCurrent(Path sources, Path formerPath, Path scratch) {
         if (Needs.BASELINE.unmet(sources.getFileName() + " of the last release").isPresent()) {
             return List.of(sources);
         }
-        Path released = extract(scratch, sources.toString()).resolve(sources);
+        Path released = extract(scratch, formerPath.toString()).resolve(formerPath);
         List<String> diff = List.of(
                 "diff",
                 "-rq",

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(ShowLogs.class)
 @LongRun
 class ClientArtifactIT {
-    private static final Path EXAMPLE = Path.of("src", "test", "resources", "client-example");
+    private static final Path EXAMPLE = StagedArtifacts.PROJECTS.resolve("client-example");
     private static final String EXAMPLE_SOURCE = "src/main/java/example/Orders.java";
     private static final String EXAMPLE_TEST = "src/test/java/example/OrdersTest.java";
     private static final HttpClient HTTP = HttpClient.newHttpClient();

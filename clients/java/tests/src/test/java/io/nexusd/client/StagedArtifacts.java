@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * keeps a copy of each version that it has seen.
  */
 final class StagedArtifacts implements AutoCloseable {
+    static final Path PROJECTS = Path.of("clients", "java", "tests", "projects");
+
     private static final List<String> NAMES = List.of("client", "testkit", "spring-boot-starter");
 
     private final Path directory;
@@ -66,9 +68,10 @@ final class StagedArtifacts implements AutoCloseable {
         }
     }
 
-    /** Returns a project in {@code src/test/resources}, and that of the last release if it differs. */
+    /** Returns a project in {@link #PROJECTS}, and that of the last release if it differs. */
     List<Path> versionsOf(String example) {
-        return Release.last().withCurrent(Path.of("src", "test", "resources", example), directory);
+        Path released = Release.last() == Release.V0_5 ? Path.of("src", "test", "resources") : PROJECTS;
+        return Release.last().withCurrent(PROJECTS.resolve(example), released.resolve(example), directory);
     }
 
     /** Builds a copy of a project up to a phase. */
