@@ -33,7 +33,7 @@ type batch struct {
 	// Whether it was put back, so that an earlier stream may still read its frame.
 	isRepeated bool
 	// Indexes, in ascending order.
-	awaited, withdrawn, jobs []int
+	awaited, withdrawn []int
 
 	done      chan struct{}
 	responses []byte
@@ -66,7 +66,7 @@ func (b *batch) placeOf(index int) int {
 // failures returns the number of all failures, that of those for which no caller waits, and the first of these.
 func (b *batch) failures() (all, unawaited int, first error) {
 	all = len(b.withdrawn)
-	if b.err == nil && len(b.jobs) == 0 && areAllAccepted(b.responses) {
+	if b.err == nil && areAllAccepted(b.responses) {
 		return all, 0, nil
 	}
 	for index := range b.messages {
@@ -114,9 +114,6 @@ func (b *batch) receipt(index int) (Receipt, error) {
 	}
 	if !response.Success {
 		return Receipt{}, refusal(codes.Code(response.ErrorCode), response.ErrorMessage)
-	}
-	if _, isJob := slices.BinarySearch(b.jobs, index); isJob && response.Copies == 0 && !response.Duplicate {
-		return Receipt{}, errNoJob
 	}
 	return receiptOf(&response), nil
 }

@@ -69,7 +69,6 @@ func (f *fields) next() bool {
 type numbers struct {
 	source         string
 	sourceSequence uint64
-	topicSequence  int64
 	deliveryID     int64
 }
 
@@ -140,8 +139,6 @@ func (d *decoder) message(body []byte, into *Delivery, n *numbers) bool {
 			n.source = reuse(&d.source, f.bytes())
 		case 7:
 			into.CorrelationID = string(f.bytes())
-		case 8:
-			n.topicSequence = int64(f.integer)
 		case 9:
 			if !addHeader(&into.Message, f.bytes()) {
 				return false

@@ -12,8 +12,7 @@ const resendIDField = 12
 
 // requestSize returns the size of a message as a PublishRequest.
 func requestSize(m *Message) int {
-	topic, jobTopic := m.wireTopics()
-	size := fieldSize(len(topic)) + fieldSize(len(jobTopic)) + fieldSize(len(m.Payload)) + fieldSize(len(m.ContentType)) + fieldSize(len(m.CorrelationID))
+	size := fieldSize(len(m.Topic)) + fieldSize(len(m.Payload)) + fieldSize(len(m.ContentType)) + fieldSize(len(m.CorrelationID))
 	if m.Retain {
 		size += 2
 	}
@@ -31,8 +30,7 @@ func requestSize(m *Message) int {
 // appendRequest appends a message of that size as an element of PublishBatch.requests.
 func appendRequest(out []byte, m *Message, size int) []byte {
 	out = appendHead(out, 1, size)
-	topic, jobTopic := m.wireTopics()
-	out = appendField(out, 1, topic)
+	out = appendField(out, 1, m.Topic)
 	out = appendField(out, 2, m.Payload)
 	out = appendField(out, 3, m.ContentType)
 	if m.Retain {
@@ -48,7 +46,7 @@ func appendRequest(out []byte, m *Message, size int) []byte {
 			out = appendField(appendField(out, 1, name), 2, value)
 		}
 	}
-	return appendField(out, 11, jobTopic)
+	return out
 }
 
 func fieldSize(length int) int {

@@ -45,9 +45,6 @@ func invalid(format string, args ...any) error {
 
 // refusal returns the error for a message that the daemon has refused.
 func refusal(code codes.Code, text string) error {
-	if strings.Contains(text, guardTopic) {
-		return fmt.Errorf("%w: %s", ErrRefused, olderDaemon)
-	}
 	switch code {
 	case codes.PermissionDenied, codes.Unauthenticated:
 		return fmt.Errorf("%w: %s", ErrDenied, text)
@@ -89,8 +86,8 @@ func errorText(err error) string {
 type ending struct {
 	code codes.Code
 	text string
-	// stated is the refusal code in the trailers, if there is one.
-	stated string
+	// The code in the trailers with which a daemon has refused the call, if it has.
+	refusalCode string
 }
 
 // codedError is the status of a call with its refusal code.
@@ -133,37 +130,15 @@ func (e ending) isPassing() bool {
 	}
 }
 
-// refusalCode returns the code with which a daemon has refused a call, or nothing. Daemons up to 0.5 state none, and
-// their texts stand for it.
-func (e ending) refusalCode() string {
-	switch {
-	case e.stated != "":
-		return e.stated
-	case e.code == codes.InvalidArgument && strings.HasPrefix(e.text, "position"):
-		return "position"
-	case e.code != codes.Unavailable:
-		return ""
-	case strings.Contains(e.text, "this node is draining"):
-		return "draining"
-	case strings.Contains(e.text, "no key of the identity provider"),
-		strings.HasPrefix(e.text, "this sidecar has not yet got the access rules"):
-		return "not-ready"
-	case strings.Contains(e.text, "jobs.min-copies"):
-		return "postponed"
-	default:
-		return ""
-	}
-}
-
-func (e ending) isDraining() bool { return e.refusalCode() == "draining" }
+func (e ending) isDraining() bool { return e.refusalCode == "draining" }
 
 // isPostponed reports whether a daemon that is in order has not published a message, which may be repeated.
-func (e ending) isPostponed() bool { return e.refusalCode() == "postponed" }
+func (e ending) isPostponed() bool { return e.refusalCode == "postponed" }
 
-func (e ending) isPositionRefused() bool { return e.refusalCode() == "position" }
+func (e ending) isPositionRefused() bool { return e.refusalCode == "position" }
 
 // isUnprocessed reports whether the daemon states that the unanswered part of a call had no effect.
-func (e ending) isUnprocessed() bool { return e.code == codes.Unavailable && e.refusalCode() != "" }
+func (e ending) isUnprocessed() bool { return e.code == codes.Unavailable && e.refusalCode != "" }
 
 func (e ending) err() error {
 	if e.code == codes.Unauthenticated || e.code == codes.PermissionDenied {

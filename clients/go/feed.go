@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
 	pb "nexusd.io/nexusd/internal/generated"
@@ -25,11 +24,7 @@ const (
 	batchField    = 8
 )
 
-var (
-	errReportsBroken = errors.New("the stream of acknowledgements has ended")
-	errNoNames       = status.Error(codes.Unimplemented,
-		"the daemon does not support subscriptions with a name (durable); upgrade it to 0.3.0 or later")
-)
+var errReportsBroken = errors.New("the stream of acknowledgements has ended")
 
 // feed reads one stream after the other into the inbox: when one breaks, the subscription is resumed where it was.
 type feed struct {
@@ -179,7 +174,7 @@ func (f *feed) read(ctx context.Context, l *link) ending {
 func (f *feed) readStream(ctx context.Context, l *link, abort context.CancelCauseFunc) error {
 	method, request := "Subscribe", proto.Message(f.request)
 	if id := f.subscriptionID(); id != "" {
-		method, request = "ResumeSubscribe", f.position.resumeRequest(id, f.request, l.address)
+		method, request = "ResumeSubscribe", f.position.resumeRequest(id, f.request)
 	}
 	stream, _, err := l.open(ctx, method)
 	if err != nil {
@@ -244,13 +239,6 @@ func (f *feed) onEvent(ctx context.Context, l *link, abort context.CancelCauseFu
 		return errMalformed
 	}
 	if info := event.GetSubscriptionInfo(); info != nil {
-		if f.request.Durable != "" && info.Durable == "" {
-			call, cancel := context.WithTimeout(ctx, unsubscribeTime)
-			defer cancel()
-			// If this fails, the subscription lingers for a while.
-			_ = l.call(call, service+"Unsubscribe", &pb.UnsubscribeRequest{SubscriptionId: info.SubscriptionId})
-			return errNoNames
-		}
 		f.onInfo(ctx, l, abort, info)
 	} else if token := event.GetHeartbeat().GetPosition(); token != "" {
 		f.position.moveTo(token)
@@ -268,7 +256,7 @@ func (f *feed) onInfo(ctx context.Context, l *link, abort context.CancelCauseFun
 	f.mu.Lock()
 	f.id = info.SubscriptionId
 	f.mu.Unlock()
-	f.position.begin(info, l.address)
+	f.position.begin(info.Position)
 	if f.inbox.leases != nil {
 		// At once, since a draining daemon takes no new call when the first report is due.
 		go f.report(ctx, l.acquire(), abort, f.inbox.leases.attach(info))

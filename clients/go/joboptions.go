@@ -11,11 +11,6 @@ const (
 	deliverAtHeader = "nexusd-deliver-at"
 	dedupIDHeader   = "nexusd-dedup-id"
 	orderKeyHeader  = "nexusd-order-key"
-
-	// guardTopic is the topic that an older daemon sees and refuses. A current one reads the field job_topic.
-	guardTopic  = "$needs-daemon-0.4"
-	olderDaemon = "the daemon is older than version 0.4 and would ignore a delay, a deduplication id or an order key;" +
-		" the message was not published; upgrade the daemon"
 )
 
 // A received message repeats each of its options in a marker. An option that equals its marker is a copy, and does not apply.
@@ -61,19 +56,6 @@ func (m Message) withHeader(name, value string) Message {
 	headers[name] = value
 	m.Headers = headers
 	return m
-}
-
-// wireTopics returns the fields topic and job_topic of a request.
-func (m *Message) wireTopics() (topic, jobTopic string) {
-	if len(m.Headers) > 0 && m.hasJobOptions() {
-		return guardTopic, m.Topic
-	}
-	return m.Topic, ""
-}
-
-func (m *Message) hasJobOptions() bool {
-	return m.Topic != "" &&
-		(m.setsOption(delayHeader) || m.setsOption(deliverAtHeader) || m.setsOption(dedupIDHeader) || m.setsOption(orderKeyHeader))
 }
 
 func (m *Message) setsOption(name string) bool {

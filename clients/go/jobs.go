@@ -2,16 +2,12 @@ package nexusd
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"sync"
 	"time"
 )
 
 const missedLogInterval = 10 * time.Second
-
-var errNoJob = fmt.Errorf("%w: the message was not confirmed as a job, though subscribers may have it; "+
-	"declare its group, and upgrade the daemon, which cannot require a job", ErrRefused)
 
 // PublishJob is like [Client.Publish], and fails with [ErrRefused] unless the message becomes a job: if its topic has no
 // group of workers, or if one of them is full.

@@ -60,7 +60,6 @@ type leases struct {
 	// current is nil without a stream. Draining daemons still take the outcomes of running handlers on the other calls.
 	current    *reports
 	open       []*reports
-	isLeasing  bool
 	stated     int32
 	isWatching bool
 }
@@ -83,10 +82,9 @@ func (s *leases) attach(info *pb.SubscriptionInfo) *reports {
 	defer s.inbox.mu.Unlock()
 	s.current = &reports{subscriptionID: info.SubscriptionId}
 	s.open = append(slices.DeleteFunc(s.open, (*reports).hasEnded), s.current)
-	s.isLeasing = info.Leases
 	s.prefetch = prefetch{}
 	s.state(s.concurrency, nil)
-	if s.isInGroup && s.isLeasing {
+	if s.isInGroup {
 		if claimed := s.claims.renew(s.running); len(claimed) > 0 {
 			s.current.send(&pb.AckRequest{Claims: claimed})
 		}
@@ -94,17 +92,15 @@ func (s *leases) attach(info *pb.SubscriptionInfo) *reports {
 	return s.current
 }
 
-// detach notes that the stream has ended. Unstarted deliveries of a daemon without leases stay: they may be the only copy.
+// detach notes that the stream has ended. Its unstarted deliveries are discarded.
 func (s *leases) detach(isDraining bool) {
 	s.inbox.mu.Lock()
 	defer s.inbox.mu.Unlock()
-	if s.isLeasing {
-		s.release(0, 0)
-	}
+	s.release(0, 0)
 	if s.current != nil && !isDraining {
 		s.current.close()
 	}
-	s.current, s.isLeasing = nil, false
+	s.current = nil
 }
 
 // add does not block: the daemon limits the deliveries, and those that are not read cannot be released.
@@ -262,7 +258,7 @@ func (s *leases) slots() int32 {
 }
 
 func (s *leases) watch() {
-	if !s.isWatching && s.isLeasing && len(s.inbox.chunks) > 0 && s.inbox.end == nil {
+	if !s.isWatching && s.current != nil && len(s.inbox.chunks) > 0 && s.inbox.end == nil {
 		s.isWatching = true
 		time.AfterFunc(staleTime/4, s.releaseStale)
 	}
@@ -272,7 +268,7 @@ func (s *leases) releaseStale() {
 	s.inbox.mu.Lock()
 	defer s.inbox.mu.Unlock()
 	// Without a group nobody else can start them, but their time must not run while they wait.
-	if s.isLeasing && (s.isInGroup || (s.prefetch.messages == 0 && s.slots() < s.stated)) {
+	if s.current != nil && (s.isInGroup || (s.prefetch.messages == 0 && s.slots() < s.stated)) {
 		free := max(0, int(s.concurrency)-len(s.running))
 		if surplus := s.waitingAfter(free); surplus != nil && time.Since(surplus.since) >= staleTime {
 			s.release(free, s.slots())
@@ -316,7 +312,7 @@ func (s *leases) state(slots int32, released []int64) {
 	if s.stated = slots; s.inbox.end != nil {
 		s.stated = 0
 	}
-	if s.isLeasing {
+	if s.current != nil {
 		s.current.send(&pb.AckRequest{Concurrency: proto.Int32(s.stated), Prefetch: proto.Int32(s.prefetch.messages), Released: released})
 	}
 }

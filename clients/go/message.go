@@ -49,9 +49,9 @@ type Receipt struct {
 	Waiting int
 	// Dropped counts the receivers whose full queue lost a message.
 	Dropped int
-	// Copies counts the nodes that had the job when it was confirmed: 1 or 2. It is 0 for other messages, and before daemon 0.3.
+	// Copies counts the nodes that had the job when it was confirmed: 1 or 2. It is 0 for other messages.
 	Copies int
-	// Disks counts the data directories that had the job when it was confirmed, from 0 to 2. It is 0 before daemon 0.5.
+	// Disks counts the data directories that had the job when it was confirmed, from 0 to 2.
 	Disks int
 	// Duplicate says that an earlier publish has made this job already. MessageID is then the id of that one.
 	Duplicate bool

@@ -81,7 +81,6 @@ func (o *outbox) add(ctx context.Context, m *Message, isAwaited, isJob bool) (Pe
 	}
 	if isJob {
 		b.frame = append(b.frame, requireJobField...)
-		b.jobs = append(b.jobs, b.messages)
 	}
 	b.messages++
 	b.bytes += size

@@ -9,25 +9,20 @@ import (
 	pb "nexusd.io/nexusd/internal/generated"
 )
 
-const (
-	recentMessages    = 4096
-	maxNumberedTopics = 10_000
-)
+const recentMessages = 4096
 
-// position is the point from which a subscription is resumed: one in the mesh, and for a daemon without positions the
-// numbers that only this daemon knows.
+// position is the point from which a subscription is resumed: the last position that a daemon has sent, and the highest
+// number of each source since then.
 type position struct {
-	token         string
-	bySource      map[string]uint64
-	byTopic       map[string]int64
-	address, node string
-	lastLiveID    string
-	recent        ring
-	beforeResume  map[string]bool
+	token        string
+	bySource     map[string]uint64
+	lastLiveID   string
+	recent       ring
+	beforeResume map[string]bool
 }
 
 func newPosition() *position {
-	return &position{bySource: map[string]uint64{}, byTopic: map[string]int64{}, recent: ring{limit: recentMessages}}
+	return &position{bySource: map[string]uint64{}, recent: ring{limit: recentMessages}}
 }
 
 func (p *position) moveTo(token string) {
@@ -35,40 +30,30 @@ func (p *position) moveTo(token string) {
 	clear(p.bySource)
 }
 
-func (p *position) begin(info *pb.SubscriptionInfo, address string) {
-	p.moveTo(info.Position)
+func (p *position) begin(token string) {
+	p.moveTo(token)
 	p.beforeResume = make(map[string]bool, len(p.recent.ids))
 	for _, id := range p.recent.ids {
 		p.beforeResume[id] = true
 	}
-	if p.token != "" || info.MissedMessageCount < 0 || p.address != address || p.node != info.NodeId {
-		clear(p.byTopic)
-	}
-	p.address, p.node = address, info.NodeId
 }
 
 // pass notes live or replayed messages.
 func (p *position) pass(messages []Delivery, all []numbers, isLive bool) {
+	if isLive && len(messages) > 0 {
+		p.lastLiveID = messages[len(messages)-1].ID
+	}
 	for i := range messages {
 		m, n := &messages[i], &all[i]
 		p.recent.add(m.ID)
-		if isLive && n.topicSequence != 0 {
-			p.lastLiveID = m.ID
-		}
-		if p.token == "" {
-			if n.topicSequence != 0 && (len(p.byTopic) < maxNumberedTopics || p.byTopic[m.Topic] != 0) {
-				p.byTopic[m.Topic] = n.topicSequence
-			}
-			continue
-		}
 		isExceededByNext := i+1 < len(all) && all[i+1].sourceSequence > n.sourceSequence && all[i+1].source == n.source
-		if !isExceededByNext && n.sourceSequence > p.bySource[n.source] {
+		if p.token != "" && !isExceededByNext && n.sourceSequence > p.bySource[n.source] {
 			p.bySource[n.source] = n.sourceSequence
 		}
 	}
 }
 
-func (p *position) resumeRequest(id string, options *pb.SubscribeRequest, address string) *pb.ResumeSubscribeRequest {
+func (p *position) resumeRequest(id string, options *pb.SubscribeRequest) *pb.ResumeSubscribeRequest {
 	request := &pb.ResumeSubscribeRequest{
 		SubscriptionId:        id,
 		Topics:                options.Topics,
@@ -80,9 +65,6 @@ func (p *position) resumeRequest(id string, options *pb.SubscribeRequest, addres
 		LastMessageId: cmp.Or(p.lastLiveID, id),
 	}
 	request.Options.AwaitInterestMs = 0
-	if address == p.address {
-		request.LastSequencePerTopic = maps.Clone(p.byTopic)
-	}
 	return request
 }
 

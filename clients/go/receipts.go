@@ -53,15 +53,11 @@ func (c *Client) deliver(ctx context.Context, message Message, limit time.Durati
 	if err := message.check(); err != nil {
 		return DeliveryReceipt{}, err
 	}
-	topic, jobTopic := message.wireTopics()
 	response, err := c.callPublish(ctx, limit, &pb.PublishRequest{
-		Topic: topic, JobTopic: jobTopic, Payload: message.Payload, ContentType: message.ContentType, CorrelationId: message.CorrelationID,
+		Topic: message.Topic, Payload: message.Payload, ContentType: message.ContentType, CorrelationId: message.CorrelationID,
 		Headers: message.Headers, Retain: message.Retain, TtlMs: milliseconds(message.TTL), RequireJob: isJob,
 		WaitFor: pb.WaitFor_WAIT_DELIVERED, WaitTimeoutMs: int32(milliseconds(limit)),
 	})
-	if err == nil && isJob && response.Copies == 0 && !response.Duplicate {
-		err = errNoJob
-	}
 	if err != nil {
 		c.connector.counters.failed.Add(1)
 		return DeliveryReceipt{}, err

@@ -79,10 +79,8 @@ func (l *link) renew(life context.Context, ids []string, token string) ending {
 	if err == nil {
 		err = proto.Unmarshal(data, &response)
 	}
-	if end := endingOf(err); end.code == codes.Unimplemented {
-		return ending{code: end.code, text: "the daemon does not renew tokens; upgrade it"}
-	} else if err != nil {
-		return end
+	if err != nil {
+		return endingOf(err)
 	}
 	for _, id := range ids {
 		if previous, isOpen := l.streams.byID.Load(id); isOpen && !slices.Contains(response.NotRenewed, id) {

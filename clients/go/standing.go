@@ -137,17 +137,14 @@ func (s *standingCall) judge(l *link, end ending) error {
 	s.mu.Lock()
 	s.problem = end.text
 	s.mu.Unlock()
-	// After an answer these may pass: a limit, a renewed token, or a daemon of an older release during an upgrade.
-	mayPass := end.code == codes.ResourceExhausted || end.code == codes.Aborted ||
-		end.code == codes.Unauthenticated || end.code == codes.Unimplemented
+	// After an answer these may pass: a limit, or a renewed token.
+	mayPass := end.code == codes.ResourceExhausted || end.code == codes.Aborted || end.code == codes.Unauthenticated
 	switch {
 	case end.isPassing():
 		s.connector.retire(l, end)
 		return nil
 	case mayPass && isClosed(s.answered):
 		return nil
-	case end.code == codes.Unimplemented:
-		return fmt.Errorf("%w: the daemon has no method %s; upgrade it to a release after 0.5", ErrRefused, s.method)
 	default:
 		return end.err()
 	}

@@ -54,7 +54,7 @@ func FuzzDecodingIsThatOfTheGeneratedCode(f *testing.F) {
 		got := messages[1]
 		if got.ID != id || got.Topic != text || !bytes.Equal(got.Payload, payload) || got.ContentType != sent.ContentType ||
 			got.CorrelationID != sent.CorrelationId || !maps.Equal(got.Headers, sent.Headers) || got.timestampMs != number ||
-			got.Count != 3 || !got.Retain || all[1] != (numbers{sent.SourceNodeId, sequence, number + 1, number + 2}) {
+			got.Count != 3 || !got.Retain || all[1] != (numbers{sent.SourceNodeId, sequence, number + 2}) {
 			t.Fatalf("got %+v with %+v, want %v", got, all[1], sent)
 		}
 		if _, _, err := d.batch(data[:len(data)-1]); err == nil {

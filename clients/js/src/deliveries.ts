@@ -18,7 +18,7 @@ export class Deliveries {
   readonly #claims = new Claims();
   /** The messages that the application is working on, with the time of their start. */
   readonly #running = new Map<Message, number>();
-  /** Undefined without a stream from a daemon with leases. */
+  /** Undefined without a stream. */
   #stream: Acknowledgements | undefined;
   #readers = 0;
   #stated = 0;
@@ -48,7 +48,7 @@ export class Deliveries {
     this.#state(this.#slots());
   }
 
-  /** A stream from a daemon with leases has begun. */
+  /** A stream has begun. */
   attach(stream: Acknowledgements): void {
     this.#stream = stream;
     this.#prefetch.reset();
@@ -63,10 +63,10 @@ export class Deliveries {
   }
 
   /** Starts no further delivery. */
-  stop(error?: Error): void {
+  stop(): void {
     this.#isStopped = true;
     this.#release(0);
-    this.inbox.end(error);
+    this.inbox.end();
   }
 
   arrived(message: Message): void {

@@ -1,6 +1,5 @@
 import { inspect } from 'node:util';
 import { status, type StatusObject } from '@grpc/grpc-js';
-import { explain } from './job-guard.js';
 
 /**
  * Why an operation failed: the name of a gRPC status, such as `INVALID_ARGUMENT` or `PERMISSION_DENIED`, or one of
@@ -49,13 +48,13 @@ export class NexusdError extends Error {
 
   /** @internal */
   static ofRefusal(code: status, text: string): NexusdError {
-    return new NexusdError('REFUSED', explain(text), { isDenied: code === status.PERMISSION_DENIED, isTemporary: code === status.UNAVAILABLE });
+    return new NexusdError('REFUSED', text, { isDenied: code === status.PERMISSION_DENIED, isTemporary: code === status.UNAVAILABLE });
   }
 
   /** @internal */
   static ofStatus(ended: Pick<StatusObject, 'code' | 'details'>): NexusdError {
     const name = (status[ended.code] ?? 'UNKNOWN') as keyof typeof status;
-    return new NexusdError(name, `${explain(ended.details || 'the daemon gave no reason')} (${name})`);
+    return new NexusdError(name, `${ended.details || 'the daemon gave no reason'} (${name})`);
   }
 }
 
@@ -75,18 +74,9 @@ export function isPassing(ended: Pick<StatusObject, 'code'>): boolean {
 
 type Ending = Pick<StatusObject, 'code' | 'details'> & Partial<Pick<StatusObject, 'metadata'>>;
 
-/** Daemons up to 0.5 state no code, and these texts stand for one. */
-const FORMER_TEXTS: readonly (readonly [status, RegExp, string])[] = [
-  [status.UNAVAILABLE, /this node is draining/, 'draining'],
-  [status.UNAVAILABLE, /no key of the identity provider|^this sidecar has not yet got the access rules/, 'not-ready'],
-  [status.UNAVAILABLE, /jobs\.min-copies/, 'postponed'],
-  [status.INVALID_ARGUMENT, /^position/, 'position'],
-];
-
 /** Returns the code with which a daemon has refused a call, if it has. */
 function refusalCode(ended: Ending): string | undefined {
-  const stated = ended.metadata?.get('nexusd-refusal')[0];
-  return stated?.toString() ?? FORMER_TEXTS.find(([code, text]) => code === ended.code && text.test(ended.details))?.[2];
+  return ended.metadata?.get('nexusd-refusal')[0]?.toString();
 }
 
 /** Whether the daemon ended a call after it had answered everything that it accepted. @internal */

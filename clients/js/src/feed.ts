@@ -9,9 +9,9 @@ import type { Int64 } from './int64.js';
 import type { Link } from './link.js';
 import { MeshPosition } from './mesh-position.js';
 import { Message, type MessageKind } from './message.js';
-import { Position, RECENT_MESSAGES } from './position.js';
 import { RecentIds } from './recent-ids.js';
 import { type StreamEvent, resume, sidecar, subscribe, unsubscribe } from './rpc.js';
+import { SeenMessages } from './seen-messages.js';
 import { LAST_CALL_MS, endsBy } from './timers.js';
 
 /** Receives the events of a subscription. */
@@ -39,31 +39,28 @@ const UNSUBSCRIBE_TIMEOUT_MS = 2000;
 /** The time in which the stream of a subscription that was removed or revoked ends with its own status. */
 const OWN_END_MS = 250;
 
+/** The number of messages by which repeated ones are recognized. */
+const RECENT_MESSAGES = 4096;
+
 /** The number of acknowledged messages that are recognized when they come again. */
 const REMEMBERED_ACKNOWLEDGED = 16_384;
 
 const CLOSED = { code: status.OK, details: '' };
 
-const NO_NAMES = {
-  code: status.UNIMPLEMENTED,
-  details: 'the daemon does not support subscriptions with a name (durable); upgrade it to 0.3.0 or later',
-};
-
 type EventStream = ClientReadableStream<StreamEvent | Heartbeat>;
 
 /** The streams of one subscription, one after the other: when one breaks, the subscription is resumed where it was. */
 export class Feed implements SettlementListener {
-  readonly #position: Position;
+  readonly #seen: SeenMessages;
   readonly #inMesh = new MeshPosition();
-  /** The messages that the position in the mesh covers, and that the other one learns of when the stream ends. */
+  /** The messages of batches, which are added to the seen ones only when the stream ends. */
   readonly #recent = new RecentIds(RECENT_MESSAGES);
   /** The number of live messages that are still compared with those of earlier streams. */
   #mayBeRepeated = 0;
   /** Whether the application acknowledges messages. */
   readonly isAcknowledged: boolean;
   #id = '';
-  /** The node of the last stream. One address can lead to several. */
-  #nodeId = '';
+  #lastLiveId = '';
   #link: Link | undefined;
   #stream: EventStream | undefined;
   #acknowledgements: Acknowledgements | undefined;
@@ -71,8 +68,6 @@ export class Feed implements SettlementListener {
   #reports: Acknowledgements[] = [];
   #isPaused = false;
   #isClosed = false;
-  /** Whether the daemon has ignored the name. */
-  #isNameIgnored = false;
   /** Whether the rest of the stream is read although the application is behind. */
   #isFinishing = false;
   #streamEnded: Promise<unknown> = Promise.resolve();
@@ -86,7 +81,7 @@ export class Feed implements SettlementListener {
     private readonly listener: FeedListener,
   ) {
     this.isAcknowledged = request.ackMode === sidecar.AckMode.ACK_EXPLICIT;
-    this.#position = new Position(this.isAcknowledged ? REMEMBERED_ACKNOWLEDGED : undefined);
+    this.#seen = new SeenMessages(this.isAcknowledged ? REMEMBERED_ACKNOWLEDGED : RECENT_MESSAGES);
   }
 
   get id(): string {
@@ -99,9 +94,7 @@ export class Feed implements SettlementListener {
       while (!this.#isClosed) {
         const link = await this.connector.link(() => !this.#isClosed);
         const ended = this.#isClosed ? CLOSED : await this.#read(link);
-        if (this.#isNameIgnored) {
-          throw NexusdError.ofStatus(NO_NAMES);
-        } else if (this.#isClosed || ended.code === status.OK) {
+        if (this.#isClosed || ended.code === status.OK) {
           this.#isClosed = true;
         } else if (isPositionRefused(ended) && this.#inMesh.token !== '') {
           // It belongs to another mesh. Without it, the daemon reports a gap.
@@ -166,7 +159,7 @@ export class Feed implements SettlementListener {
 
   /** A name stays for a successor. */
   #askToEnd(link: Link, drain: boolean): Promise<boolean> {
-    const pause = Boolean(this.request.durable) && !this.#isNameIgnored;
+    const pause = Boolean(this.request.durable);
     return link.ask(unsubscribe({ subscriptionId: this.#id, drain, pause }, UNSUBSCRIBE_TIMEOUT_MS)).then(
       () => true,
       () => false,
@@ -174,7 +167,10 @@ export class Feed implements SettlementListener {
   }
 
   onProcessed(message: Message): void {
-    this.#position.reach(message.id, message.topic, message.rawSequence, message.kind === 'live');
+    this.#seen.add(message.id);
+    if (message.kind === 'live') {
+      this.#lastLiveId = message.id;
+    }
   }
 
   onTooLate(count: number): void {
@@ -183,7 +179,7 @@ export class Feed implements SettlementListener {
 
   /** Whether an acknowledged message was delivered again, because its acknowledgement was lost or late. */
   isRepeated(message: Message): boolean {
-    return this.isAcknowledged && this.#position.has(message.id);
+    return this.isAcknowledged && this.#seen.has(message.id);
   }
 
   /** Reads one stream to its end. */
@@ -193,7 +189,7 @@ export class Feed implements SettlementListener {
       stream = await link.call((client, metadata) =>
         this.#id === ''
           ? subscribe(client, this.request, metadata)
-          : resume(client, this.#resumeRequest(link), metadata),
+          : resume(client, this.#resumeRequest(), metadata),
       );
     } catch (error) {
       return { code: status.UNAVAILABLE, details: (error as Error).message };
@@ -209,7 +205,10 @@ export class Feed implements SettlementListener {
         // Reading emits what has arrived, also while the stream is paused.
         while (stream.read() !== null);
         this.#stream = undefined;
-        this.#position.pass(this.#recent.take());
+        for (const id of this.#recent.take()) {
+          this.#seen.add(id);
+          this.#lastLiveId = id;
+        }
         this.#mayBeRepeated = RECENT_MESSAGES;
         if (this.isAcknowledged) {
           if (!isDraining(ended)) {
@@ -228,13 +227,12 @@ export class Feed implements SettlementListener {
     return result;
   }
 
-  #resumeRequest(link: Link): sidecar.IResumeSubscribeRequest {
+  #resumeRequest(): sidecar.IResumeSubscribeRequest {
     return {
       subscriptionId: this.#id,
       topics: this.request.topics ?? [],
       // Without a message, the start of the subscription is the position.
-      lastMessageId: this.#position.lastMessageIdAt(link.address) || this.#id,
-      lastSequencePerTopic: this.#position.sequencesAt(link.address) as Record<string, never>,
+      lastMessageId: this.#lastLiveId || this.#id,
       gapRecoveryMode: sidecar.GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER,
       options: { ...this.request, awaitInterestMs: 0, concurrency: this.isAcknowledged ? this.deliveries.concurrency : 0 },
       position: this.#inMesh.token,
@@ -253,7 +251,7 @@ export class Feed implements SettlementListener {
   }
 
   #onBatch(batch: readonly BatchedMessage[]): void {
-    if (this.isAcknowledged || this.#inMesh.token === '' || this.#mayBeRepeated > 0) {
+    if (this.isAcknowledged || this.#mayBeRepeated > 0) {
       this.#mayBeRepeated -= batch.length;
       batch.forEach((raw) => this.#onMessage(raw, 'live'));
       return;
@@ -287,14 +285,6 @@ export class Feed implements SettlementListener {
   #onInfo(link: Link, info: sidecar.ISubscriptionInfo): void {
     this.connector.confirm(link);
     this.#id = info.subscriptionId as string;
-    if (this.request.durable && !info.durable) {
-      this.#isNameIgnored = true;
-      this.deliveries.stop(NexusdError.ofStatus(NO_NAMES));
-      void this.#askToEnd(link, false).then(() => this.#stream?.cancel());
-      return;
-    }
-    this.#position.continueAt(link.address, (info.missedMessageCount ?? 0) >= 0 && info.nodeId === this.#nodeId);
-    this.#nodeId = info.nodeId ?? '';
     this.#inMesh.moveTo(info.position ?? '');
     if (this.isAcknowledged) {
       const stream = this.#stream;
@@ -302,9 +292,7 @@ export class Feed implements SettlementListener {
       const onBroken = (): unknown => setTimeout(() => stream?.cancel(), OWN_END_MS).unref();
       this.#acknowledgements = new Acknowledgements(link, this.#id, this, onBroken);
       this.#reports = [...this.#reports.filter((reports) => !reports.isClosed), this.#acknowledgements];
-      if (info.leases) {
-        this.deliveries.attach(this.#acknowledgements);
-      }
+      this.deliveries.attach(this.#acknowledgements);
     }
     this.listener.onOpened(info, link.address);
   }
@@ -318,7 +306,7 @@ export class Feed implements SettlementListener {
     if (kind !== 'retained') {
       this.#inMesh.reach(message.sourceNode, raw.sourceSequence as Int64);
     }
-    const isDuplicate = this.#position.has(message.id);
+    const isDuplicate = this.#seen.has(message.id);
     this.onProcessed(message);
     if (isDuplicate) {
       this.listener.onDuplicate();

@@ -1,4 +1,3 @@
-import { retryDelayMs } from './backoff.js';
 import * as checks from './checks.js';
 import type { Claim } from './claims.js';
 import { reportedText } from './errors.js';
@@ -137,11 +136,6 @@ export class Message {
     this.#successorId = delivery.deliveryId;
   }
 
-  /** @internal */
-  get rawSequence(): Int64 {
-    return this.#raw.sequenceNumber as Int64;
-  }
-
   /** The payload as text. */
   text(): string {
     return this.payload.toString('utf8');
@@ -183,8 +177,7 @@ export class Message {
 
   /** Makes the message a dead letter at once, because no further delivery could succeed. */
   giveUp(): void {
-    // A daemon before version 0.3 delivers it again.
-    this.settle('given-up', retryDelayMs(this.deliveryCount), true);
+    this.settle('given-up', 0, true);
   }
 
   /** Returns when the reports so far have left the process. Until then they would be lost if it were killed. */

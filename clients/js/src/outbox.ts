@@ -12,7 +12,6 @@ export interface PendingPublish {
   readonly bytes: number;
   /** Whether it may be sent again when it is not known whether a daemon has accepted it. */
   readonly resend: boolean;
-  readonly requiresJob: boolean;
   /** When it fails unless it was sent, by `performance.now()`. */
   readonly deadlineMs: number;
   resolve(receipt: PublishReceipt): void;

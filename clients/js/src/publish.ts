@@ -1,7 +1,7 @@
 import { isDate, isUint8Array } from 'node:util/types';
 import * as checks from './checks.js';
 import { NexusdError, textOf } from './errors.js';
-import { withoutCopiedOptions } from './job-guard.js';
+import { withoutCopiedOptions } from './job-options.js';
 import { fromNumber } from './int64.js';
 import { sidecar } from './rpc.js';
 
@@ -60,11 +60,11 @@ export interface PublishReceipt {
   /** The number of subscribers on this node whose full queue lost a message. */
   readonly dropped: number;
   /**
-   * The number of nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and from a daemon before version 0.3. The client
+   * The number of nodes that had the job when it was confirmed, 1 or 2; 0 for other messages. The client
    * always sets a number. No other type lets programs both use it as one and leave it out of receipts that they create.
    */
   readonly copies?: any; // eslint-disable-line @typescript-eslint/no-explicit-any
-  /** The number of data directories that had the job when it was confirmed, 1 or 2. Absent for none, and from a daemon before version 0.5. */
+  /** The number of data directories that had the job when it was confirmed, 1 or 2. Absent for none. */
   readonly disks?: number;
   /** The groups, as name/filter, that did not get the message because they are full; absent if there are none. */
   readonly missedGroups?: readonly string[];

@@ -5,7 +5,6 @@ import type { Connector } from './connector.js';
 import { type Element, Encoder, joined } from './encoder.js';
 import { NexusdError, isPassing, isPostponed, isUnprocessed, textOf } from './errors.js';
 import { exceptHeartbeats } from './heartbeats.js';
-import { guard } from './job-guard.js';
 import type { Link } from './link.js';
 import { Outbox, type OutboxLimits, type PendingPublish, isLarge } from './outbox.js';
 import { type Payload, type PublishReceipt, type PublishStatistics, checkPayload, toReceipt } from './publish.js';
@@ -19,8 +18,6 @@ const EXPIRY_CHECK_MS = 100;
 const MESSAGES_PER_CLOCK_READING = 64;
 const TOKEN_CHECK_MS = 1000;
 const MISSED_WARNING_MS = 10_000;
-const NO_JOB =
-  'the message was not confirmed as a job, though subscribers may have it; declare its group, and upgrade the daemon, which ignores requireJob';
 
 type BatchStream = Exchange<Buffer, Buffer>;
 
@@ -65,12 +62,11 @@ export class Publisher {
   }
 
   publish(request: sidecar.IPublishRequest, resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
-    guard(request);
     if (resend) {
       request.resendId = `${this.#resendPrefix}-${this.#published}`;
     }
     const alone = request.waitFor === sidecar.WaitFor.WAIT_DELIVERED ? request : undefined;
-    return this.#add(this.#encoder.request(request), alone, resend, timeoutMs, request.requireJob === true);
+    return this.#add(this.#encoder.request(request), alone, resend, timeoutMs);
   }
 
   /** Checks and publishes a message without options. */
@@ -82,14 +78,14 @@ export class Publisher {
     return this.#add(this.#encoder.plain(topic, payload), undefined, false, timeoutMs);
   }
 
-  #add(element: Element, alone: PendingPublish['alone'], resend: boolean, timeoutMs: number, requiresJob = false): Promise<PublishReceipt> {
+  #add(element: Element, alone: PendingPublish['alone'], resend: boolean, timeoutMs: number): Promise<PublishReceipt> {
     if (this.#published++ % MESSAGES_PER_CLOCK_READING === 0 || !this.#isScheduled) {
       this.#nowMs = performance.now();
     }
     this.#schedule();
     return new Promise<PublishReceipt>((resolve, reject) => {
       const bytes = element.end - element.start;
-      this.#outbox.add({ element, alone, bytes, resend, requiresJob, deadlineMs: this.#nowMs + timeoutMs, resolve, reject });
+      this.#outbox.add({ element, alone, bytes, resend, deadlineMs: this.#nowMs + timeoutMs, resolve, reject });
     });
   }
 
@@ -251,8 +247,6 @@ export class Publisher {
     this.#outbox.settled(publish);
     if (outcome instanceof NexusdError) {
       this.#fail(publish, outcome);
-    } else if (publish.requiresJob && outcome.copies === 0 && !outcome.duplicate) {
-      this.#fail(publish, new NexusdError('REFUSED', NO_JOB));
     } else {
       if (outcome.missedGroups !== undefined) {
         this.#onMissed(outcome.missedGroups);

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { type Metadata, type StatusObject, status } from '@grpc/grpc-js';
+import type { Metadata, StatusObject } from '@grpc/grpc-js';
 import type { Credentials } from './credentials.js';
 import { isPassing, textOf } from './errors.js';
 import { type Question, renewToken } from './rpc.js';
@@ -41,8 +41,7 @@ export class Renewal {
       await this.#renew(tokenOf(await this.credentials.ofCall()));
     } catch (error) {
       const ended = error as StatusObject;
-      const reason = ended.code === status.UNIMPLEMENTED ? 'the daemon does not renew tokens; upgrade it' : textOf(error);
-      this.#onFailure(reason, typeof ended.code === 'number' && !isPassing(ended));
+      this.#onFailure(textOf(error), typeof ended.code === 'number' && !isPassing(ended));
     }
     this.#isScheduled = false;
     this.#schedule();

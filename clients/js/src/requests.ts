@@ -120,7 +120,7 @@ export class Requests {
     const { request } = call;
     this.publisher.publish(request, false, call.deadlineMs - performance.now()).then(({ receivers, waiting }) => {
       if (receivers + waiting === 0) {
-        call.end(new NexusdError('NO_RESPONDERS', `nobody receives requests on '${request.jobTopic ?? request.topic}'`));
+        call.end(new NexusdError('NO_RESPONDERS', `nobody receives requests on '${request.topic}'`));
       }
     }, call.end);
   }

@@ -11,8 +11,8 @@ import { after } from './timers.js';
 const FIRST_DELAY_MS = 50;
 const MAX_DELAY_MS = 2000;
 
-/** After an answer these may pass: a limit, a renewed token, or a daemon of an older release during an upgrade. */
-const LATER: readonly status[] = [status.RESOURCE_EXHAUSTED, status.ABORTED, status.UNAUTHENTICATED, status.UNIMPLEMENTED];
+/** After an answer these may pass: a limit, or a renewed token. */
+const LATER: readonly status[] = [status.RESOURCE_EXHAUSTED, status.ABORTED, status.UNAUTHENTICATED];
 
 type Ending = Pick<StatusObject, 'code' | 'details'>;
 
@@ -115,8 +115,6 @@ export class StandingCall {
     this.#problem = ended.details;
     if (isPassing(ended)) {
       this.connector.retire(link, NexusdError.ofStatus(ended));
-    } else if (ended.code === status.UNIMPLEMENTED && !this.#isAnswered) {
-      throw NexusdError.ofStatus({ code: ended.code, details: `the daemon has no method ${this.method}; upgrade it to a release after 0.5` });
     } else if (!(this.#isAnswered && LATER.includes(ended.code))) {
       throw NexusdError.ofStatus(ended);
     }

@@ -332,7 +332,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       }
       const reported = this.#sendsErrors ? error : undefined;
       if (message.isUnreadable(error)) {
-        message.settle('given-up', retryDelayMs(message.deliveryCount), false, reported);
+        message.settle('given-up', 0, false, reported);
       }
       message.settle('rejected', delayMs ?? retryDelayMs(message.deliveryCount), false, reported);
       const text = `the handler of ${message.topic} failed for message ${message.id}: ${textOf(error)}`;

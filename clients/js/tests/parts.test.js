@@ -5,11 +5,8 @@ const { test } = require('node:test');
 const { redialDelayMs } = require('nexusd-client/dist/backoff.js');
 const { Fifo } = require('nexusd-client/dist/fifo.js');
 const { toBigInt } = require('nexusd-client/dist/int64.js');
-const { Position } = require('nexusd-client/dist/position.js');
 const { sidecar } = require('nexusd-client/dist/rpc.js');
-
-const NUMBER = { low: 7, high: 0, unsigned: false };
-const NO_NUMBER = { low: 0, high: 0, unsigned: false };
+const { SeenMessages } = require('nexusd-client/dist/seen-messages.js');
 
 test('should dial every address once before it waits, and then up to twice as long after each round', () => {
   const limits = { initialMs: 100, maxMs: 1000 };
@@ -43,33 +40,9 @@ test('should keep numbers of 64 bits exact', () => {
   }
 });
 
-test('should state numbers only to the node that they come from', () => {
-  const position = new Position();
-  position.continueAt('a:1', true);
-  position.reach('one', 'topic', NUMBER, true);
-  assert.deepEqual(position.sequencesAt('a:1'), { topic: NUMBER });
-  assert.deepEqual(position.sequencesAt('b:1'), {});
-  position.continueAt('a:1', false);
-  assert.deepEqual(position.sequencesAt('a:1'), {});
-  assert.equal(position.lastMessageIdAt('a:1'), 'one');
-});
-
-test('should take only numbered live messages as the position in the order of arrival', () => {
-  const position = new Position();
-  position.continueAt('a:1', true);
-  position.reach('live', 'a', NUMBER, true);
-  position.reach('replayed', 'b', NUMBER, false);
-  position.reach('retained', 'c', NO_NUMBER, true);
-  assert.equal(position.lastMessageIdAt('a:1'), 'live');
-  assert.equal(position.lastMessageIdAt('b:1'), 'live');
-});
-
-test('should ask another node for some messages again', () => {
-  const position = new Position();
-  position.continueAt('a:1', true);
-  for (let i = 0; i < 10_000; i++) position.reach(`id ${i}`, 'topic', NUMBER, true);
-  assert.equal(position.lastMessageIdAt('a:1'), 'id 9999');
-  assert.equal(position.lastMessageIdAt('b:1'), 'id 9500');
-  assert.equal(position.has('id 9500'), true);
-  assert.equal(position.has('id 0'), false);
+test('should recognize the last messages only', () => {
+  const seen = new SeenMessages(4096);
+  for (let i = 0; i < 10_000; i++) seen.add(`id ${i}`);
+  assert.equal(seen.has('id 5904'), true);
+  assert.equal(seen.has('id 5903'), false);
 });

@@ -5,8 +5,6 @@ import threading
 from collections.abc import Sequence
 
 from ._errors import DeniedError, NexusdError, RefusedError, TemporaryRefusalError, fresh
-from ._job_options import explain
-from ._jobs import refuse_plain
 from ._message import Receipt, receipt_of
 from ._waiting import Signal, Steps, Wait
 from .generated import sidecar_pb2 as pb
@@ -54,8 +52,6 @@ class Batch:
 
     def settle(self, outcome: Sequence[pb.PublishResponse] | NexusdError) -> list[NexusdError]:
         """Sets the outcome, and returns the failures for which no caller waits."""
-        if not isinstance(outcome, NexusdError):
-            refuse_plain(self.elements, outcome)
         self.elements = []
         self._outcome = outcome
         self.is_done = True
@@ -83,4 +79,4 @@ class Batch:
         response = self._outcome[index - bisect.bisect_left(self._withdrawn, index)]
         if response.success:
             return response
-        return _REFUSALS.get(response.error_code, RefusedError)(explain(response.error_message))
+        return _REFUSALS.get(response.error_code, RefusedError)(response.error_message)

@@ -52,5 +52,5 @@ class Burst:
             self.call = None
             self._on_ended()
         call.close(CALL_S)
-        # A daemon that is too old, or has refused the call, is not asked again.
+        # A daemon that has refused the call is not asked again.
         self._may_open = is_served and not self._closed.is_set

@@ -89,7 +89,6 @@ class Deliveries(Inbox):
         self._reports: Reports | None = None
         # Those of the current stream, and of draining daemons, which still take the outcomes of running handlers.
         self._open_reports: list[Reports] = []
-        self._has_leases = False
         self._stated = 0
         # The part of the prefetch that the daemon is not to fill yet.
         self._withheld = 0
@@ -108,24 +107,21 @@ class Deliveries(Inbox):
         with self.lock:
             reports = self._reports = Reports(self.lock, info.subscription_id, self._on_written)
             self._open_reports = [*(other for other in self._open_reports if not other.is_over), reports]
-            self._has_leases = info.leases
             self._prefetch.restart_at(0)
             self._state(self._concurrency)
             running = ((delivery.raw, delivery) for delivery in self._running if not delivery.is_reported)
-            if self._is_in_group and info.leases and (claims := self._claims.renew(running)):
+            if self._is_in_group and (claims := self._claims.renew(running)):
                 reports.send(pb.AckRequest(claims=claims))
             return reports
 
     def detach(self, is_draining: bool) -> None:
-        """The stream has ended. Unstarted deliveries of a daemon without leases stay: they may be the only copy."""
+        """The stream has ended. Its unstarted deliveries are discarded."""
         with self.lock:
             if self._reports is not None:
-                if self._has_leases:
-                    self._release(self._waiting(), 0)
+                self._release(self._waiting(), 0)
                 if not is_draining:
                     self._reports.close()
                 self._reports = None
-                self._has_leases = False
 
     def add(self, messages: Sequence[pb.Message], size: int) -> None:
         """Does not block: the daemon limits the deliveries, and those that are not read cannot be released."""
@@ -194,7 +190,7 @@ class Deliveries(Inbox):
         """Writes an acknowledgement on this thread. Returns False, without an effect, if that is not possible now."""
         reports = delivery.reports
         with self.lock:
-            if delivery.is_reported or reports is not self._reports or not self._has_leases or reports.burst is None:
+            if delivery.is_reported or reports is not self._reports or reports.burst is None:
                 return False
             if (call := reports.burst.call) is None:
                 if len(self._items) >= _BURST_DELIVERIES:
@@ -317,7 +313,7 @@ class Deliveries(Inbox):
                         delivery.reports.send(pb.AckRequest(extended=[delivery.raw.delivery_id]))
 
     def _release_stale(self) -> None:
-        if not self._has_leases or not self._items:
+        if self._reports is None or not self._items:
             return
         # Without a group nobody else can start them, but their time must not run while they wait.
         if self._is_in_group or (self._prefetch.messages == 0 and self._slots() < self._stated):
@@ -346,6 +342,6 @@ class Deliveries(Inbox):
         """States the limits with the released deliveries in one request, so that these do not come back."""
         self._stated = 0 if self._is_stopped else slots
         self._withheld = 0
-        if self._reports is not None and self._has_leases:
+        if self._reports is not None:
             prefetch = self._prefetch.messages
             self._reports.send(pb.AckRequest(concurrency=self._stated, prefetch=prefetch, released=released))

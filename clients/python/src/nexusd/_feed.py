@@ -167,7 +167,7 @@ class Feed:
     def _open(self, link: Link) -> Stream:
         if not self.id:
             return link.read("Subscribe", self._request.SerializeToString())
-        request = self._position.resume_request(self.id, self._request, link.address)
+        request = self._position.resume_request(self.id, self._request)
         return link.read("ResumeSubscribe", request.SerializeToString())
 
     def _on_event(self, link: Link, stream: Stream, event: pb.MessageEvent, size: int) -> None:
@@ -213,15 +213,8 @@ class Feed:
 
     def _on_info(self, link: Link, stream: Stream, info: pb.SubscriptionInfo) -> None:
         self._connector.confirm(link)
-        if self._request.durable and not info.durable:
-            with contextlib.suppress(*CALL_ERRORS):
-                request = pb.UnsubscribeRequest(subscription_id=info.subscription_id)
-                link.call("Unsubscribe", request.SerializeToString(), _RETRY_S)
-            raise RefusedError(
-                "the daemon does not support subscriptions with a name (durable); upgrade it to 0.3.0 or later"
-            )
         self.id = info.subscription_id
-        self._position.begin(info, link.address)
+        self._position.begin(info.position)
         if self._deliveries is not None:
             self._deliveries.attach(info).start(link, lambda status: self._on_reports_broken(link, stream, status))
         if not self.begun.set():

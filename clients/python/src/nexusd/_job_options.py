@@ -1,19 +1,11 @@
 """The options of a job on the wire."""
 
 import os
-from collections.abc import Mapping
 from datetime import timedelta, timezone
 
 from . import _checks as checks
 from ._options import PublishOptions
 
-# The topic that a daemon without job options sees and refuses. A current one reads the field job_topic.
-GUARD_TOPIC = "$needs-daemon-0.4"
-
-_OLDER_DAEMON = (
-    "the daemon is older than version 0.4 and would ignore a delay, a deduplication id or an order key;"
-    " the message was not published; upgrade the daemon"
-)
 _JOB_HEADERS = frozenset(("nexusd-delay-ms", "nexusd-deliver-at", "nexusd-dedup-id", "nexusd-order-key"))
 # A received message repeats each of its options in a marker.
 _MARKERS = {name.replace("nexusd-", "nexusd-applied-"): name for name in _JOB_HEADERS}
@@ -34,15 +26,6 @@ def headers_of(options: PublishOptions) -> dict[str, str]:
     if (order_key := options.get("order_key")) is not None:
         headers["nexusd-order-key"] = order_key
     return headers
-
-
-def need_guard(topic: str, headers: Mapping[str, str]) -> bool:
-    return bool(topic) and not _JOB_HEADERS.isdisjoint(headers)
-
-
-def explain(refusal: str) -> str:
-    """Replaces a complaint about the guard by its meaning."""
-    return _OLDER_DAEMON if GUARD_TOPIC in refusal else refusal
 
 
 def new_resend_id() -> bytes:

@@ -1,6 +1,5 @@
 """One connection to a daemon, and the ways in which its calls end."""
 
-import re
 import threading
 import weakref
 from collections.abc import Iterator
@@ -14,7 +13,6 @@ from ._credentials import Credentials, Metadata
 from ._direct import DirectCall
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
 from ._heartbeats import HEARTBEATS, StreamWatch
-from ._job_options import explain
 from ._renewal import Renewal
 
 _SERVICE = "/nexusd.sidecar.SidecarService/"
@@ -52,23 +50,14 @@ _IDLE_WAIT_S = 5.0
 # gRPC raises ValueError for a call on a closed channel, and so do credentials that cannot be read.
 CALL_ERRORS = (grpc.RpcError, ValueError)
 
-# Daemons up to 0.5 state no refusal code, and these texts stand for one.
-_FORMER_TEXTS = (
-    (StatusCode.UNAVAILABLE, "this node is draining", "draining"),
-    (StatusCode.UNAVAILABLE, "no key of the identity provider", "not-ready"),
-    (StatusCode.UNAVAILABLE, "^this sidecar has not yet got the access rules", "not-ready"),
-    (StatusCode.UNAVAILABLE, r"jobs\.min-copies", "postponed"),
-    (StatusCode.INVALID_ARGUMENT, "^position", "position"),
-)
-
 
 class Status(NamedTuple):
     """The end of a call."""
 
     code: StatusCode
     text: str = ""
-    stated: str = ""
-    """The refusal code in the trailers."""
+    refusal_code: str = ""
+    """The code with which a daemon has refused the call; empty for none."""
 
     @staticmethod
     def of(error: Exception) -> "Status":
@@ -81,12 +70,6 @@ class Status(NamedTuple):
     def is_passing(self) -> bool:
         """Whether the cause is the connection or the state of the daemon, not the request."""
         return self.code in _PASSING
-
-    @property
-    def refusal_code(self) -> str:
-        """The code with which a daemon has refused the call; empty for none."""
-        former = (name for code, text, name in _FORMER_TEXTS if code is self.code and re.search(text, self.text))
-        return self.stated or next(former, "")
 
     @property
     def is_draining(self) -> bool:
@@ -105,7 +88,7 @@ class Status(NamedTuple):
     def error(self) -> NexusdError:
         if self.code in (StatusCode.UNAUTHENTICATED, StatusCode.PERMISSION_DENIED):
             return DeniedError(str(self))
-        return UnavailableError(str(self)) if self.is_passing else RefusedError(explain(str(self)))
+        return UnavailableError(str(self)) if self.is_passing else RefusedError(str(self))
 
     def __str__(self) -> str:
         return f"{self.text or 'the call has ended'} ({self.code.name})"

@@ -10,8 +10,7 @@ from datetime import datetime, timezone
 from typing import Any, Literal, Protocol
 
 from . import _checks as checks
-from ._job_options import GUARD_TOPIC, headers_of, need_guard, new_resend_id
-from ._jobs import RequiredJob
+from ._job_options import headers_of, new_resend_id
 from ._options import PUBLISH_RULES, PublishOptions
 from .generated import sidecar_pb2 as pb
 
@@ -50,13 +49,13 @@ class Receipt:
     nodes: tuple[NodeReceipt, ...] = ()
     """The outcome on each node with receivers; only with `await_delivery`."""
     copies: int = 0
-    """The nodes that had the job when it was confirmed, 1 or 2; 0 for other messages, and before daemon 0.3."""
+    """The nodes that had the job when it was confirmed, 1 or 2; 0 for other messages."""
     missed_groups: tuple[str, ...] = ()
     """The groups, as name/filter, that did not get the message because they are full."""
     duplicate: bool = False
     """Whether an earlier publish has made this job already. `message_id` is then the id of that one."""
     disks: int = 0
-    """The data directories that had the job when it was confirmed, from 0 to 2; 0 before daemon 0.5."""
+    """The data directories that had the job when it was confirmed, from 0 to 2."""
 
 
 _NODE_OUTCOMES = {
@@ -295,24 +294,20 @@ def encode(topic: str, payload: Payload, options: PublishOptions, resends: bool 
                 start = _RESEND_ID_HEAD + new_resend_id() + start
             return _FIRST_HEADS[len(start) + len(payload)] + start + payload
     checks.options(options, PUBLISH_RULES)
-    headers = headers_of(options)
-    is_guarded = need_guard(topic, headers)
     body = pb.PublishRequest(
-        topic=GUARD_TOPIC if is_guarded else topic,
-        job_topic=topic if is_guarded else None,
+        topic=topic,
         resend_id=new_resend_id().decode() if resends else None,
         payload=payload,
         content_type=options.get("content_type"),
         correlation_id=options.get("correlation_id"),
-        headers=headers,
+        headers=headers_of(options),
         retain=bool(options.get("retain")),
         require_job=bool(options.get("require_job")),
         ttl_ms=checks.milliseconds(options.get("ttl")),
         wait_for=pb.WAIT_DELIVERED if options.get("await_delivery") else None,
         wait_timeout_ms=checks.milliseconds(options.get("await_delivery")),
     ).SerializeToString()
-    element = _head(1, len(body)) + body
-    return RequiredJob(element) if options.get("require_job") else element
+    return _head(1, len(body)) + body
 
 
 def _to_bytes(payload: object) -> bytes:

@@ -6,17 +6,14 @@ from collections.abc import Sequence
 from .generated import sidecar_pb2 as pb
 
 _RECENT_MESSAGES = 4096
-_MAX_TOPICS = 10_000
 
 
 class Position:
-    """The position in the mesh, and for a daemon without positions the numbers that only this daemon knows."""
+    """The last position that a daemon has sent, and the highest number of each source since then."""
 
     def __init__(self) -> None:
         self.token = ""
         self._by_source: dict[str, int] = {}
-        self._by_topic: dict[str, int] = {}
-        self._node = ("", "")
         self._last_live_id = ""
         self._recent: deque[str] = deque(maxlen=_RECENT_MESSAGES)
         self._before_resume: frozenset[str] = frozenset()
@@ -25,20 +22,12 @@ class Position:
         self.token = token
         self._by_source.clear()
 
-    def begin(self, info: pb.SubscriptionInfo, address: str) -> None:
-        self.move_to(info.position)
+    def begin(self, token: str) -> None:
+        self.move_to(token)
         self._before_resume = frozenset(self._recent)
-        if self.token or info.missed_message_count < 0 or self._node != (address, info.node_id):
-            self._by_topic.clear()
-        self._node = (address, info.node_id)
 
     def is_repeated(self, message: pb.Message) -> bool:
         return message.message_id in self._before_resume
-
-    def pass_live(self, messages: Sequence[pb.Message]) -> None:
-        self.pass_replayed(messages)
-        if messages and messages[-1].sequence_number:
-            self._last_live_id = messages[-1].message_id
 
     def pass_replayed(self, messages: Sequence[pb.Message]) -> None:
         self._recent.extend([message.message_id for message in messages])
@@ -48,17 +37,16 @@ class Position:
                 source, sequence = message.source_node_id, message.source_sequence
                 if sequence > highest.get(source, 0):
                     highest[source] = sequence
-        else:
-            for message in messages:
-                if message.sequence_number and (len(self._by_topic) < _MAX_TOPICS or message.topic in self._by_topic):
-                    self._by_topic[message.topic] = message.sequence_number
+
+    def pass_live(self, messages: Sequence[pb.Message]) -> None:
+        self.pass_replayed(messages)
+        if messages:
+            self._last_live_id = messages[-1].message_id
 
     def pass_retained(self, message: pb.Message) -> None:
         self._recent.append(message.message_id)
 
-    def resume_request(
-        self, subscription_id: str, options: pb.SubscribeRequest, address: str
-    ) -> pb.ResumeSubscribeRequest:
+    def resume_request(self, subscription_id: str, options: pb.SubscribeRequest) -> pb.ResumeSubscribeRequest:
         request = pb.ResumeSubscribeRequest(
             subscription_id=subscription_id,
             topics=options.topics,
@@ -68,7 +56,6 @@ class Position:
             last_sequence_per_source=self._by_source,
             # Without a message, the start of the subscription is the position.
             last_message_id=self._last_live_id or subscription_id,
-            last_sequence_per_topic=self._by_topic if address == self._node[0] else None,
         )
         request.options.await_interest_ms = 0
         return request

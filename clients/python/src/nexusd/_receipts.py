@@ -8,13 +8,11 @@ from ._connector import Connector
 from ._errors import (
     ClosedError,
     NexusdError,
-    RefusedError,
     TemporaryRefusalError,
     UnavailableError,
     UnconfirmedError,
     fresh,
 )
-from ._jobs import NO_JOB
 from ._link import CALL_ERRORS, Status
 from ._message import Receipt, receipt_of
 from ._waiting import Latch, Steps, start_thread
@@ -51,8 +49,7 @@ class AwaitedPublish:
                     response = link.call("Publish", self._request.SerializeToString(), limit_s)
                     answer = pb.PublishResponse.FromString(response)
                     self._connector.missed.note([answer])
-                    is_plain = self._request.require_job and not (answer.copies or answer.duplicate)
-                    self._outcome = RefusedError(NO_JOB) if is_plain else receipt_of(answer)
+                    self._outcome = receipt_of(answer)
                     return
                 except CALL_ERRORS as error:
                     status = Status.of(error)

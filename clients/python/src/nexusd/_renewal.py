@@ -66,9 +66,8 @@ class Renewal:
             try:
                 self._renew(streams, self._credentials.of_call())
             except grpc.RpcError as error:
-                is_old = error.code() is StatusCode.UNIMPLEMENTED
-                reason = "the daemon does not renew tokens; upgrade it" if is_old else error.details()
-                self._on_failure(reason, error.code() not in (StatusCode.UNAVAILABLE, StatusCode.DEADLINE_EXCEEDED))
+                is_refused = error.code() not in (StatusCode.UNAVAILABLE, StatusCode.DEADLINE_EXCEEDED)
+                self._on_failure(error.details(), is_refused)
             except ValueError as error:
                 self._on_failure(str(error), is_refused=False)
 

@@ -8,7 +8,7 @@ from time import monotonic
 from grpc import StatusCode
 
 from ._connector import Connector
-from ._errors import ClosedError, NexusdError, RefusedError, UnavailableError, fresh
+from ._errors import ClosedError, NexusdError, UnavailableError, fresh
 from ._link import CALL_ERRORS, OK, Link, Status, Stream
 from ._waiting import Latch, Signal, Steps, new_lock, start_thread
 
@@ -17,8 +17,8 @@ log = logging.getLogger("nexusd")
 _FIRST_DELAY_S = 0.05
 _MAX_DELAY_S = 2.0
 
-# After an answer these may pass: a limit, a renewed token, or a daemon of an older release during an upgrade.
-_LATER = (StatusCode.RESOURCE_EXHAUSTED, StatusCode.ABORTED, StatusCode.UNAUTHENTICATED, StatusCode.UNIMPLEMENTED)
+# After an answer these may pass: a limit, or a renewed token.
+_LATER = (StatusCode.RESOURCE_EXHAUSTED, StatusCode.ABORTED, StatusCode.UNAUTHENTICATED)
 
 Receiver = Callable[[bytes, bool], object]
 """Gets a response, and whether it is the first one of its attempt."""
@@ -110,8 +110,6 @@ class StandingCall:
         self._problem = status.text
         if status.is_passing:
             self._connector.retire(link, status)
-        elif status.code is StatusCode.UNIMPLEMENTED and not self._is_answered:
-            raise RefusedError(f"the daemon has no method {self.method}; upgrade it to a release after 0.5")
         elif not (self._is_answered and status.code in _LATER):
             raise status.error()
 

@@ -23,7 +23,7 @@ interface Acknowledger {
 
     void reject(ReceivedMessage message, long delayMs, String error);
 
-    /** Makes a message a dead letter. A daemon before version 0.3 delivers it again after the delay. */
+    /** Makes a message a dead letter. */
     default void giveUp(ReceivedMessage message, long delayMs, String error) {
         reject(message, delayMs, error);
     }

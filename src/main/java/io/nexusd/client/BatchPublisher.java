@@ -242,7 +242,7 @@ final class BatchPublisher implements Link.CallHandler {
                         "the connection broke before the daemon answered (" + text + "); the message may be published");
             }
         } else {
-            failBatches(sent, Failures.reasonOf(status), JobOptions.explain(text));
+            failBatches(sent, Failures.reasonOf(status), text);
         }
     }
 

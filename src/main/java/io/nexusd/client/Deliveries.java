@@ -30,7 +30,7 @@ final class Deliveries {
 
     private final Set<ReceivedMessage> running = new HashSet<>();
     private final Map<String, Boolean> acknowledgedIds = new BoundedMap<>(REMEMBERED_IDS);
-    /** NONE while there is no stream from a daemon with leases. */
+    /** NONE while there is no stream. */
     private Acknowledger stream = Acknowledger.NONE;
 
     private int statedConcurrency;
@@ -52,7 +52,7 @@ final class Deliveries {
         return concurrency;
     }
 
-    /** A stream from a daemon with leases has begun. */
+    /** A stream has begun. */
     synchronized void attach(Acknowledger begun) {
         stream = begun;
         prefetch.reset();
@@ -61,7 +61,7 @@ final class Deliveries {
         }
     }
 
-    /** The stream has ended. Its unstarted deliveries are discarded, except those of a daemon without leases, which may be the only copy. */
+    /** The stream has ended. Its unstarted deliveries are discarded. */
     synchronized void detach() {
         if (stream != Acknowledger.NONE) {
             releaseAll();

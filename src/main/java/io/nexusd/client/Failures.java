@@ -2,7 +2,6 @@ package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.codec.RefusalCode;
-import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 
@@ -23,6 +22,11 @@ final class Failures {
         return new NexusdException(reasonOf(status), text.isEmpty() ? "the call ended with " + status : text);
     }
 
+    /** The failure of a subscription whose stream has ended. */
+    static NexusdException of(GrpcStatus status, String text, Optional<RefusalCode> code) {
+        return code.equals(Optional.of(RefusalCode.NAME_TAKEN)) ? NexusdException.nameTaken(text) : of(status, text);
+    }
+
     /** The failure of a publish whose response has no success. */
     static NexusdException ofRefusal(int errorCode, String text) {
         if (errorCode == GrpcStatus.PERMISSION_DENIED.code) {
@@ -30,27 +34,7 @@ final class Failures {
         }
         return errorCode == GrpcStatus.UNAVAILABLE.code
                 ? NexusdException.postponed(text)
-                : new NexusdException(Reason.REJECTED, JobOptions.explain(text));
-    }
-
-    /** The code of a status. Daemons up to 0.5 state none, and their texts stand for it. */
-    static Optional<RefusalCode> codeOf(GrpcStatus status, String text, Optional<RefusalCode> stated) {
-        if (stated.isPresent()) {
-            return stated;
-        }
-        if (status == GrpcStatus.INVALID_ARGUMENT && text.startsWith("position")) {
-            return Optional.of(RefusalCode.POSITION);
-        }
-        if (status != GrpcStatus.UNAVAILABLE) {
-            return Optional.empty();
-        }
-        if (text.equals(StatusTexts.DRAINING)) {
-            return Optional.of(RefusalCode.DRAINING);
-        }
-        if (text.contains(StatusTexts.NO_KEY) || text.startsWith(StatusTexts.NO_RULES)) {
-            return Optional.of(RefusalCode.NOT_READY);
-        }
-        return text.contains(StatusTexts.MIN_COPIES) ? Optional.of(RefusalCode.POSTPONED) : Optional.empty();
+                : new NexusdException(Reason.REJECTED, text);
     }
 
     /** Whether a subscription that ends with this status may succeed later without a change. */

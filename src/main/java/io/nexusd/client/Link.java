@@ -272,7 +272,7 @@ final class Link {
             if (status == GrpcStatus.UNAVAILABLE && call.streamId() > lastStreamId) {
                 ended(handler, status, UNPROCESSED, Optional.of(RefusalCode.NOT_READY));
             } else {
-                ended(handler, status, text, Failures.codeOf(status, text, call.refusalCode()));
+                ended(handler, status, text, call.refusalCode());
             }
         });
         if (!call.isOver()) {

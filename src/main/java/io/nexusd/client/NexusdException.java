@@ -35,6 +35,7 @@ public class NexusdException extends RuntimeException {
     private final Reason reason;
     private boolean isForbidden;
     private boolean isPostponed;
+    private boolean isNameTaken;
 
     /** Creates a failure. */
     public NexusdException(Reason reason, String message) {
@@ -72,6 +73,17 @@ public class NexusdException extends RuntimeException {
     /** Whether the daemon has refused a publish for the moment, such as a job with too few copies. Repeating it is safe. */
     public boolean isTemporary() {
         return isPostponed || (getCause() instanceof NexusdException cause && cause.isTemporary());
+    }
+
+    static NexusdException nameTaken(String message) {
+        NexusdException failure = new NexusdException(Reason.REJECTED, message);
+        failure.isNameTaken = true;
+        return failure;
+    }
+
+    /** Whether a durable subscription has ended because a later subscription has taken its name. */
+    public boolean isNameTaken() {
+        return isNameTaken || (getCause() instanceof NexusdException cause && cause.isNameTaken());
     }
 
     public Reason reason() {

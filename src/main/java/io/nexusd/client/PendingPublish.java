@@ -10,7 +10,6 @@ final class PendingPublish extends CompletableFuture<Receipt> implements Runnabl
 
     private final int size;
     private final boolean waits;
-    private final boolean requiresJob;
     /** The last check of the outbox before which it has to be sent. */
     private final int lastCheck;
     /** Its frame; null if it is a part of the frame of a batch. Never changed. */
@@ -32,7 +31,6 @@ final class PendingPublish extends CompletableFuture<Receipt> implements Runnabl
     PendingPublish(Request request, boolean waits, int lastCheck) {
         size = request.size();
         this.waits = waits;
-        requiresJob = request.requiresJob();
         this.lastCheck = lastCheck;
         frame = needsCall() ? frame(request) : null;
     }
@@ -41,20 +39,12 @@ final class PendingPublish extends CompletableFuture<Receipt> implements Runnabl
     interface Request {
         int size();
 
-        default boolean requiresJob() {
-            return false;
-        }
-
         /** Writes the encoded message; returns the offset after it. */
         int write(byte[] target, int offset);
     }
 
     int size() {
         return size;
-    }
-
-    boolean requiresJob() {
-        return requiresJob;
     }
 
     void markAsStage() {

@@ -14,7 +14,6 @@ final class PublishEncoder implements PendingPublish.Request {
 
     private final Message message;
     private final byte[] topic;
-    private final byte[] jobTopic;
     private final byte[] resendId;
     private final byte[] contentType;
     private final byte[] correlationId;
@@ -28,14 +27,12 @@ final class PublishEncoder implements PendingPublish.Request {
     PublishEncoder(Message message, Utf8Encoder texts, String resendId) {
         this.message = message;
         this.resendId = resendId.isEmpty() ? NONE : Utf8Encoder.encode(resendId);
-        boolean isGuarded = JobOptions.needGuard(message);
-        topic = texts.cached(isGuarded ? JobOptions.GUARD_TOPIC : message.topic());
-        jobTopic = isGuarded ? texts.cached(message.topic()) : NONE;
+        topic = texts.cached(message.topic());
         contentType = texts.cached(message.contentType());
         correlationId = Utf8Encoder.encode(message.correlationId());
         headers = headers(message.headers());
         int bytes = field(topic) + field(message.payload()) + field(contentType) + field(correlationId);
-        bytes += field(jobTopic) + field(this.resendId);
+        bytes += field(this.resendId);
         bytes += message.isRetained() ? 2 : 0;
         bytes += message.requiresJob() ? 2 : 0;
         bytes += message.ttlMs() == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(message.ttlMs());
@@ -74,13 +71,7 @@ final class PublishEncoder implements PendingPublish.Request {
         if (message.requiresJob()) {
             at = ProtoFieldWriter.number(target, at, PublishRequest.REQUIRE_JOB_FIELD_NUMBER, 1);
         }
-        at = write(target, at, PublishRequest.JOB_TOPIC_FIELD_NUMBER, jobTopic);
         return write(target, at, PublishRequest.RESEND_ID_FIELD_NUMBER, resendId);
-    }
-
-    @Override
-    public boolean requiresJob() {
-        return message.requiresJob();
     }
 
     private static byte[][] headers(Map<String, String> headers) {

@@ -48,7 +48,7 @@ public record Receipt(String messageId, int receivers, int dropped, int waiting,
         return disks == disks() ? this : with(new Job(copies(), disks, missedGroups(), isDuplicate()));
     }
 
-    /** The number of data directories that had the job when it was confirmed, from 0 to 2. It is 0 from a daemon before version 0.5. */
+    /** The number of data directories that had the job when it was confirmed, from 0 to 2. */
     public int disks() {
         return TaggedList.tagOf(nodes, Job.class, Job.NONE).disks();
     }
@@ -79,7 +79,7 @@ public record Receipt(String messageId, int receivers, int dropped, int waiting,
         return TaggedList.tagOf(nodes, Job.class, Job.NONE).missedGroups();
     }
 
-    /** The number of nodes that had the job when it was confirmed, 1 or 2. It is 0 for other messages, and from a daemon before version 0.3. */
+    /** The number of nodes that had the job when it was confirmed, 1 or 2. It is 0 for other messages. */
     public int copies() {
         return TaggedList.tagOf(nodes, Job.class, Job.NONE).copies();
     }

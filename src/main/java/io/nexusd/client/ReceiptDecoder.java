@@ -148,14 +148,6 @@ final class ReceiptDecoder {
     }
 
     private void confirm(PendingPublish publish, Receipt receipt) {
-        if (publish.requiresJob() && receipt.copies() == 0 && !receipt.isDuplicate()) {
-            refuse(
-                    publish,
-                    new NexusdException(
-                            Reason.REJECTED,
-                            "the message was not confirmed as a job, though subscribers may have it; declare its group, and upgrade the daemon, which ignores requireJob"));
-            return;
-        }
         counters.confirmed();
         if (publish.settle(receipt, null)) {
             settled.add(publish);

@@ -177,10 +177,7 @@ final class StandingCall {
             if (hasResponse) {
                 receiver.onBreak();
             }
-            // During an upgrade, the next daemon may be one of an older release.
-            boolean repeats = answered.isDone()
-                    ? Failures.isTemporary(status) || status == GrpcStatus.UNIMPLEMENTED
-                    : status == GrpcStatus.UNAVAILABLE;
+            boolean repeats = answered.isDone() ? Failures.isTemporary(status) : status == GrpcStatus.UNAVAILABLE;
             if (repeats) {
                 owner.loop()
                         .runAfter(
@@ -188,11 +185,7 @@ final class StandingCall {
                                 StandingCall.this::begin);
                 delayMs = Math.min(MAX_DELAY_MS, Math.max(FIRST_DELAY_MS, 2 * delayMs));
             } else {
-                end(Failures.of(
-                        status,
-                        status == GrpcStatus.UNIMPLEMENTED
-                                ? "the daemon has no method " + method + "; upgrade it to a release after 0.5"
-                                : text));
+                end(Failures.of(status, text));
             }
         }
     }

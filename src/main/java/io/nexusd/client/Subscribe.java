@@ -170,7 +170,7 @@ public final class Subscribe {
      * processed: whose handler has ended, or with acknowledgements that was acknowledged. After a kill some may come again. The mesh keeps the
      * messages for {@code history.durable-subscription-ttl-ms} without a connection. A name that it does not know begins with a
      * {@link SubscriptionEvent.Gap} of unknown size. The newer of two subscriptions with one name wins, and the older one gets
-     * {@link SubscriptionEvent.Ended}. In a {@link #group}, or on a daemon before 0.3.0, it is only an id that one node knows.
+     * {@link SubscriptionEvent.Ended}. In a {@link #group} it is only an id that one node knows.
      *
      * @param id the name: 1 to 1024 characters, distinct among the running processes of the principal
      */

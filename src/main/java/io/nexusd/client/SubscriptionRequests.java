@@ -55,7 +55,7 @@ final class SubscriptionRequests {
         return GrpcFrames.frame(first);
     }
 
-    /** Asks for the subscription of an earlier process, or for a new one. A daemon without names looks it up by this id. */
+    /** Asks for the group member that an earlier process has left under this id, or for a new one. */
     Buffer claim(String subscriptionId) {
         return GrpcFrames.frame(ResumeSubscribeRequest.newBuilder()
                 .setSubscriptionId(subscriptionId)
@@ -67,13 +67,12 @@ final class SubscriptionRequests {
     }
 
     /** Asks for the messages after a position. Retained messages were delivered before, as far as there were any. */
-    Buffer resume(String subscriptionId, Position position, MeshPosition inMesh) {
+    Buffer resume(String subscriptionId, String lastLiveId, MeshPosition inMesh) {
         return GrpcFrames.frame(ResumeSubscribeRequest.newBuilder()
                 .setSubscriptionId(subscriptionId)
                 .addAllTopics(first.getTopicsList())
                 // Without a message, the start of the subscription is the position.
-                .setLastMessageId(position.lastId().isEmpty() ? subscriptionId : position.lastId())
-                .putAllLastSequencePerTopic(position.lastSequences())
+                .setLastMessageId(lastLiveId.isEmpty() ? subscriptionId : lastLiveId)
                 .setPosition(inMesh.token())
                 .putAllLastSequencePerSource(inMesh.lastSequences())
                 .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)

@@ -42,7 +42,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private final Dispatcher dispatcher;
     private final Worker worker;
     private final Backlog backlog;
-    private final Position position = new Position();
+    private final SeenMessages seen = new SeenMessages();
     private final MeshPosition inMesh = new MeshPosition();
     /** Completes with the first event of the first stream. */
     private final CompletableFuture<Subscription> subscribed = new CompletableFuture<>();
@@ -56,10 +56,9 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private volatile String id = "";
     private volatile Informed informed = new Informed(0, 0);
     private boolean closed;
+    private String lastLiveId = "";
     /** The time at which a drain is over; empty without one. */
     private OptionalLong drainEndMs = OptionalLong.empty();
-    /** The node of the last stream. One address can lead to several. */
-    private String nodeId = "";
 
     private Link link;
     /** Null while there is no stream. */
@@ -77,7 +76,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         connections = shared.connections();
         counters = shared.counters();
         this.options = options;
-        id = options.durableId();
+        id = options.isNamed() ? "" : options.durableId();
         dispatcher = new Dispatcher(options, application, executor, counters, () -> loop.run(this::resumeReading));
         handover = dispatcher.handover();
         worker = new Worker(loop, dispatcher.deliveries(), dispatcher.extensions());
@@ -296,8 +295,8 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         } else if (!subscribed.isDone()) {
             call.write(requests.claim(id));
         } else {
-            position.resumeAt(link.daemon().endpoint());
-            call.write(requests.resume(id, position, inMesh));
+            seen.beginReplay();
+            call.write(requests.resume(id, lastLiveId, inMesh));
         }
         call.halfClose();
     }
@@ -320,14 +319,15 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             inMesh.received(message);
         }
         // A message that has to be acknowledged is delivered again on purpose.
-        if (message.kind() != Kind.LIVE && message.deliveryId() == 0 && position.isRepeated(message)) {
+        if (message.kind() != Kind.LIVE && message.deliveryId() == 0 && seen.isRepeated(message.id())) {
             counters.repeated();
             return;
         }
         if (message.kind() == Kind.LIVE) {
-            position.endReplay();
+            seen.endReplay();
+            lastLiveId = message.id();
         }
-        position.received(message);
+        seen.add(message.id());
         if (options.isAcknowledged()) {
             if (dispatcher.deliveries().continues(message)) {
                 return;
@@ -360,21 +360,10 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         boolean resumed = subscribed.isDone();
         id = info.getSubscriptionId();
         inMesh.moveTo(info.getPosition());
-        if (!nodeId.equals(info.getNodeId())) {
-            nodeId = info.getNodeId();
-            position.forgetNumbers();
-        }
-        if (options.isNamed() && info.getDurable().isEmpty()) {
-            loop.callbacks()
-                    .run(() -> LOG.warn(
-                            "the daemon does not support subscriptions with a name, so only this node continues it; upgrade it to 0.3.0 or later durable={}",
-                            options.durableId()));
-        }
         if (options.isAcknowledged() && needsStream()) {
             worker.begin(link, call, info);
         }
         if (!resumed) {
-            position.beginAt(link.daemon().endpoint());
             if (shared.settings().resumes()) {
                 connections.stopFailingFast();
             }
@@ -389,9 +378,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         }
         if (info.getGapDetected()) {
             int missed = info.getMissedMessageCount();
-            if (missed < 0) {
-                position.forgetNumbers();
-            } else {
+            if (missed >= 0) {
                 counters.missed(missed);
             }
             read.add(Gaps.of(options.filters(), missed, info.getGapsList()));
@@ -424,7 +411,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             end(
                     status == GrpcStatus.OK
                             ? new NexusdException(Reason.REMOVED, "the subscription was removed at the daemon")
-                            : Failures.of(status, text));
+                            : Failures.of(status, text, code));
             return;
         }
         boolean begun = subscribed.isDone();
@@ -437,7 +424,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         } else if (begun && Failures.isTemporary(status)) {
             loop.runAfter(RETRY_MS, () -> connections.whenConnected(this::open));
         } else {
-            end(Failures.of(status, text));
+            end(Failures.of(status, text, code));
         }
     }
 

@@ -50,10 +50,8 @@ final class Worker {
         });
         calls.removeIf(Acknowledgements::isEnded);
         calls.add(current);
-        if (info.getLeases()) {
-            deliveries.attach(current);
-            current.claim(deliveries.claims().renew());
-        }
+        deliveries.attach(current);
+        current.claim(deliveries.claims().renew());
         link.open("AcknowledgeStream", current);
     }
 

@@ -12,7 +12,9 @@ public enum RefusalCode {
     /** The message is not published, and the application may repeat it. The connection is in order. */
     POSTPONED("postponed"),
     /** The subscription cannot be resumed from its position. */
-    POSITION("position");
+    POSITION("position"),
+    /** A later subscription has taken the name of a durable subscription. */
+    NAME_TAKEN("name-taken");
 
     public static final String TRAILER = "nexusd-refusal";
 

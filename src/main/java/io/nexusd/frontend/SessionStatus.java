@@ -35,7 +35,8 @@ public final class SessionStatus {
             case NOT_READY -> status(GrpcStatus.UNAVAILABLE, StatusTexts.NOT_READY);
             case DRAINING -> Optional.of(StatusTexts.draining());
             case NOT_FOUND -> status(GrpcStatus.NOT_FOUND, detail);
-            case TAKEN_OVER -> status(GrpcStatus.FAILED_PRECONDITION, detail);
+            case TAKEN_OVER ->
+                Optional.of(new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, detail, RefusalCode.NAME_TAKEN));
             case LIMIT -> status(GrpcStatus.RESOURCE_EXHAUSTED, detail);
             case ACCESS_DENIED -> status(GrpcStatus.PERMISSION_DENIED, detail);
         };

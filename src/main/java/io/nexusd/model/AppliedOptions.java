@@ -75,20 +75,4 @@ public final class AppliedOptions {
     public static void reapply(Map<String, String> headers) {
         headers.keySet().removeAll(MARKERS.values());
     }
-
-    /**
-     * The headers of a client library. Current ones remove copied options themselves. In those of release 0.4, a copied key looks like one that
-     * the application has set again, so it applies unless a delay rules that out: needless order is safer than none.
-     */
-    public static Map<String, String> ofLibrary(Map<String, String> headers) {
-        String key = headers.get(JobHeaders.ORDER_KEY);
-        if (key == null || !headers.containsKey(MARKERS.get(JobHeaders.ORDER_KEY))) {
-            return headers;
-        }
-        Map<String, String> own = withoutCopied(headers);
-        if (!own.containsKey(JobHeaders.DELAY_MS) && !own.containsKey(JobHeaders.DELIVER_AT)) {
-            own.put(JobHeaders.ORDER_KEY, key);
-        }
-        return own;
-    }
 }

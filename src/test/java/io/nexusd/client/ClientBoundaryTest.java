@@ -28,7 +28,7 @@ class ClientBoundaryTest {
             "transport", "EventLoops FileAccess NettyBuffers NettyChannels TurnLoop",
             "transport.connect", "ClientOptions ConnectionActivity Connector HttpClients",
             "transport.grpc",
-                    "CallEndHandler ClientCall GrpcDeframer GrpcFrames GzipMessage PartialMessage ServiceNames SpareArray StatusTexts StreamHeartbeat StreamTokens",
+                    "CallEndHandler ClientCall GrpcDeframer GrpcFrames GzipMessage PartialMessage ServiceNames SpareArray StreamHeartbeat StreamTokens",
             "transport.http2",
                     "Bypassable ConnectionWrites DataFrames DirectWrites IdleSocket LoneWrites StreamWritability",
             "transport.tls", "ClientKey ClientTls KeyStores TlsEngines TlsFailures");

@@ -71,10 +71,8 @@ class MixedMeshIT {
     }
 
     @Test
-    void shouldServeANameBesideAReleasedNodeAndSayThatThisOneCannot() {
+    void shouldServeANameBesideAReleasedNode() {
         String[] subscribe = {"SUBSCRIBE", "named", "--durable", "mixed", "--ready", "--raw", "--count", "1"};
-        assertThat(cli(RELEASED, subscribe).ends(6).err()).contains("does not support subscriptions with a name");
-
         CliRun first = cli(CURRENT, subscribe).awaitReady();
         cli(RELEASED, "PUBLISH", "named", "first").ends(0);
         first.ends(0);

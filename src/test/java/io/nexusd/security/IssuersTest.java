@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.LoadResult;
-import io.nexusd.transport.grpc.StatusTexts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +86,7 @@ class IssuersTest {
         String claims = "'iss':'urn:pods','client_id':'b','sub':'p'";
         Caller pod = present(access(TWO), "ES256", claims).caller().orElseThrow();
         Access waiting = access(TWO.replace("p256.json", "'https://pods.invalid/keys'"));
-        assertThat(present(waiting, "ES256", claims).refusal().text()).contains(StatusTexts.NO_KEY);
+        assertThat(present(waiting, "ES256", claims).refusal().text()).isEqualTo(JwtVerifier.NO_KEYS);
         assertThat(present(waiting, "RS256", "'iss':'urn:users','aud':'nexusd','sub':'ann'")
                         .caller())
                 .isPresent();

@@ -231,23 +231,15 @@ class JobOptionTableSimulationTest {
         sim.application(0)
                 .await(client -> client.publishAsync(
                         io.nexusd.client.Message.of("j/a", "").orderKey("ada").headers(keyed)));
-        // As the clients of 0.4 send them.
-        a.client().publish(PublishRequest.newBuilder().setJobTopic("j/a").putAllHeaders(keyed));
-        a.client()
-                .publish(PublishRequest.newBuilder()
-                        .setJobTopic("j/a")
-                        .putAllHeaders(keyed)
-                        .putHeaders(DELAY_MS, "2000"));
-        a.client()
-                .publish(PublishRequest.newBuilder()
-                        .setJobTopic("j/a")
-                        .putAllHeaders(first.get(1).getHeadersMap())
-                        .putHeaders(DELAY_MS, "2000"));
+        sim.application(0)
+                .await(client -> client.publishAsync(io.nexusd.client.Message.of("j/a", "")
+                        .delay(Duration.ofMillis(2000))
+                        .headers(first.get(1).getHeadersMap())));
 
         assertThat(a.list("w", JobState.STATE_WAITING))
                 .extracting(JobView::getOrderKey)
-                .containsExactly("ada", "ada");
-        assertThat(a.list("w", JobState.STATE_DELAYED)).hasSize(2);
+                .containsExactly("ada");
+        assertThat(a.list("w", JobState.STATE_DELAYED)).hasSize(1);
     }
 
     @ParameterizedTest

@@ -94,13 +94,7 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
 
     @Override
     public void onBegin(Subscription subscription) {
-        if (subscription.id().equals(durable)) {
-            throw new CliException(
-                    CliException.REJECTED,
-                    "the daemon does not support subscriptions with a name (--durable); upgrade it to 0.3.0 or later");
-        }
         if (ready) {
-            // An earlier version of the daemon does not state the number of other nodes.
             Subscription.Informed nodes = subscription.informed();
             output().note("ready " + subscription.id()
                     + (nodes.members() == 0

@@ -10,7 +10,6 @@ import io.nexusd.codec.ProtoFieldReader;
 import io.nexusd.codec.Utf8StringCache;
 import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.core.publish.Publication;
-import io.nexusd.model.AppliedOptions;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.Topic;
@@ -80,7 +79,6 @@ public final class PublishRequestDecoder implements Publication {
         headers = JobHeaders.withFields(headers, requiresJob, resendId);
         if (!jobTopic.string().isEmpty()) {
             topic = jobTopic;
-            headers = AppliedOptions.ofLibrary(headers);
         }
     }
 

@@ -15,12 +15,6 @@ public final class StatusTexts {
     /** A part of each refusal of a job with too few copies. Clients up to 0.5 know no {@link RefusalCode}, and look for it. */
     public static final String MIN_COPIES = "jobs.min-copies";
 
-    /** A part of the refusal of a token that cannot be judged yet. Clients up to 0.5 look for it too. */
-    public static final String NO_KEY = "no key of the identity provider";
-
-    /** The beginning of the refusal of a sidecar without rules, for which release 0.5 states no code. */
-    public static final String NO_RULES = "this sidecar has not yet got the access rules";
-
     private StatusTexts() {}
 
     /** The status of a call that a draining node has not begun, or of which it has answered all that it accepted. */

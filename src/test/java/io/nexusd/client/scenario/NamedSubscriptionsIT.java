@@ -73,21 +73,6 @@ class NamedSubscriptionsIT {
             next.expect("the last job", () -> jobsOf(fourth).contains(last));
             assertThat(jobsOf(fourth)).endsWith(interrupted, last);
             assertThat(fourth.events("problem")).isEmpty();
-
-            // Java only logs this: its option is older than names, and works on one node of such a daemon.
-            if (language != Language.JAVA) {
-                assertRefusesADaemonWithoutNames(next);
-            }
-        }
-    }
-
-    private static void assertRefusesADaemonWithoutNames(Application application) {
-        try (ScriptedDaemon older = new ScriptedDaemon()) {
-            Role role = application.send("listen durable=name topic=any at=" + older.address());
-            application.expect(
-                    "the refusal",
-                    () -> (application.errors() + role.events("problem"))
-                            .contains("does not support subscriptions with a name"));
         }
     }
 

@@ -71,7 +71,7 @@ final class ScriptedDaemon implements AutoCloseable {
         return errors;
     }
 
-    /** The text of UNAVAILABLE, and its code; empty for none, as from a released daemon. */
+    /** The text of UNAVAILABLE, and its code. */
     record Refusal(String text, String code) {}
 
     /** Refuses the next publishing call before it begins. */
@@ -92,9 +92,7 @@ final class ScriptedDaemon implements AutoCloseable {
         call.response().putHeader("content-type", "application/grpc");
         Refusal refusal = call.path().contains("/Publish") ? nextRefusal.getAndSet(null) : null;
         if (refusal != null) {
-            if (!refusal.code().isEmpty()) {
-                call.response().putTrailer(RefusalCode.TRAILER, refusal.code());
-            }
+            call.response().putTrailer(RefusalCode.TRAILER, refusal.code());
             end(call.response(), GrpcStatus.UNAVAILABLE.code, refusal.text());
             return;
         }
@@ -123,6 +121,8 @@ final class ScriptedDaemon implements AutoCloseable {
                     PublishResponse response = publish(PublishRequest.parseFrom(request));
                     if (response.getSuccess()) {
                         write(out, response);
+                    } else if (response.getErrorCode() == GrpcStatus.UNAVAILABLE.code) {
+                        out.putTrailer(RefusalCode.TRAILER, RefusalCode.POSTPONED.text());
                     }
                     end(out, response.getErrorCode(), response.getErrorMessage());
                 }

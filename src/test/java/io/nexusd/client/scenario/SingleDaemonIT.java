@@ -11,7 +11,6 @@ import io.nexusd.testkit.Figures;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
-import io.nexusd.transport.grpc.StatusTexts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -151,8 +150,6 @@ class SingleDaemonIT {
                     assertThat(outcomeOf(application, job + " topic=copied required=1"))
                             .endsWith("copies 2");
                     assertThat(outcomeOf(application, job + " topic=plain")).endsWith("copies 0");
-                    assertThat(outcomeOf(application, job + " topic=plain required=1"))
-                            .contains("not confirmed as a job");
                     assertThat(outcomeOf(application, job + " topic=full required=1"))
                             .contains("the group is full");
                     Role missed = application.start(job + " topic=full");
@@ -174,8 +171,6 @@ class SingleDaemonIT {
     @Test
     void shouldSendAgainWhatADaemonHasNotBegun() {
         List<ScriptedDaemon.Refusal> refusals = List.of(
-                new ScriptedDaemon.Refusal("this node has " + StatusTexts.NO_KEY, ""),
-                new ScriptedDaemon.Refusal(StatusTexts.NO_RULES + " from a server", ""),
                 new ScriptedDaemon.Refusal("any text, even jobs.min-copies", "not-ready"),
                 new ScriptedDaemon.Refusal("any text", "of-a-later-release"));
         try (ScriptedDaemon scripted = new ScriptedDaemon()) {

@@ -12,7 +12,6 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.model.Crc64;
-import io.nexusd.model.NameTexts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -85,7 +84,7 @@ public final class SinkRoute implements Route {
                 .manual()
                 .inFlight(settings.windowMessages(), Duration.ZERO)
                 .onEvent(this::onEvent);
-        // A daemon without names keeps the filters of a known subscription, so other filters need another id.
+        // Existing subscriptions have these names, so the format must not change.
         return settings.group().isEmpty()
                 ? options.durable("bridge/" + name + "/" + settings.windowMessages() + "/"
                         + Long.toHexString(Crc64.ofLines(List.of(filters))))
@@ -107,7 +106,7 @@ public final class SinkRoute implements Route {
                 ledger.lost(Dropped.MISSED, gap.missed());
             }
         } else if (event instanceof SubscriptionEvent.Ended ended
-                && ended.failure().getMessage().contains(NameTexts.TAKEN_OVER)) {
+                && ended.failure().isNameTaken()) {
             // The other bridge may be a successor, or one that is to write every message too.
             LOG.warn(
                     "another bridge has the same name and route; continuing without a named subscription route={}",

@@ -17,7 +17,6 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Loss;
-import io.nexusd.model.NameTexts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
@@ -97,21 +96,15 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
 
     /**
      * Begins a name that the mesh does not know. Unless its holder says where it was, nobody knows whether a predecessor has left messages.
-     *
-     * @param earlier what the holder has had under this name on this node with an older client
      */
     static NamedSubscription begin(
-            Services services,
-            Title epoch,
-            NameHolder first,
-            Optional<Remainder> earlier,
-            Consumer<NamedSubscription> onEnded) {
+            Services services, Title epoch, NameHolder first, Consumer<NamedSubscription> onEnded) {
         NamedSubscription named = new NamedSubscription(
                 services, epoch, first.options().durable(), services.store().open(epoch.getKey()), onEnded);
-        if (earlier.isEmpty() && first.position().isEmpty()) {
+        if (first.position().isEmpty()) {
             named.addUnknownGap();
         }
-        Remainder rest = earlier.orElse(new Remainder(List.of(), first.position()));
+        Remainder rest = new Remainder(List.of(), first.position());
         named.open(first.caller(), held(first.options(), first.options().retained()), rest);
         return named;
     }
@@ -350,7 +343,7 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     static String takenOver(String name) {
-        return "the name '" + SafeText.excerpt(name) + "' " + NameTexts.TAKEN_OVER
+        return "the name '" + SafeText.excerpt(name) + "' was taken over by a newer connection"
                 + "; give each running process a name of its own";
     }
 

@@ -3,7 +3,6 @@ package io.nexusd.core.session.durable;
 import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.session.EndReason;
-import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.registry.SessionRegistry;
 import io.nexusd.core.session.storage.Journal;
@@ -135,25 +134,9 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         });
         registry.quotas().admit(holder.caller(), registry::remove);
         registry.subscriptionMemory().admitName(holder.options().filters());
-        NamedSubscription named = NamedSubscription.begin(services, epoch, holder, takeEarlier(holder), this::onEnded);
+        NamedSubscription named = NamedSubscription.begin(services, epoch, holder, this::onEnded);
         held.add(epoch, named);
         named.connect(holder);
-    }
-
-    /** Released Java clients keep a subscription on one node, with the name as its id. Their successor continues it. */
-    private Optional<HeldSubscription.Remainder> takeEarlier(NameHolder holder) {
-        return Optional.ofNullable(
-                        registry.get(holder.caller(), holder.options().durable()))
-                .filter(session -> session.sink() == null
-                        && session.mailbox().keepsMessages()
-                        && session.options().filters().equals(holder.options().filters()))
-                .map(session -> {
-                    List<QueuedMessage> messages = session.mailbox().takeAll(true, message -> false, System.nanoTime());
-                    HeldSubscription.Remainder rest = new HeldSubscription.Remainder(
-                            messages, session.mailbox().position());
-                    registry.remove(session, Meters.Dropped.SUPERSEDED);
-                    return rest;
-                });
     }
 
     private static SessionException limit(String what) {

@@ -1,0 +1,13 @@
+const JOB_HEADERS = ['nexusd-delay-ms', 'nexusd-deliver-at', 'nexusd-dedup-id', 'nexusd-order-key'];
+
+/** The headers without the job options of a received message, which equal their markers. */
+export function withoutCopiedOptions(headers: Record<string, string>): Record<string, string> {
+  const copied = JOB_HEADERS.flatMap((name) => {
+    const marker = name.replace('nexusd-', 'nexusd-applied-');
+    if (!(marker in headers)) {
+      return [];
+    }
+    return headers[name] === headers[marker] ? [name, marker] : [marker];
+  });
+  return copied.length === 0 ? headers : Object.fromEntries(Object.entries(headers).filter(([name]) => !copied.includes(name)));
+}
