@@ -176,6 +176,21 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is slow"
           description: "A sync takes half a second or more, and delays the publishes that need this disk. Check the volume and its limits."
+      - alert: NexusdRetainedHalfFull
+        expr: nexusd_retained_fill_ratio >= 0.5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Retained messages take {{ $value | humanizePercentage }} of their room on {{ $labels.instance }}"
+          description: "New ones are refused at 100%. Clear unused topics, or raise retained.max-messages, retained.max-bytes or the memory."
+      - alert: NexusdRetainedMissing
+        expr: nexusd_retained_missing > 0 or increase(nexusd_retained_unstored_total[10m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} could not store retained messages"
+          description: "It lacks room or a server. nexusd-cli MESH HEALTH has the details."
       - alert: NexusdDurableBehind
         expr: nexusd_durable_oldest_age_seconds > 300
         for: 1m

@@ -102,11 +102,21 @@ public final class SharedState {
         /** These were the last current values. */
         CAUGHT_UP,
         /** The watcher has fallen too far behind, and the watch has ended. */
-        OVERRUN
+        OVERRUN,
+        /** This node may lack changes, and the watch has ended. */
+        BEHIND
     }
 
-    /** Changes in order. */
-    public record Changes(List<Change> changes, Progress progress) {
+    /**
+     * Changes in order.
+     *
+     * @param lag with {@link Progress#BEHIND}, the reason why this node may lack changes
+     */
+    public record Changes(List<Change> changes, Progress progress, String lag) {
+        public Changes(List<Change> changes, Progress progress) {
+            this(changes, progress, "");
+        }
+
         public Changes {
             changes = List.copyOf(changes);
         }

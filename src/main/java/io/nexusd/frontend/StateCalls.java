@@ -162,13 +162,17 @@ public final class StateCalls {
         return bus.request(SharedState.READ, new SharedState.Read(filter, after, limit))
                 .map(page -> {
                     if (page.lag().isPresent()) {
-                        throw new GrpcStatusException(
-                                GrpcStatus.UNAVAILABLE,
-                                "this node may lack retained messages of the mesh, because "
-                                        + page.lag().get() + "; try again, or ask another node");
+                        throw behind(page.lag().get());
                     }
                     return page;
                 });
+    }
+
+    private static GrpcStatusException behind(String lag) {
+        return new GrpcStatusException(
+                GrpcStatus.UNAVAILABLE,
+                "this node may lack retained messages of the mesh, because " + lag
+                        + "; try again, or ask another node");
     }
 
     /** Writes the current values of a filter, and then their changes, at the pace of the stream. */
@@ -203,6 +207,8 @@ public final class StateCalls {
                 call.fail(new GrpcStatusException(
                         GrpcStatus.ABORTED,
                         "the watcher has fallen too far behind the changes; watch again, and read faster"));
+            } else if (changes.progress() == SharedState.Progress.BEHIND) {
+                call.fail(behind(changes.lag()));
             } else if (!call.isOver()) {
                 Buffer bytes = encoder.apply(changes);
                 int size = bytes.length();

@@ -226,6 +226,26 @@ public record Envelope(
                 sender);
     }
 
+    /** The message as a plain one. Only before it is numbered. */
+    public Envelope unretained() {
+        return new Envelope(
+                messageId,
+                topic,
+                payload,
+                contentType,
+                timestampMs,
+                source,
+                false,
+                correlationId,
+                ttlMs,
+                headers,
+                expiresNs,
+                publishedNs,
+                EncodedForm.NONE,
+                0,
+                sender);
+    }
+
     /** The message with another id. */
     public Envelope withId(String otherId) {
         return new Envelope(

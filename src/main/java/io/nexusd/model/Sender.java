@@ -5,8 +5,27 @@ package io.nexusd.model;
  *
  * @param principal empty if it is not known
  */
-public record Sender(String principal, Allowance retained, Allowance jobs) {
+public record Sender(String principal, Allowance retained, Allowance jobs, Retaining retaining) {
     public static final Sender UNKNOWN = new Sender("", Allowance.UNLIMITED, Allowance.UNLIMITED);
+
+    /** What becomes of a retained publish that cannot be stored. */
+    public enum Retaining {
+        /** It is refused. */
+        OR_REFUSE,
+        /** It is delivered, and clears its topic, because its protocol has no refusal. */
+        IF_POSSIBLE,
+        /** The same, but the publish is a will, which may use the whole reserve. */
+        WILL
+    }
+
+    /** A sender that can be refused. */
+    public Sender(String principal, Allowance retained, Allowance jobs) {
+        this(principal, retained, jobs, Retaining.OR_REFUSE);
+    }
+
+    public Sender with(Retaining other) {
+        return new Sender(principal, retained, jobs, other);
+    }
 
     /**
      * A limit of the access rules.

@@ -132,6 +132,18 @@ public enum MeterId {
     TOPIC_BYTES("nexusd.topic.bytes", Kind.COUNTER, "Payload bytes of the messages of a topic", "topic"),
     RETAINED_MESSAGES("nexusd.retained.messages", Kind.GAUGE, "Topics that hold a retained message"),
     RETAINED_BYTES("nexusd.retained.messages.bytes", Kind.GAUGE, "Bytes of the retained messages"),
+    RETAINED_FILL_RATIO(
+            "nexusd.retained.fill.ratio",
+            Kind.GAUGE,
+            "Used part of the room for retained messages; new ones are refused from 1"),
+    RETAINED_MISSING(
+            "nexusd.retained.missing",
+            Kind.GAUGE,
+            "Retained messages of the mesh for which this node has no room, at least"),
+    RETAINED_UNSTORED(
+            "nexusd.retained.unstored",
+            Kind.COUNTER,
+            "Retained MQTT publishes that were delivered without being stored"),
 
     MESH_PEERS("nexusd.mesh.peers", Kind.GAUGE, "Members of the mesh besides this node, by state", "state"),
     MESH_PEERS_GONE("nexusd.mesh.peers.gone", Kind.COUNTER, "Members that left the membership, by reason", "reason"),

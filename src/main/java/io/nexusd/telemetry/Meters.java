@@ -166,6 +166,8 @@ public final class Meters {
     private final DroppedTopics droppedTopics = new DroppedTopics();
     private final RecentCount recentDrops = new RecentCount(MonotonicClock.nowMs());
     private final RecentCount recentGaps = new RecentCount(MonotonicClock.nowMs());
+    private final RecentCount recentUnstored = new RecentCount(MonotonicClock.nowMs());
+    private final Counter retainedUnstored;
     private final ForwardedCounters forwarded;
 
     public Meters(MeterRegistry registry) {
@@ -173,6 +175,7 @@ public final class Meters {
         security = new SecurityMeters(registry);
         forwarded = new ForwardedCounters(registry);
         jobTimers = new JobTimers(registry);
+        retainedUnstored = MeterId.RETAINED_UNSTORED.counter(registry);
         published = MeterId.MESSAGES_PUBLISHED.counter(registry);
         targets = MeterId.MESSAGES_TARGETS.counter(registry);
         delivered = counters(MeterId.MESSAGES_DELIVERED, Delivered.class);
@@ -306,6 +309,19 @@ public final class Meters {
     /** The dropped messages of the last minutes, without those that are no loss. */
     public RecentCount recentDrops() {
         return recentDrops;
+    }
+
+    /** Counts retained publishes that were delivered without being stored. */
+    public void retainedUnstored(int messages) {
+        if (messages > 0) {
+            retainedUnstored.increment(messages);
+            recentUnstored.add(messages, MonotonicClock.nowMs());
+        }
+    }
+
+    /** Those of the last minutes. */
+    public RecentCount recentUnstored() {
+        return recentUnstored;
     }
 
     /** The gaps of the last minutes. */

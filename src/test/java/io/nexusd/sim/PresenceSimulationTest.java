@@ -192,10 +192,12 @@ class PresenceSimulationTest {
 
         assertThatThrownBy(() -> announce(app, "s/c", "c")).hasMessageContaining("half of retained.max-messages (4)");
         app.await(client -> first.updateAsync(Message.of("s/a", "new")));
-        IntStream.range(0, 10)
-                .forEach(i -> sim.node(0)
+        sim.node(0).client().publish(GrpcClient.message("other/1", "x").setRetain(true));
+        sim.node(0).client().publish(GrpcClient.message("other/2", "x").setRetain(true));
+        assertThatThrownBy(() -> sim.node(0)
                         .client()
-                        .publish(GrpcClient.message("other/" + i, "x").setRetain(true)));
+                        .publish(GrpcClient.message("other/3", "x").setRetain(true)))
+                .hasMessageContaining("is full");
         sim.run(ofSeconds(3));
         assertThat(watcher.news()).containsExactly("set s/a new");
     }

@@ -20,13 +20,16 @@ class RetainedMemorySimulationTest {
         Field bus = Node.class.getDeclaredField("bus");
         bus.setAccessible(true);
         Account others = ((Bus) bus.get(sim.node(1).daemon().node())).memory().open(Holder.JOB_COPIES);
-        others.set(25 << 20);
+        others.set(27 << 20);
         for (int i = 0; i < 10; i++) {
             retain(sim, "small/" + i, 100_000);
         }
         retain(sim, "large", 800_000);
         sim.run(Duration.ofSeconds(60));
-        assertThat(sim.node(1).metric("nexusd_retained_messages")).isEqualTo(6);
+        assertThat(sim.node(1).metric("nexusd_retained_messages")).isEqualTo(10);
+        assertThat(HttpGet.of(sim, sim.node(1).ip(), SimNode.APP_PORT, "/v1/retained/large")
+                        .body())
+                .contains("no room");
 
         others.set(0);
         sim.await("all messages", () -> sim.node(1).metric("nexusd_retained_messages") == 11);

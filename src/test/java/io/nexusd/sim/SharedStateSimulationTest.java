@@ -102,7 +102,7 @@ class SharedStateSimulationTest {
 
     @Test
     void shouldNameTheCauseOfEachChange() {
-        Simulation sim = new Simulation(4, 2).set("retained.max-messages", 2).up();
+        Simulation sim = new Simulation(4, 2).up();
         GrpcClient writer = sim.node(0).client();
         writer.publish(retained("f/a", "1"));
         sim.run(ofSeconds(1));
@@ -126,8 +126,7 @@ class SharedStateSimulationTest {
                         "expired f/brief",
                         "set f/b 4",
                         "set f/c 4",
-                        "set f/d 4",
-                        "evicted f/b");
+                        "set f/d 4");
         assertThat(plain.payloads()).containsExactly("2", "", "not retained", "3", "4", "4", "4");
     }
 
@@ -189,22 +188,19 @@ class SharedStateSimulationTest {
 
     @Test
     void shouldLoadAMapAgainThatHasFallenTooFarBehind() {
-        Simulation sim = new Simulation(8, 1)
-                .memory(Heap.MIN_LIMIT_BYTES)
-                .set("retained.max-messages", 5)
-                .up();
+        Simulation sim = new Simulation(8, 1).memory(Heap.MIN_LIMIT_BYTES).up();
         Watcher watcher = new Watcher(sim, "f/#", 0);
         Fault stall = watcher.application.pause();
-        // Each message evicts another topic, so there is nothing to combine.
+        // Each topic is set and cleared, so combining leaves a change for each.
         sim.publisher(0)
                 .application()
-                .await(client -> CompletableFuture.allOf(IntStream.range(0, 60_000)
-                        .mapToObj(i -> client.publishAsync(
-                                        Message.of("f/" + (100_000 + i), "x").retained())
+                .await(client -> CompletableFuture.allOf(IntStream.range(0, 80_001)
+                        .mapToObj(i -> client.publishAsync(Message.of("f/" + (100_000 + i / 2), i % 2 == 0 ? "x" : "")
+                                        .retained())
                                 .toCompletableFuture())
                         .toArray(CompletableFuture<?>[]::new)));
         stall.end();
-        sim.await("the last values", () -> watcher.map.containsKey("f/159999") && watcher.map.size() == 5);
+        sim.await("the last values", () -> watcher.map.containsKey("f/140000") && watcher.map.size() == 1);
 
         assertThat(watcher.news()).filteredOn("caught_up"::equals).hasSize(2);
         assertThat(sim.node(0).daemon().overdraft).isNull();

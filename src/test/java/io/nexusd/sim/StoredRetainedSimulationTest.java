@@ -95,21 +95,43 @@ class StoredRetainedSimulationTest {
     }
 
     @Test
-    void shouldDeleteTheRowsOfEvictedMessagesAndOldTombstones() {
-        Simulation sim = mesh(4, 1).set("retained.max-messages", 3).up();
-        for (int i = 0; i < 6; i++) {
-            sim.node(0).client().publish(retained("s/" + i, "m" + i));
-        }
-        sim.node(0).client().publish(retained("s/5", ""));
-        assertThat(sim.node(0).disk().rows(Table.RETAINED)).isEqualTo(3);
+    void shouldDeleteTheRowsOfOldTombstonesAndNoneForALowerLimit() {
+        Simulation sim = mesh(4, 1).up();
+        List.of("a", "b", "c").forEach(name -> sim.node(0).client().publish(retained("s/" + name, name)));
+        sim.node(0).client().publish(retained("s/c", ""));
         sim.node(0).kill().set("retained.max-messages", 1);
         sim.run(ofDays(31));
 
-        assertThat(state(sim.up(), 0)).containsExactly("m4");
+        assertThat(state(sim.up(), 0)).containsExactly("a", "b");
         sim.await("the end of the tombstone", () -> sim.node(0).disk().rows(Table.RETAINED) == 2);
-        // A start with a lower limit has deleted nothing.
-        sim.node(0).kill().set("retained.max-messages", 3);
-        assertThat(state(sim.up(), 0)).containsExactlyInAnyOrder("m3", "m4");
+    }
+
+    @ParameterizedTest(name = "through node {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldRefuseNewValuesOfAFullServerButSilenceNoDevice(int node) {
+        Simulation sim = mesh(7, 2);
+        sim.node(0).set("retained.max-bytes", 20_000);
+        sim.node(1).set("node.role", "sidecar").set("data.dir", "");
+        GrpcClient client = sim.up().node(node).client();
+        GrpcSubscription live = client.subscribe("s/state");
+        String large = "x".repeat(18_800);
+        client.publish(retained("s/state", "old"));
+        client.publish(retained("s/flag", "on"));
+        client.publish(retained("s/large", large));
+
+        assertThatThrownBy(() -> client.publish(retained("s/new", "x"))).hasMessageContaining("PUB TOPIC '' --retain");
+        client.publish(retained("s/flag", "f".repeat(1000)));
+        MqttDevice device = sim.mqtt(node);
+        device.connect("device");
+        device.send(MqttDevice.message("s/state", large, 0, 0).retained(true).build());
+        sim.run(ofSeconds(1));
+        assertThat(device.isOpen()).isTrue();
+        assertThat(live.payloads()).containsExactly("old", large);
+        assertThat(state(sim, 0)).containsExactly("f".repeat(1000), large);
+        assertThat(sim.node(node).metric("nexusd_retained_unstored_total")).isOne();
+        sim.node(0).client().publish(retained("s/large", ""));
+        sim.run(ofSeconds(2));
+        client.publish(retained("s/new", "x"));
     }
 
     @Test

@@ -34,13 +34,6 @@ public final class PublishLimits {
                             + " bytes) or fewer headers, or raise app.max-payload-bytes and the subscribers' own"
                             + " limit");
         }
-        if (request.retain()) {
-            Optional<String> retainedProblem = PayloadLimits.problemWithRetainedSize(
-                    size, settings.retained().maxBytes());
-            if (retainedProblem.isPresent()) {
-                return refused(PublishRefusal.Reason.TOO_LARGE, retainedProblem.get());
-            }
-        }
         Optional<String> topicProblem = request.topicProblem();
         if (topicProblem.isPresent()) {
             return refused(PublishRefusal.Reason.INVALID, topicProblem.get());

@@ -149,7 +149,7 @@ final class PresenceHolders {
         if (hold != null) {
             remove(hold);
             if (!isDraining && !store.has(hold.value.topic())) {
-                // This node has evicted the value, but other nodes may have it.
+                // This node has no room for the value, but other nodes may have it.
                 depart(hold.value);
             }
         }
@@ -227,7 +227,7 @@ final class PresenceHolders {
         if (shown == null) {
             if (!holds.isEmpty()) {
                 publish(holds.get(holds.size() - 1), nextId());
-                // A store that evicts the value at once must not cause a loop.
+                // A store without room for the value must not cause a loop.
                 if (!store.has(topic)) {
                     postponed.add(topic);
                 }

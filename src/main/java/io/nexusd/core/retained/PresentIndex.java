@@ -1,6 +1,5 @@
 package io.nexusd.core.retained;
 
-import io.nexusd.bus.Retention.Version;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.PresentValues;
 import java.util.HashMap;
@@ -19,17 +18,17 @@ final class PresentIndex {
     private int size;
     private long bytes;
 
-    void add(Envelope value, Version version) {
+    void add(Envelope value) {
         topicsByHost.computeIfAbsent(value.source(), first -> new HashSet<>()).add(value.topic());
-        shares.add(value, version);
+        shares.add(value);
         size++;
         bytes += value.memoryBytes();
     }
 
-    void remove(Envelope value, Version version) {
+    void remove(Envelope value) {
         topicsByHost.computeIfPresent(
                 value.source(), (host, topics) -> topics.remove(value.topic()) && topics.isEmpty() ? null : topics);
-        shares.remove(value, version);
+        shares.remove(value);
         size--;
         bytes -= value.memoryBytes();
     }
@@ -53,10 +52,6 @@ final class PresentIndex {
     /** The memory of the index. */
     long memoryBytes() {
         return shares.memoryBytes() + (long) ENTRY_BYTES * size;
-    }
-
-    boolean exceeds(int maxMessages, long maxBytes) {
-        return size > maxMessages / 2 || bytes > maxBytes / 2;
     }
 
     /**

@@ -53,6 +53,11 @@ final class RetainedCatchUp {
                 .toList();
     }
 
+    /** Whether a comparison could bring all messages again. */
+    boolean canCompare() {
+        return sources().stream().anyMatch(peers::isReachable);
+    }
+
     /** One broken neighbour does not stop the reads of a node that has another source. */
     private boolean isAwaited(NodeId source) {
         boolean isBroken = sync.keepsFailing(source) || !(peers.isReachable(source) || peers.isArriving(source));

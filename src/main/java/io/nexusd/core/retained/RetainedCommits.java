@@ -24,6 +24,7 @@ import java.util.Set;
  */
 final class RetainedCommits {
     static final long TIMEOUT_NS = 2 * NotePeers.PATIENCE_NS;
+    private static final double NEARLY_FULL = 0.9;
     private static final String NO_SERVER =
             "no server has stored the retained message; try again when one is in reach of this node";
 
@@ -49,6 +50,12 @@ final class RetainedCommits {
     private Optional<NodeId> preferred = Optional.empty();
     private long lastSerial;
 
+    /** As the keeper that answered last has stated it. A sidecar has only the topics that it may read, so its own store says too little. */
+    private Optional<RetainedRoom> keeperRoom = Optional.empty();
+
+    private NodeId roomOwner;
+    private boolean isRoomInDoubt;
+
     RetainedCommits(NotePeers peers) {
         this.peers = peers;
         placement = peers.placement();
@@ -69,6 +76,26 @@ final class RetainedCommits {
         return preferred;
     }
 
+    /** The reason why the keeper would not admit a publish; empty if it would, or if its room is not known. */
+    Optional<String> refusal(RetainedRoom.Growth growth) {
+        Optional<String> refusal = keeperRoom
+                .filter(room -> room.maxMessages() > 0 && peers.isReachable(roomOwner))
+                .flatMap(room -> room.refusal(growth))
+                .map(full -> "on the server " + peers.name(roomOwner) + ", " + full);
+        isRoomInDoubt |= refusal.isPresent();
+        return refusal;
+    }
+
+    /** Asks for the room of a keeper that is full, because refused publishes bring no answer. To be called once a second. */
+    void tick() {
+        if (keeperRoom.isPresent()
+                && peers.isReachable(roomOwner)
+                && (isRoomInDoubt || keeperRoom.get().fill() >= NEARLY_FULL)) {
+            peers.send(roomOwner, Note.newBuilder().setStoreRetained(StoreRetained.getDefaultInstance()));
+        }
+        isRoomInDoubt = false;
+    }
+
     /** Ends a burst. Completes when its publishes may be confirmed; until then the caller invokes {@link #advance}. */
     Future<Void> committed() {
         Request request = next;
@@ -82,6 +109,16 @@ final class RetainedCommits {
     }
 
     void onAnswer(NodeId from, RetainedStored answer) {
+        if (answer.hasRoom() && placement.isKeeper(from)) {
+            RetainedStored.Room room = answer.getRoom();
+            roomOwner = from;
+            keeperRoom = Optional.of(new RetainedRoom(
+                    room.getMessages(),
+                    room.getMaxMessages(),
+                    room.getBytes(),
+                    room.getMaxBytes(),
+                    room.getCapacityBytes()));
+        }
         Request request = requests.get(answer.getSerial());
         if (request == null || !from.equals(request.keeper)) {
             return;

@@ -62,9 +62,10 @@ final class RetainedKeeper {
 
     void onRequest(NodeId from, StoreRetained note) {
         Request request = new Request(from, note, peers.clock().nowNs());
-        // Clearing a topic makes room.
+        // Clearing a topic makes room, and the node of the publisher has judged the size of a replacement.
         Optional<String> refusal = disk.refusal(Storage.Table.RETAINED, "")
-                .filter(full -> !note.getVersions().getChangesList().stream().allMatch(Change::getCleared));
+                .filter(full -> !note.getVersions().getChangesList().stream()
+                        .allMatch(change -> change.getCleared() || store.has(change.getTopic())));
         if (refusal.isPresent() || memory.bytes() > budget.requestAllowance() / 2) {
             answer(request, refusal.orElseGet(() -> budget.refusal("further retained publishes")));
         } else {
@@ -89,6 +90,13 @@ final class RetainedKeeper {
                 && !store.wants(RetainedRelay.version(versions.get(request.present)))) {
             request.present++;
         }
+        if (request.present == versions.size() && versions.stream().anyMatch(this::isMissing)) {
+            answer(
+                    request,
+                    "it has no room; clear unused topics with `nexusd-cli PUB TOPIC '' --retain`, or raise"
+                            + " retained.max-bytes and the memory on all nodes");
+            return true;
+        }
         if (request.present == versions.size()) {
             disk.committed()
                     .onComplete(commit -> answer(
@@ -106,12 +114,25 @@ final class RetainedKeeper {
         return nowNs - request.sinceNs > RetainedCommits.TIMEOUT_NS;
     }
 
+    private boolean isMissing(Change change) {
+        return !change.getCleared()
+                && !store.has(change.getTopic())
+                && store.missing().mayMatch(change.getTopic());
+    }
+
     private void answer(Request request, String refusal) {
+        RetainedRoom room = store.room();
         peers.send(
                 request.from,
                 Note.newBuilder()
                         .setRetainedStored(RetainedStored.newBuilder()
                                 .setSerial(request.note.getSerial())
-                                .setRefusal(refusal)));
+                                .setRefusal(refusal)
+                                .setRoom(RetainedStored.Room.newBuilder()
+                                        .setMessages(room.messages())
+                                        .setMaxMessages(room.maxMessages())
+                                        .setBytes(room.bytes())
+                                        .setMaxBytes(room.maxBytes())
+                                        .setCapacityBytes(room.capacityBytes()))));
     }
 }

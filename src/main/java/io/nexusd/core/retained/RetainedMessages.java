@@ -16,6 +16,7 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.PresentValues;
@@ -23,10 +24,7 @@ import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Audit;
 import io.nexusd.telemetry.FetchLog;
-import io.nexusd.telemetry.LogValue;
-import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
-import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -38,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -61,7 +58,15 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     /** This part of the memory limit is granted whatever other holders use. */
     private static final int GUARANTEED_MEMORY_DIVISOR = 50;
 
-    private static final int MAX_TOO_LARGE = 256;
+    /** The reserve of the store may exceed the threshold of its holder by this part of the memory limit. */
+    private static final int RESERVE_MEMORY_DIVISOR = 13;
+
+    /** Missing messages are fetched again no more often than this. */
+    private static final long MIN_REFETCH_NS = 5_000_000_000L;
+
+    /** They are also fetched without new room, because the mesh may have cleared them unnoticed. */
+    private static final long MAX_REFETCH_NS = 300_000_000_000L;
+
     private static final int RECENT_IDS = 65_536;
 
     /** The entries of a message in the indexes of the store. */
@@ -78,13 +83,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     private final Vertx vertx;
     private final Bus bus;
     private final Account memory;
+    private int maxMessages;
     private long maxStoreBytes;
-
-    /** The limit of the store when it last lost a message; {@link Long#MAX_VALUE} if it was compared with the peers since. */
-    private long lostAtBytes = Long.MAX_VALUE;
-
-    /** The messages that alone exceeded the limit. Their tombstones keep them from being fetched. */
-    private final Set<Retention.Version> tooLarge = BoundedMap.newSet(MAX_TOO_LARGE);
+    private long refetchedNs = System.nanoTime();
 
     private final Function<String, List<Long>> subscriptionsOfTopic;
     private final Supplier<Collection<NodeId>> neighbours;
@@ -96,25 +97,29 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     private final RetainedCatchUp catchUp;
     private final PresenceHosts hosts;
     private final NoteExchange notes;
+    private final MessageIds ids = new MessageIds();
     private final Consumer<Envelope> beforeFound;
     /** Handles of the subscriptions that get retained messages. */
     private final Set<Long> wanting = new HashSet<>();
     /** Messages that the subscriptions in {@link #wanting} got when they were fetched from a peer. */
     private final Set<String> fetchedIds = BoundedMap.newSet(RECENT_IDS);
-    /** Read by scrapes on another thread. */
-    private final AtomicLong count = new AtomicLong();
 
-    private final AtomicLong bytes = new AtomicLong();
+    private final RetainedGauges gauges;
+
     private long hash;
     private long hashDurationMs;
     private boolean isHashScheduled;
-    private long lastWarnedEvicted;
     private final Meters meters;
     private final Audit audit;
     private long maxEventBytes;
     private boolean warnedOfOversized;
     /** Null without one. */
     private Disk disk;
+
+    /** Null without a disk. */
+    private RetainedRows rows;
+
+    private Future<Void> reloaded = Future.succeededFuture();
 
     private Future<Void> checked = Future.succeededFuture();
 
@@ -144,7 +149,8 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         this.vertx = vertx;
         this.bus = bus;
         memory = bus.memory().open(Holder.RETAINED);
-        maxStoreBytes = store.maxBytes();
+        maxMessages = (int) store.room().maxMessages();
+        maxStoreBytes = store.room().maxBytes();
         this.subscriptionsOfTopic = subscriptionsOfTopic;
         this.neighbours = neighbours;
         this.store = store;
@@ -161,8 +167,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         hosts = new PresenceHosts(peers.self().value());
         store.refuseHosts(hosts::isGone);
         keeper = new RetainedKeeper(peers, store, relay, directory, bus.memory());
-        meters.gauge(MeterId.RETAINED_MESSAGES, count);
-        meters.gauge(MeterId.RETAINED_BYTES, bytes);
+        gauges = new RetainedGauges(meters);
 
         bus.on(Retention.V1_RETAINED, peer -> peer.envelopes().forEach(this::onFetched));
         bus.answer(
@@ -191,30 +196,25 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         store.tombstones().keepLong((int) Math.min(
                 RetainedTombstones.MAX_TOMBSTONES,
                 bus.memory().limit() / TOMBSTONE_MEMORY_DIVISOR / RetainedTombstones.BYTES));
-        RetainedRows rows = new RetainedRows(disk, store);
+        rows = new RetainedRows(disk, store);
+        return loadRows().onSuccess(v -> {
+            if (store.size() > 0) {
+                LOG.info("retained messages loaded messages={}", store.size());
+                catchUp.onLoaded();
+                Promise<Void> compared = Promise.promise();
+                checked = compared.future();
+                joined.get().onSuccess(any -> check(System.nanoTime() + CHECK_NS, compared));
+            }
+        });
+    }
+
+    private Future<Void> loadRows() {
         return rows.load(message -> {
                     limitStore();
-                    if (message.memoryBytes() <= store.maxBytes()) {
-                        store.offer(message, System.nanoTime());
-                    }
+                    store.offer(message, System.nanoTime());
                     charge();
                 })
-                .onSuccess(v -> {
-                    changed();
-                    if (rows.leftOnDisk() > 0) {
-                        LOG.error(
-                                "retained messages exceed the limits, they stay on disk but are not delivered messages={};"
-                                        + " raise retained.max-messages, retained.max-bytes or the memory, and restart",
-                                rows.leftOnDisk());
-                    }
-                    if (store.size() > 0) {
-                        LOG.info("retained messages loaded messages={}", store.size());
-                        catchUp.onLoaded();
-                        Promise<Void> compared = Promise.promise();
-                        checked = compared.future();
-                        joined.get().onSuccess(any -> check(System.nanoTime() + CHECK_NS, compared));
-                    }
-                });
+                .onSuccess(v -> changed());
     }
 
     private void check(long untilNs, Promise<Void> compared) {
@@ -233,7 +233,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     /** The reason why this node may lack retained messages of its mesh; empty if it has caught up. */
     Optional<String> lag() {
-        return checked.isComplete() ? catchUp.lag() : Optional.of("it is still checking its stored messages");
+        return checked.isComplete() && reloaded.isComplete()
+                ? catchUp.lag()
+                : Optional.of("it is still checking its stored messages");
     }
 
     /** Begins the next comparison that {@link #lag} waits for; returns whether there is any. */
@@ -262,18 +264,46 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     @Override
     public Optional<String> refusal(Envelope envelope) {
         // The stored message has no encoded form, which would count too.
-        if (envelope.sender().retained().isLimited()
-                && store.exceedsLimit(List.of(envelope.publishedAt(envelope.timestampMs())))) {
+        Envelope stored = envelope.publishedAt(envelope.timestampMs());
+        if (envelope.sender().retained().isLimited() && store.exceedsLimit(List.of(stored))) {
             return Optional.of(audit.retainedLimitReached(envelope.sender()));
         }
-        if (PresentValues.isMarked(envelope.messageId())) {
-            limitStore();
-            return envelope.payload().isEmpty() ? Optional.empty() : store.refusalOfPresent(envelope);
+        boolean isPresent = PresentValues.isMarked(envelope.messageId());
+        if (!isPresent && disk != null && disk.isFailing()) {
+            return disk.refusal();
         }
-        // Clearing a topic makes room.
-        return disk == null || (envelope.payload().isEmpty() && !disk.isFailing())
-                ? Optional.empty()
-                : disk.refusal(Storage.Table.RETAINED, envelope.topic());
+        if (envelope.payload().isEmpty()) {
+            // Clearing a topic makes room.
+            return Optional.empty();
+        }
+        limitStore();
+        RetainedRoom.Growth growth = store.growth(stored);
+        if (isPresent) {
+            return store.refusalOfPresent(stored).or(() -> store.room().refusal(growth));
+        }
+        if (store.isOff()) {
+            return Optional.empty();
+        }
+        boolean needsDisk = disk != null && !growth.isNone() && !growth.isUrgent();
+        return store.room()
+                .refusal(growth)
+                .or(() -> commits.refusal(growth))
+                .or(() -> needsDisk ? disk.refusal(Storage.Table.RETAINED, envelope.topic()) : Optional.empty());
+    }
+
+    @Override
+    public void onUnstored(Envelope envelope) {
+        String topic = envelope.topic();
+        // A flood of new topics must not displace the tombstones of others.
+        boolean mayHaveOlder = store.has(topic)
+                || store.missing().mayMatch(topic)
+                || notes.peers().isRestricted(notes.peers().self())
+                || lag().isPresent();
+        if (mayHaveOlder) {
+            // A node that has seen the id of the publish would take a message with the same id for a duplicate.
+            relay.announce(onPublish(RetainedSync.clearing(new Retention.Version(
+                    topic, envelope.timestampMs(), envelope.source(), ids.next(envelope.timestampMs()), true))));
+        }
     }
 
     private Retention.Messages fitting(long maxBytes) {
@@ -332,29 +362,48 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     private void limitStore() {
         MemoryBudget budget = bus.memory();
-        long affordable = Math.max(
-                budget.limit() / GUARANTEED_MEMORY_DIVISOR, store.bytes() + Math.max(0, budget.room(Holder.RETAINED)));
-        store.setMaxBytes(Math.min(mostBytes(), affordable));
+        long mostBytes = Math.min(maxStoreBytes, Shares.retained(budget.limit()));
+        long guaranteed = budget.limit() / GUARANTEED_MEMORY_DIVISOR;
+        long room = budget.room(Holder.RETAINED);
+        long affordable = Math.max(guaranteed, store.bytes() + Math.max(0, room));
+        long withReserve = Math.max(
+                RetainedRoom.capacityFor(guaranteed),
+                store.bytes() + Math.max(0, room + budget.limit() / RESERVE_MEMORY_DIVISOR));
+        store.setLimits(
+                maxMessages,
+                Math.min(mostBytes, affordable),
+                Math.min(RetainedRoom.capacityFor(mostBytes), withReserve));
     }
 
-    private long mostBytes() {
-        return Math.min(maxStoreBytes, Shares.retained(bus.memory().limit()));
-    }
-
-    /** Lets the peers supply what was lost for lack of room, once the limit has doubled or is whole again. */
-    private void recover() {
-        if (lostAtBytes >= mostBytes()) {
+    /** Lets the disk and the peers supply the missing messages again. Until they have, this node has a {@link #lag}. */
+    private void refetchIfDue(long nowNs) {
+        MissingValues missing = store.missing();
+        if (missing.isEmpty() || !reloaded.isComplete()) {
             return;
         }
-        limitStore();
-        if (store.maxBytes() >= Math.min(mostBytes(), 2 * lostAtBytes)) {
-            lostAtBytes = Long.MAX_VALUE;
-            tooLarge.stream()
-                    .filter(version -> version.equals(store.tombstones().get(version.topic())))
-                    .forEach(version -> store.tombstones().remove(version.topic()));
-            tooLarge.clear();
+        boolean hasRoom = store.room().capacityBytes() - store.bytes() >= missing.smallestBytes();
+        boolean hasRows = rows != null && rows.hasUnloaded();
+        if (nowNs - refetchedNs >= (hasRoom ? MIN_REFETCH_NS : MAX_REFETCH_NS) && (hasRows || catchUp.canCompare())) {
+            refetchedNs = nowNs;
+            missing.clear();
             sync.clearIgnored();
+            if (hasRows) {
+                reload();
+            }
         }
+    }
+
+    private void reload() {
+        Promise<Void> done = Promise.promise();
+        reloaded = done.future();
+        reload(done);
+    }
+
+    private void reload(Promise<Void> done) {
+        disk.committed()
+                .compose(v -> loadRows())
+                .onSuccess(done::complete)
+                .onFailure(e -> vertx.setTimer(MIN_REFETCH_NS / 1_000_000, timer -> reload(done)));
     }
 
     private void charge() {
@@ -365,7 +414,8 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 + (long) INDEX_BYTES * store.size()
                 + store.shareBytes()
                 + tombstoneBytes
-                + (long) RetainedTombstones.BYTES * store.tombstones().departures());
+                + (long) RetainedTombstones.BYTES
+                        * (store.tombstones().departures() + store.missing().size()));
     }
 
     private RetainedStore.OfferResult offer(Envelope envelope) {
@@ -380,20 +430,13 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     private RetainedStore.OfferResult keep(Envelope envelope) {
         limitStore();
-        long evictedBefore = store.evicted();
         RetainedStore.OfferResult offered = store.offer(envelope, System.nanoTime());
-        if (store.evicted() > evictedBefore || offered == RetainedStore.OfferResult.NO_ROOM) {
-            lostAtBytes = store.maxBytes();
-            if (envelope.memoryBytes() > lostAtBytes) {
-                tooLarge.add(store.versionAfter(envelope));
-            }
-        }
         charge();
         if (offered == RetainedStore.OfferResult.FIRST || offered == RetainedStore.OfferResult.NEWER) {
             relay.onStored(envelope);
-            if (keeper.isWaiting()) {
-                notes.wake();
-            }
+        }
+        if (keeper.isWaiting()) {
+            notes.wake();
         }
         return offered;
     }
@@ -430,6 +473,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     @Override
     public void tick() {
+        commits.tick();
         for (String host : store.present().hosts()) {
             if (!host.isEmpty()
                     && host.length() <= NodeId.MAX_LENGTH
@@ -498,20 +542,22 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     /** Removes expired messages, and notices room that has come back. */
     public void reap(long nowNs) {
-        recover();
+        limitStore();
+        refetchIfDue(nowNs);
         if (store.reap(nowNs)) {
             changed();
         } else {
             charge();
+            gauges.update(store);
         }
     }
 
-    public void setLimits(int maxMessages, long maxBytes, long maxEvent) {
-        if (maxEvent > maxEventBytes) {
+    public void setLimits(int messages, long maxBytes, long maxEvent) {
+        if (maxEvent > maxEventBytes || (store.isOff() && messages > 0)) {
             sync.clearIgnored();
         }
         maxEventBytes = maxEvent;
-        store.setLimits(maxMessages, maxBytes);
+        maxMessages = messages;
         maxStoreBytes = maxBytes;
         limitStore();
         changed();
@@ -530,10 +576,19 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     private Retention.Version restore(Envelope envelope) {
         // Only its client can bring a present value back.
-        if (!PresentValues.isMarked(envelope.messageId())) {
+        if (!PresentValues.isMarked(envelope.messageId()) && isRestorable(envelope)) {
             onFetched(envelope);
         }
         return store.versionAfter(envelope);
+    }
+
+    /** A restored message is confirmed already, so it replaces an older one also in the reserve. A new topic needs room like a publish. */
+    private boolean isRestorable(Envelope message) {
+        limitStore();
+        RetainedRoom.Growth growth = store.growth(message);
+        return message.payload().isEmpty()
+                || growth.messages() == 0
+                || store.room().refusal(growth).isEmpty();
     }
 
     private void onFetched(Envelope envelope) {
@@ -553,10 +608,14 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         boolean isNoNews = envelope.payload().isEmpty() && !store.has(envelope.topic());
         RetainedStore.OfferResult offered = offer(envelope);
         boolean first = offered == RetainedStore.OfferResult.FIRST;
-        if (!first && offered != RetainedStore.OfferResult.NEWER) {
+        if (offered == RetainedStore.OfferResult.SAME || offered == RetainedStore.OfferResult.OLDER) {
             return;
         }
         changed();
+        if (offered == RetainedStore.OfferResult.NO_ROOM) {
+            // It is fetched again, and subscriptions must not get it each time.
+            return;
+        }
         if (isNoNews) {
             // The topic was cleared before any subscription got its message.
             return;
@@ -584,8 +643,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     private void changed() {
         charge();
-        count.set(store.size());
-        bytes.set(store.bytes());
+        gauges.update(store);
         if (isHashScheduled) {
             return;
         }
@@ -599,21 +657,6 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 hash = newHash;
                 bus.publish(Retention.LOCAL_RETAINED, new Retention.LocalRetained(hash));
             }
-            warnOfEvictions();
         });
-    }
-
-    private void warnOfEvictions() {
-        long evicted = store.evicted();
-        if (evicted > lastWarnedEvicted && (lastWarnedEvicted == 0 || evicted >= 2 * lastWarnedEvicted)) {
-            LOG.warn(
-                    "retained message limit reached, evicting the oldest evicted={} messages={} bytes={} largest_holder={}; see"
-                            + " retained.max-messages and retained.max-bytes",
-                    evicted,
-                    store.size(),
-                    store.bytes(),
-                    new LogValue(SafeText.excerpt(store.lastLoser())));
-            lastWarnedEvicted = evicted;
-        }
     }
 }

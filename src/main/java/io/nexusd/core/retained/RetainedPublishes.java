@@ -14,6 +14,9 @@ public interface RetainedPublishes {
     /** Stores a retained publish of this node; returns it with a timestamp that makes it the newest on its topic. */
     Envelope onPublish(Envelope envelope);
 
+    /** A retained publish of this node is delivered without being stored, so the older message of its topic is outdated. */
+    void onUnstored(Envelope envelope);
+
     /** Stores a retained publish of a peer; returns those of the subscriptions that have not got the message yet. */
     List<Long> onPeerMessage(Envelope envelope, List<Long> subscriptions);
 

@@ -78,6 +78,11 @@ final class RetainedRelay {
         schedule();
     }
 
+    /** Tells the neighbours of a clearing that no message brings them. */
+    void announce(Envelope clearing) {
+        notes(Map.of(clearing.topic(), change(clearing))).forEach(spread::announce);
+    }
+
     static Change change(Envelope message) {
         return Change.newBuilder()
                 .setTopic(message.topic())

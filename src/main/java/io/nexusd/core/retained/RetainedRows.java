@@ -21,10 +21,8 @@ final class RetainedRows {
     /** The topic whose row is being loaded; otherwise null. */
     private String loading;
 
-    /** The stored messages for which the store had no room. Their rows stay, for a start with higher limits. */
-    private long leftOnDisk;
-
-    private boolean isMakingRoom;
+    /** Whether the store had no room for stored messages. Their rows stay. */
+    private boolean hasUnloaded;
 
     RetainedRows(Disk disk, RetainedStore store) {
         this.disk = disk;
@@ -34,11 +32,12 @@ final class RetainedRows {
     /** Passes the stored messages to {@code offer}, which puts them into the store, and follows the store from now on. */
     Future<Void> load(Consumer<Envelope> offer) {
         store.watch(topic -> {
-            if (!topic.equals(loading) && !isMakingRoom) {
+            if (!topic.equals(loading)) {
                 write(topic);
             }
         });
         List<Envelope> cleared = new ArrayList<>();
+        hasUnloaded = false;
         return disk.load(Table.RETAINED, row -> {
                     Envelope message = row.message().orElseThrow();
                     if (PresentValues.isMarked(message.messageId())) {
@@ -56,22 +55,18 @@ final class RetainedRows {
     }
 
     private void loadOne(Envelope message, Consumer<Envelope> offer) {
-        int before = store.size();
         loading = message.topic();
-
-        isMakingRoom = true;
         offer.accept(message);
-        isMakingRoom = false;
         loading = null;
-        if (store.tombstones().get(message.topic()) == null) {
-            leftOnDisk += before + 1 - store.size();
-        } else {
+        if (store.tombstones().get(message.topic()) != null) {
             write(message.topic());
+        } else {
+            hasUnloaded |= !store.has(message.topic());
         }
     }
 
-    long leftOnDisk() {
-        return leftOnDisk;
+    boolean hasUnloaded() {
+        return hasUnloaded;
     }
 
     private void restore(List<Envelope> cleared) {

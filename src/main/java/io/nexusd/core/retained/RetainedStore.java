@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 
 /**
  * The retained messages by topic: for each the newest one ({@link VersionOrder}), whatever the order of arrival, so that all nodes converge.
- * Cleared and expired messages leave tombstones ({@link RetainedTombstones}). Bounded by messages and bytes; {@link RetainedShares} chooses
- * what is evicted. Not thread-safe.
+ * Cleared and expired messages leave tombstones ({@link RetainedTombstones}). Nothing is evicted: {@link RetainedRoom} admits
+ * publishes, and a message of a peer that exceeds the capacity is noted in {@link MissingValues}. Not thread-safe.
  */
 public final class RetainedStore {
     /**
@@ -45,6 +45,9 @@ public final class RetainedStore {
     interface Listener {
         /** A repeat is a new version of a present value with the same content. */
         void onChange(Change change, boolean isRepeat);
+
+        /** The topic has a new value, for which the store has no room. */
+        default void onMissing(String topic) {}
     }
 
     /** The result of offering a message. */
@@ -57,7 +60,7 @@ public final class RetainedStore {
         SAME,
         /** Older than the known version. */
         OLDER,
-        /** Rejected by the limits. */
+        /** Beyond the capacity. The older message of its topic is gone too. */
         NO_ROOM
     }
 
@@ -71,17 +74,16 @@ public final class RetainedStore {
     private Listener listener = (change, isRepeat) -> {};
     private Predicate<String> isHostGone = host -> false;
     private final RetainedTombstones tombstones = new RetainedTombstones();
+    private final MissingValues missing = new MissingValues();
     private Consumer<String> watcher = topic -> {};
     private int maxMessages;
     private long maxBytes;
+    private long capacityBytes;
     private long bytes;
     private int withTtl;
-    private long evicted;
-    private String lastLoser = "";
 
     public RetainedStore(int maxMessages, long maxBytes) {
-        this.maxMessages = maxMessages;
-        this.maxBytes = maxBytes;
+        setLimits(maxMessages, maxBytes, RetainedRoom.capacityFor(maxBytes));
     }
 
     /** Sets the listener that is called after a topic has gained or lost its message or its tombstone, except for present values. */
@@ -107,6 +109,10 @@ public final class RetainedStore {
         return tombstones;
     }
 
+    MissingValues missing() {
+        return missing;
+    }
+
     /** The message of a topic, possibly an expired one; null if there is none. */
     Envelope held(String topic) {
         return held.get(topic);
@@ -130,6 +136,7 @@ public final class RetainedStore {
         if (known != null && !VersionOrder.isNewer(version, known)) {
             return known.messageId().equals(version.messageId()) ? OfferResult.SAME : OfferResult.OLDER;
         }
+        missing.remove(version.topic());
         Envelope before = drop(version.topic());
         if (envelope.payload().isEmpty()) {
             tombstones.add(version, nowNs);
@@ -142,18 +149,18 @@ public final class RetainedStore {
             removed(before, Kind.EXPIRED, version);
             return OfferResult.OLDER;
         }
-        if (envelope.memoryBytes() > maxBytes) {
-            // Evicting other messages would not help. The topic is cleared, because an older message would be wrong.
-            tombstones.add(version, nowNs);
+        if (isOff()) {
             removed(before, Kind.EVICTED, version);
             return OfferResult.NO_ROOM;
         }
-        hold(envelope, version);
-        listener.onChange(new Change(Kind.SET, envelope), before != null && PresentValues.repeats(envelope, before));
-        evictExcess();
-        if (!held.containsKey(version.topic())) {
+        boolean grows = before == null || envelope.memoryBytes() > before.memoryBytes();
+        if (grows && bytes + envelope.memoryBytes() > capacityBytes) {
+            missing.add(envelope);
+            listener.onMissing(version.topic());
             return OfferResult.NO_ROOM;
         }
+        hold(envelope);
+        listener.onChange(new Change(Kind.SET, envelope), before != null && PresentValues.repeats(envelope, before));
         return before == null ? OfferResult.FIRST : OfferResult.NEWER;
     }
 
@@ -166,6 +173,7 @@ public final class RetainedStore {
     /** Removes the present values of a host without tombstones, so that the values can return with the host. */
     List<Version> dropHost(String host) {
         List<Version> dropped = new ArrayList<>();
+        missing.removePresentValuesOf(host);
         for (String topic : present.topicsOf(host)) {
             Envelope value = drop(topic);
             dropped.add(version(value));
@@ -204,9 +212,27 @@ public final class RetainedStore {
         return shares.memoryBytes() + present.memoryBytes();
     }
 
-    /** The principal of the message that was evicted last; empty if it is not known. */
-    String lastLoser() {
-        return lastLoser;
+    /** Whether an operator has turned retention off. */
+    boolean isOff() {
+        return maxMessages == 0;
+    }
+
+    RetainedRoom room() {
+        return new RetainedRoom(held.size(), maxMessages, bytes, maxBytes, capacityBytes);
+    }
+
+    /** What a message would add. The present values of a principal count apart from its other messages. */
+    RetainedRoom.Growth growth(Envelope message) {
+        Envelope replaced = held.get(message.topic());
+        boolean isReplacement = replaced != null || missing.get(message.topic()) != null;
+        RetainedShares own = PresentValues.isValue(message) ? present.shares() : shares;
+        return new RetainedRoom.Growth(
+                isReplacement ? 0 : 1,
+                (long) message.memoryBytes() - (replaced == null ? 0 : replaced.memoryBytes()),
+                own.messagesOf(message.sender().principal()),
+                own.bytesOf(message.sender().principal()),
+                message.sender().retaining() == Sender.Retaining.WILL
+                        || (isReplacement && message.memoryBytes() <= RetainedRoom.SMALL_BYTES));
     }
 
     /** Whether there is a message on the topic, possibly an expired one. */
@@ -217,6 +243,7 @@ public final class RetainedStore {
     /** Removes expired messages; true if there were any. */
     boolean reap(long nowNs) {
         tombstones.reap(nowNs);
+        missing.reap(nowNs);
         if (withTtl == 0) {
             return false;
         }
@@ -231,18 +258,11 @@ public final class RetainedStore {
         return !expired.isEmpty();
     }
 
-    long maxBytes() {
-        return maxBytes;
-    }
-
-    void setMaxBytes(long byteCount) {
-        setLimits(maxMessages, byteCount);
-    }
-
-    void setLimits(int messages, long byteCount) {
+    /** Lower limits remove nothing. */
+    void setLimits(int messages, long byteCount, long capacity) {
         maxMessages = messages;
         maxBytes = byteCount;
-        evictExcess();
+        capacityBytes = capacity;
     }
 
     /** The retained messages that have not expired, ordered by topic. */
@@ -385,9 +405,11 @@ public final class RetainedStore {
         if (isPresent && isHostGone.test(version.source())) {
             return false;
         }
-        boolean older = !isPresent && shares.wouldGoFirst(version);
-        boolean full = held.size() >= maxMessages;
-        return (known == null || VersionOrder.isNewer(version, known)) && !(known == null && full && older);
+        if (known != null) {
+            return VersionOrder.isNewer(version, known);
+        }
+        // Without a list of the missing messages, each comparison would fetch them again.
+        return version.cleared() || !(isOff() || missing.hasUnlisted());
     }
 
     public int size() {
@@ -398,14 +420,10 @@ public final class RetainedStore {
         return bytes;
     }
 
-    /** The number of messages that were evicted because of the limits. */
-    long evicted() {
-        return evicted;
-    }
-
-    /** The present version on the topic of a message that was offered. A message that was evicted at once counts as cleared. */
+    /** The present version on the topic of a message that was offered. A message without room counts as cleared. */
     Version versionAfter(Envelope offered) {
-        Version known = known(offered.topic());
+        Envelope envelope = held.get(offered.topic());
+        Version known = envelope == null ? tombstones.get(offered.topic()) : version(envelope);
         return known == null
                 ? new Version(offered.topic(), offered.timestampMs(), offered.source(), offered.messageId(), true)
                 : known;
@@ -413,17 +431,21 @@ public final class RetainedStore {
 
     private Version known(String topic) {
         Envelope envelope = held.get(topic);
-        return envelope == null ? tombstones.get(topic) : version(envelope);
+        if (envelope != null) {
+            return version(envelope);
+        }
+        Version lacked = missing.get(topic);
+        return lacked == null ? tombstones.get(topic) : lacked;
     }
 
-    private void hold(Envelope envelope, Version version) {
-        held.put(version.topic(), envelope);
-        bucketHashes[bucket(version.topic())] += hashOf(envelope);
+    private void hold(Envelope envelope) {
+        held.put(envelope.topic(), envelope);
+        bucketHashes[bucket(envelope.topic())] += hashOf(envelope);
         if (PresentValues.isValue(envelope)) {
-            present.add(envelope, version);
+            present.add(envelope);
         } else {
-            shares.add(envelope, version);
-            watcher.accept(version.topic());
+            shares.add(envelope);
+            watcher.accept(envelope.topic());
         }
         bytes += envelope.memoryBytes();
         withTtl += envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
@@ -434,26 +456,15 @@ public final class RetainedStore {
         if (envelope != null) {
             bucketHashes[bucket(topic)] -= hashOf(envelope);
             if (PresentValues.isValue(envelope)) {
-                present.remove(envelope, version(envelope));
+                present.remove(envelope);
             } else {
-                shares.remove(envelope, version(envelope));
+                shares.remove(envelope);
                 watcher.accept(topic);
             }
             bytes -= envelope.memoryBytes();
             withTtl -= envelope.expiresNs() == Envelope.NEVER ? 0 : 1;
         }
         return envelope;
-    }
-
-    private void evictExcess() {
-        while (held.size() > maxMessages || bytes > maxBytes) {
-            // A present value is old because its client is healthy, so its age is no reason to evict it.
-            boolean takesPresent = present.size() == held.size() || present.exceeds(maxMessages, maxBytes);
-            Envelope loser = drop((takesPresent ? present.shares() : shares).nextToEvict(bytes > maxBytes));
-            lastLoser = loser.sender().principal();
-            evicted++;
-            removed(loser, Kind.EVICTED, version(loser));
-        }
     }
 
     static Version version(Envelope envelope) {

@@ -24,7 +24,9 @@ final class RetainedWatch {
     private String cursor = "";
 
     private long queuedBytes;
-    private boolean isOverrun;
+
+    /** The last answer of a watch that has ended; null until then. */
+    private Changes end;
 
     RetainedWatch(SharedState.Watch request) {
         this.request = request;
@@ -39,17 +41,17 @@ final class RetainedWatch {
     }
 
     boolean hasBegun() {
-        return cursor == null || !cursor.isEmpty();
+        return end != null || cursor == null || !cursor.isEmpty();
     }
 
     boolean hasNext() {
-        return cursor != null || isOverrun || !queue.isEmpty();
+        return cursor != null || end != null || !queue.isEmpty();
     }
 
     void add(Change change) {
         boolean isPassed =
                 cursor == null || Utf8Order.INSTANCE.compare(change.message().topic(), cursor) <= 0;
-        if (isPassed && !isOverrun) {
+        if (isPassed && end == null) {
             queue.add(change);
             queuedBytes += change.message().memoryBytes();
         }
@@ -66,15 +68,24 @@ final class RetainedWatch {
         queuedBytes = 0;
         last.values().forEach(this::add);
         if (queuedBytes > maxBytes / 2 && queue.size() > 1) {
-            queue.clear();
-            queuedBytes = 0;
-            isOverrun = true;
+            endWith(new Changes(List.of(), Progress.OVERRUN));
         }
     }
 
+    /** Ends the watch, so that its watcher knows that its values may be outdated. */
+    void fallBehind(String lag) {
+        endWith(new Changes(List.of(), Progress.BEHIND, lag));
+    }
+
+    private void endWith(Changes last) {
+        queue.clear();
+        queuedBytes = 0;
+        end = last;
+    }
+
     Changes next(RetainedStore store, long maxBytes, long nowNs) {
-        if (isOverrun) {
-            return new Changes(List.of(), Progress.OVERRUN);
+        if (end != null) {
+            return end;
         }
         if (cursor != null) {
             SharedState.Page page = store.page(request.filter(), cursor, Integer.MAX_VALUE, maxBytes, nowNs);

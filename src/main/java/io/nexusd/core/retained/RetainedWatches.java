@@ -111,7 +111,27 @@ final class RetainedWatches {
     void start() {
         List<Handle> due = List.copyOf(starting);
         starting.clear();
-        due.forEach(this::answer);
+        for (Handle handle : due) {
+            if (store.missing().mayMatch(watches.get(handle).request().filter())) {
+                fallBehind(handle, MissingValues.LAG);
+            } else {
+                answer(handle);
+            }
+        }
+    }
+
+    /** The store has no room for the new value of a topic. */
+    void onMissing(String topic) {
+        Set<Handle> matched = new HashSet<>();
+        byFilter.match(topic, matched);
+        matched.forEach(handle -> fallBehind(handle, MissingValues.LAG));
+    }
+
+    private void fallBehind(Handle handle, String lag) {
+        RetainedWatch watch = watches.get(handle);
+        queueMemory.set(queueMemory.bytes() - watch.queuedBytes());
+        watch.fallBehind(lag);
+        answer(handle);
     }
 
     private void answer(Handle handle) {

@@ -57,10 +57,18 @@ public final class SharedStateService implements NoteExchange.Protocol {
         this.store = store;
         watches = new RetainedWatches(store, bus.memory(), action -> vertx.runOnContext(v -> action.run()));
         holders = new PresenceHolders(vertx, bus, notes, store, publishing);
-        store.onChange((change, isRepeat) -> {
-            holders.onChange(change.message());
-            if (!isRepeat) {
-                watches.onChange(change);
+        store.onChange(new RetainedStore.Listener() {
+            @Override
+            public void onChange(SharedState.Change change, boolean isRepeat) {
+                holders.onChange(change.message());
+                if (!isRepeat) {
+                    watches.onChange(change);
+                }
+            }
+
+            @Override
+            public void onMissing(String topic) {
+                watches.onMissing(topic);
             }
         });
         bus.answer(SharedState.READ, this::read);
@@ -95,6 +103,9 @@ public final class SharedStateService implements NoteExchange.Protocol {
     }
 
     private Page page(SharedState.Read request) {
+        if (!isFound(request) && store.missing().mayMatch(request.filter())) {
+            return new Page(List.of(), false, Optional.of(MissingValues.LAG));
+        }
         return store.page(
                 request.filter(), request.after(), request.limit(), RetainedStore.MAX_PAGE_BYTES, System.nanoTime());
     }

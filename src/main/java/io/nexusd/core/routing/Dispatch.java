@@ -19,6 +19,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.PresentValues;
+import io.nexusd.model.Sender;
 import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,8 +120,14 @@ final class Dispatch {
                     continue;
                 }
             }
-            if (envelope.retain() && !PresentValues.isMarked(envelope.messageId())) {
-                batch.addRetained(i, envelope.topic());
+            if (envelope.retain()
+                    && !isRefusable(envelope)
+                    && retained.refusal(envelope).isPresent()) {
+                retained.onUnstored(envelope);
+                batch.addUnstored();
+                envelope = envelope.unretained();
+            } else if (envelope.retain() && !PresentValues.isMarked(envelope.messageId())) {
+                batch.addRetained(i, envelope.topic(), isRefusable(envelope));
             }
             Spans.Span span = spans == null ? null : spans.begin(Spans.Step.ROUTE, envelope);
             publish(
@@ -162,6 +169,10 @@ final class Dispatch {
         return !plan.takers().isEmpty() && backlogs.isSubmitted(options);
     }
 
+    private static boolean isRefusable(Envelope retained) {
+        return retained.sender().retaining() == Sender.Retaining.OR_REFUSE;
+    }
+
     private static Envelope withoutInstructions(Envelope envelope) {
         return envelope.headers().isEmpty()
                 ? envelope
@@ -179,7 +190,7 @@ final class Dispatch {
         Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !needsGroup
                 ? Optional.empty()
                 : backlogs.refusal(plan, accepted, options, index);
-        return refusal.isPresent() || !accepted.retain()
+        return refusal.isPresent() || !accepted.retain() || !isRefusable(accepted)
                 ? refusal
                 : retained.refusal(withoutInstructions(accepted))
                         .map(reason -> new Refused(index, reason, Refused.Cause.NO_ROOM));

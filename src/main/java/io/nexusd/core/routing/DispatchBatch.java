@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,10 @@ final class DispatchBatch implements JobBatch {
     /** By index, the publishes whose jobs were submitted before any of the batch was routed. Null unless that was done. */
     private Map<Integer, JobPlan> submitted;
 
+    /** The retained publishes that are acknowledged also if they are not stored. */
+    private final Set<Integer> unrefusable = new HashSet<>(0);
+
+    private int unstored;
     private int missedJobs;
     private int deferredJobs;
     private Copies copies = Copies.NONE;
@@ -226,12 +231,25 @@ final class DispatchBatch implements JobBatch {
         jobIndexes.clear();
     }
 
-    void addRetained(int index, String topic) {
+    void addRetained(int index, String topic, boolean isRefusable) {
         retainedTopicsByIndex.put(index, topic);
+        if (!isRefusable) {
+            unrefusable.add(index);
+        }
+    }
+
+    /** Adds a retained publish that is routed as a plain one. The clearing of its topic is committed instead. */
+    void addUnstored() {
+        unstored++;
+    }
+
+    /** The number of retained publishes that are acknowledged without being stored. */
+    int unstored() {
+        return unstored;
     }
 
     boolean hasRetained() {
-        return !retainedTopicsByIndex.isEmpty();
+        return unstored > 0 || !retainedTopicsByIndex.isEmpty();
     }
 
     /** Refuses the retained publishes, which are routed but not on disk. */
@@ -244,8 +262,9 @@ final class DispatchBatch implements JobBatch {
                     Routing.Refused.Cause.DENIED);
             return null;
         }
+        unstored += unrefusable.size();
         fail(
-                retainedTopicsByIndex.keySet().stream(),
+                retainedTopicsByIndex.keySet().stream().filter(index -> !unrefusable.contains(index)),
                 failure.getMessage(),
                 failure instanceof RetainedPublishes.NoServerException
                         ? Routing.Refused.Cause.UNAVAILABLE

@@ -415,8 +415,11 @@ public final class RouterVerticle extends VerticleBase {
     private Future<Published> send(DispatchBatch batch) {
         Future<List<OverflowCount>> atSubscribers = deliver(batch, true);
         Future<List<OverflowCount>> atLinks = forward(batch);
-        Future<Void> stored =
-                batch.hasRetained() ? retained.committed().otherwise(batch::failRetained) : Future.succeededFuture();
+        Future<Void> stored = batch.hasRetained()
+                ? retained.committed()
+                        .otherwise(batch::failRetained)
+                        .andThen(any -> meters.retainedUnstored(batch.unstored()))
+                : Future.succeededFuture();
         Future<?> safe = replay.whenWitnessed(jobs.confirmed(batch));
         if (safe.succeeded() && stored.succeeded() && atLinks.succeeded()) {
             return atSubscribers.map(here -> batch.published(here, atLinks.result()));

@@ -9,6 +9,7 @@ import io.nexusd.bus.Routing;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Sender;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Topic;
 import io.nexusd.security.Usage;
@@ -128,7 +129,11 @@ final class Publishes {
                         publication,
                         System.currentTimeMillis(),
                         System.nanoTime(),
-                        this::onAccepted);
+                        (message, span) -> onAccepted(
+                                message.retain() && !hasAnswer(qos)
+                                        ? message.sentBy(message.sender().with(Sender.Retaining.IF_POSSIBLE))
+                                        : message,
+                                span));
         // A retained message is committed apart from the sessions, and its packet id must not precede it.
         if (qos == 2 && session.journal().isOn() && !publication.retain()) {
             String messageId = burst.messages.get(burst.messages.size() - 1).messageId();
@@ -152,8 +157,13 @@ final class Publishes {
         return Optional.empty();
     }
 
+    /** Whether the client can be told of a refusal. Otherwise it would repeat the packet for ever, or lose its connection. */
+    private boolean hasAnswer(int qos) {
+        return qos > 0 && connection.wire().isV5();
+    }
+
     private void refuse(int packetId, int qos, String topic, PublishRefusal refusal) {
-        boolean hasAnswer = qos > 0 && connection.wire().isV5();
+        boolean hasAnswer = hasAnswer(qos);
         // A message above the publish rate is accepted when it comes again. A bridge reports its state unasked.
         boolean isDropped = !hasAnswer
                 && refusal.reason() != PublishRefusal.Reason.LIMITED
@@ -295,23 +305,13 @@ final class Publishes {
         }
         published.refused().stream()
                 .filter(one -> full.containsKey(one.index()))
-                .forEach(one -> onUnanswered(sent, one));
+                .forEach(one -> connection.fail(reasonOf(one), one.reason()));
         unroutedBytes -= sent.bytes;
         if (!sent.answers.isEmpty()) {
             connection.wire().flush();
         }
         if (unroutedBytes <= MAX_UNROUTED_BYTES / 2 && !connection.wire().isReading()) {
             node.later(() -> connection.wire().resume(Wire.Pause.PUBLISHES));
-        }
-    }
-
-    /** QoS 0 has no answer. A device that retains its state stays connected to a sidecar without servers, which still delivers. */
-    private void onUnanswered(Burst sent, Routing.Refused refused) {
-        if (refused.cause() == Routing.Refused.Cause.UNAVAILABLE
-                && sent.messages.get(refused.index()).retain()) {
-            session.warn("a message is not stored: " + refused.reason());
-        } else {
-            connection.fail(reasonOf(refused), refused.reason());
         }
     }
 

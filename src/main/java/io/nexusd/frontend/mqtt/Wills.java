@@ -8,6 +8,7 @@ import io.nexusd.bus.Routing;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Sender;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Caller;
@@ -141,7 +142,9 @@ final class Wills {
                         message -> bus.request(
                                 Routing.PUBLISH,
                                 new Routing.Publish(
-                                        List.of(dated(message, ageMs)), Routing.Source.of(will.clientId()))))
+                                        List.of(dated(message, ageMs)
+                                                .sentBy(message.sender().with(Sender.Retaining.WILL))),
+                                        Routing.Source.of(will.clientId()))))
                 .onSuccess(published -> published.refused().forEach(refused -> warn(will, refused.reason())));
     }
 

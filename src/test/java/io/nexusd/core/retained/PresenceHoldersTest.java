@@ -236,9 +236,12 @@ class PresenceHoldersTest {
     }
 
     @Test
-    void shouldOfferAnEvictedValueOnceEachTickAndStillPublishItsDeparture() {
+    void shouldOfferAValueWithoutRoomOnceEachTickAndStillPublishItsDeparture() {
         Handle handle = announce("a", "here");
-        router.run(() -> store.setLimits(0, 1 << 20));
+        router.run(() -> {
+            store.setLimits(0, 0, 0);
+            store.dropHost(store.present().hosts().iterator().next());
+        });
         assertThat(routed).hasSize(2);
         tick(0);
         assertThat(routed).hasSize(3);

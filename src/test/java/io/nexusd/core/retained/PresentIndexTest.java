@@ -18,11 +18,11 @@ class PresentIndexTest {
     }
 
     private void add(Envelope... values) {
-        Stream.of(values).forEach(value -> index.add(value, RetainedStore.version(value)));
+        Stream.of(values).forEach(value -> index.add(value));
     }
 
     private void remove(Envelope value) {
-        index.remove(value, RetainedStore.version(value));
+        index.remove(value);
     }
 
     @Test
@@ -41,16 +41,6 @@ class PresentIndexTest {
     void shouldChargeItsEntriesAndTheirPrincipals() {
         add(first.sentBy(Sender.named("shop")), second.sentBy(Sender.named("shop")));
         assertThat(index.memoryBytes()).isEqualTo(2 * 48 + 2 * (64 + 4) + 240);
-    }
-
-    @Test
-    void shouldExceedBeyondHalfOfEachLimit() {
-        Envelope third = value("a", "t/3", 8);
-        add(first, second, third);
-        remove(third);
-        assertThat(index.exceeds(4, 4 * size)).isFalse();
-        assertThat(index.exceeds(3, 4 * size)).isTrue();
-        assertThat(index.exceeds(4, 4 * size - 1)).isTrue();
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.nexusd.codec.EventSize;
 import io.nexusd.core.cluster.RouterFixture;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.disk.Disk;
-import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -289,34 +288,13 @@ class RetainedMessagesTest {
     }
 
     @Test
-    void shouldWarnWheneverEvictionsHaveDoubled() {
-        arrive(message("a", 1).sentBy(Sender.named("shop")), message("b", 2));
-        router.run(() -> retained.setLimits(1, 1 << 20, 1000));
-        for (int i = 3; i < 8; i++) {
-            router.pass(60);
-            arrive(message("t" + i, i));
-        }
-        assertThat(router.log("evicting"))
-                .map(line -> line.replaceAll(".*evicted=(.).*", "$1"))
-                .containsExactly("1", "2", "4");
-        assertThat(router.log("largest_holder=shop")).hasSize(1);
-    }
-
-    @Test
-    void shouldFetchWhatItLostOnceItsRoomHasDoubled() {
-        Account others = router.bus.memory().open(Holder.JOBS);
-        long all = router.bus.memory().threshold(Holder.RETAINED);
-        others.set(all);
-        storeAtPeer(message("a", 1, 70_000));
-        heartbeat();
-        for (long room : List.of(119_999L, 120_000L)) {
-            assertThat(held()).isEmpty();
-            others.set(all - room);
-            reapAfter(Duration.ZERO);
-            heartbeat();
-        }
-        assertThat(held()).containsExactly("a1");
-        assertThat(comparisons).isEqualTo(2);
+    void shouldWarnOnceAtHalfOfItsRoom() {
+        router.run(() -> retained.setLimits(4, 1 << 20, 1000));
+        arrive(message("a", 1));
+        assertThat(router.log("half of their room")).isEmpty();
+        arrive(message("b", 1), message("c", 1));
+        assertThat(router.log("half of their room")).hasSize(1);
+        assertThat(router.metric(MeterId.RETAINED_FILL_RATIO)).isEqualTo(0.75);
     }
 
     @Test
@@ -372,13 +350,15 @@ class RetainedMessagesTest {
     }
 
     @Test
-    void shouldLeaveRowsOnDiskThatExceedTheLimits() {
-        router.run(() -> retained.setLimits(2, 5000, 9000));
+    void shouldLoadRowsThatExceedTheLimitsOnceThereIsRoom() {
+        router.run(() -> retained.setLimits(2, 3000, 9000));
         load(message("a", 1), message("b", 2), message("c", 3), message("d", 4, 6000));
-        assertThat(held()).containsExactly("b2", "c3");
-        assertThat(router.rows).hasSize(4);
-        assertThat(router.log("stay on disk")).singleElement().asString().contains("messages=2");
-        assertThat(router.metric(MeterId.RETAINED_MESSAGES)).isEqualTo(2);
+        assertThat(held()).containsExactly("a1", "b2", "c3");
+        assertThat(router.metric(MeterId.RETAINED_MISSING)).isOne();
+        router.run(() -> retained.setLimits(2, 9000, 9000));
+        reapAfter(Duration.ofSeconds(5));
+        assertThat(held()).hasSize(4);
+        assertThat(router.metric(MeterId.RETAINED_MISSING)).isZero();
     }
 
     @Test

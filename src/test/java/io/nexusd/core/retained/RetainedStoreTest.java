@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -63,32 +62,20 @@ class RetainedStoreTest {
     }
 
     @Test
-    void shouldEvictTheOldestAtTheLimit() {
-        RetainedStore small = new RetainedStore(2, 1_000_000);
-        small.offer(retained("a", "1", 10), 0);
-        small.offer(retained("b", "2", 30), 0);
-        small.offer(retained("c", "3", 20), 0);
-        assertThat(payloads(small.all(0))).containsExactly("2", "3");
-        assertThat(small.evicted()).isEqualTo(1);
-        assertThat(small.offer(retained("d", "too old", 5), 0)).isEqualTo(OfferResult.NO_ROOM);
-        small.setLimits(100, retained("b", "2", 30).memoryBytes());
-        assertThat(payloads(small.all(0))).containsExactly("2");
-        small.setLimits(0, 0);
-        assertThat(small.bytes()).isZero();
-        assertThat(small.offer(retained("e", "none is kept", 99), 0)).isEqualTo(OfferResult.NO_ROOM);
-    }
-
-    @Test
-    void shouldNotEvictOthersForAMessageAboveTheLimit() {
-        long room = 3L * retained("a", "small", 1).memoryBytes();
-        RetainedStore small = new RetainedStore(100, room);
+    void shouldNoteAMessageBeyondItsCapacityAndEvictNone() {
+        RetainedStore small = new RetainedStore(1, 2000);
         small.offer(retained("a", "small", 10), 0);
         small.offer(retained("b", "small", 10), 0);
-        String large = "x".repeat((int) room);
-        assertThat(small.offer(retained("b", large, 20), 0)).isEqualTo(OfferResult.NO_ROOM);
-        assertThat(payloads(small.all(0))).containsExactly("small");
-        assertThat(small.offer(retained("b", "older than what was too large", 15), 0))
-                .isEqualTo(OfferResult.OLDER);
+        Envelope large = retained("b", "x".repeat(3000), 20);
+        assertThat(small.offer(large, 0)).isEqualTo(OfferResult.NO_ROOM);
+        small.setLimits(1, 1, 1);
+        assertThat(small.all(0)).map(Envelope::topic).containsExactly("a");
+        assertThat(Stream.of("b", "+", "a").map(small.missing()::mayMatch)).containsExactly(true, true, false);
+        assertThat(small.wants(RetainedStore.version(large))).isFalse();
+        assertThat(small.offer(retained("b", "older", 15), 0)).isEqualTo(OfferResult.OLDER);
+        assertThat(small.offer(retained("a", "tiny", 30), 0)).isEqualTo(OfferResult.NEWER);
+        small.offer(retained("b", "", 30), 0);
+        assertThat(small.missing().isEmpty()).isTrue();
     }
 
     @Test
@@ -175,20 +162,27 @@ class RetainedStoreTest {
     }
 
     @Test
-    void shouldEvictFromTheLargestHolderByBytesAndByNumber() {
-        for (String picture : List.of("x", "x".repeat(100_000))) {
+    void shouldLeaveRoomForOtherPrincipalsAndWills() {
+        for (String picture : List.of("x", "x".repeat(10_000))) {
             RetainedStore shared = new RetainedStore(100, 1_000_000);
-            for (int i = 0; i < 20; i++) {
-                shared.offer(retained("valve/" + i, "open", i).sentBy(Sender.named("valve")), 0);
-            }
-            for (int i = 0; i < 300; i++) {
-                shared.offer(retained("camera/" + i, picture, 100 + i).sentBy(Sender.named("camera")), 0);
-            }
-            assertThat(shared.matching("valve/#", 0)).hasSize(20);
-            assertThat(shared.has("camera/0")).isFalse();
-            assertThat(shared.has("camera/299")).isTrue();
-            assertThat(shared.lastLoser()).isEqualTo("camera");
+            assertThat(fill(shared, Sender.named("camera"), picture)).isBetween(90, 100);
+            assertThat(fill(shared, Sender.named("valve"), picture)).isBetween(15, 25);
+            assertThat(fill(shared, Sender.named("door"), picture)).isPositive();
+            assertThat(fill(shared, Sender.UNKNOWN.with(Sender.Retaining.WILL), "offline"))
+                    .isEqualTo(200);
         }
+    }
+
+    private static int fill(RetainedStore shared, Sender sender, String payload) {
+        for (int i = 0; i < 200; i++) {
+            Envelope message =
+                    retained("t" + sender.principal() + i, payload, 1).sentBy(sender);
+            if (shared.room().refusal(shared.growth(message)).isPresent()) {
+                return i;
+            }
+            shared.offer(message, 0);
+        }
+        return 200;
     }
 
     @Test
@@ -206,23 +200,6 @@ class RetainedStoreTest {
         store.offer(retained("a", "", 2).sentBy(camera), 0);
         assertThat(store.exceedsLimit(List.of(retained("b", "x", 2).sentBy(camera))))
                 .isFalse();
-    }
-
-    @Test
-    void shouldWantOnlyVersionsThatItWouldKeep() {
-        store.offer(retained("a", "1", 10), 0);
-        Predicate<Envelope> wants = message -> store.wants(RetainedStore.version(message));
-        assertThat(wants.test(retained("b", "1", 5))).isTrue();
-        store.setLimits(1, store.bytes());
-        assertThat(Stream.of(
-                                retained("b", "1", 5),
-                                retained("b", "1", 20),
-                                retained("a", "1", 10),
-                                retained("a", "1", 20))
-                        .map(wants::test))
-                .containsExactly(false, true, false, true);
-        assertThat(store.offer(retained("a", "2", 11), 0)).isEqualTo(OfferResult.NEWER);
-        assertThat(store.timestampFor("a", 11)).isEqualTo(12);
     }
 
     @Test

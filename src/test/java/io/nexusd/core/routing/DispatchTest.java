@@ -96,6 +96,11 @@ class DispatchTest {
             new Latecomers(0, () -> true, 10, 1_000_000),
             new RetainedPublishes() {
                 @Override
+                public void onUnstored(Envelope envelope) {
+                    throw new AssertionError("this store refuses nothing");
+                }
+
+                @Override
                 public Optional<String> refusal(Envelope envelope) {
                     return Optional.empty();
                 }

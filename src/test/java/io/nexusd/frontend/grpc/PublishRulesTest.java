@@ -24,7 +24,6 @@ class PublishRulesTest {
     private static Settings settings() {
         TestSettings settings = new TestSettings();
         settings.maxPayloadBytes = 100;
-        settings.retainedMaxBytes = 60;
         return settings.build();
     }
 
@@ -98,17 +97,6 @@ class PublishRulesTest {
                                 .setSequenceNumber(-1)
                                 .putAllHeaders(request.getHeadersMap())))
                 .build();
-    }
-
-    @Test
-    void shouldRefuseToRetainWhatCanNeverBeRetained() {
-        assertThat(problemWith(publish("a", 60).setRetain(true).build())).isEmpty();
-        assertProblem(
-                problemWith(publish("a", 61).setRetain(true).build()),
-                GrpcStatus.RESOURCE_EXHAUSTED,
-                "61",
-                "60",
-                "retained.max-bytes");
     }
 
     @ParameterizedTest

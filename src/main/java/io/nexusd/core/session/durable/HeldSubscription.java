@@ -63,7 +63,7 @@ public final class HeldSubscription {
      * Replaces the filters of a subscription without a group.
      *
      * @param retainedOf the filters whose retained messages are delivered now
-     * @param maxRetained the number of messages in the backlog from which retained ones are dropped
+     * @param maxRetained the number of messages in the backlog from which retained ones are dropped, unless these filters alone match more
      * @param request the {@link QueuedMessage#sequence} of these retained messages, by which the sink knows who has asked for them
      * @return the clock of the mesh at the change
      */
@@ -77,7 +77,11 @@ public final class HeldSubscription {
         return bus.request(Interests.REFILTER, new Interests.Refilter(session.handle(), routed, retainedOf))
                 .map(changed -> {
                     if (registry.has(session)) {
-                        session.mailbox().addRetained(changed.retained(), maxRetained, request);
+                        session.mailbox()
+                                .addRetained(
+                                        changed.retained(),
+                                        Math.max(maxRetained, changed.retained().size()),
+                                        request);
                         session.charge();
                         registry.balance();
                     }

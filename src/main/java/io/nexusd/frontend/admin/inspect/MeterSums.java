@@ -29,6 +29,12 @@ public final class MeterSums {
                 .sum();
     }
 
+    /** The value of a gauge that is a ratio, in percent. */
+    static int percent(MeterRegistry registry, MeterId meterId) {
+        Gauge gauge = registry.find(meterId.id()).gauge();
+        return gauge == null ? 0 : (int) (100 * gauge.value());
+    }
+
     public static long sum(Map<?, ? extends Number> values) {
         return values.values().stream().mapToLong(Number::longValue).sum();
     }

@@ -94,6 +94,7 @@ final class NodeVerdict {
         addQueue(backlog.getLinks(), "message", " waiting for other nodes");
         addQueue(backlog.getJobs(), "open job", "");
         addUsage(usage);
+        addRetained(summary);
         addClock(summary.getContactsList());
         // The server that reports a pair is sound itself.
         summary.getUnreachableList()
@@ -202,6 +203,29 @@ final class NodeVerdict {
                         "its clock is " + count(Math.round(Math.abs(medianMs) / 1000.0), "second")
                                 + (medianMs > 0 ? " ahead of" : " behind") + " its peers; check NTP");
             }
+        }
+    }
+
+    private void addRetained(NodeSummary summary) {
+        int percent = summary.getRetainedPercent();
+        if (percent >= 50) {
+            add(
+                    percent >= 100 ? Level.BAD : Level.WATCH,
+                    "retained messages take " + percent
+                            + "% of their room, and new ones are refused at 100%; clear unused topics with"
+                            + " `nexusd-cli PUB TOPIC '' --retain`, or raise retained.max-messages, retained.max-bytes or the memory");
+        }
+        if (summary.getRetainedMissing() > 0) {
+            add(
+                    Level.BAD,
+                    "has no room for at least " + count(summary.getRetainedMissing(), "retained message")
+                            + " of the mesh, so reads of them fail; raise retained.max-bytes or the memory");
+        }
+        if (summary.getRetainedUnstored() > 0) {
+            add(
+                    Level.WATCH,
+                    count(summary.getRetainedUnstored(), "retained MQTT message")
+                            + " delivered but not stored, for lack of room or of a server");
         }
     }
 
