@@ -23,7 +23,7 @@ export interface Gap {
   /** Their number; undefined where the daemon cannot know it. */
   readonly missed: number | undefined;
   readonly filters: readonly string[];
-  /** `evicted`, `node_lost`, `older_node` or `unknown_position`, or several with commas. This and the following are absent where the daemon does not state them. */
+  /** `evicted`, `node_lost` or `unknown_position`, or several with commas. This and the following are absent where the daemon does not state them. */
   readonly reason?: string;
   /** The node on which they were published. */
   readonly sourceNode?: string;

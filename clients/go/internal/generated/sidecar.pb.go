@@ -2287,7 +2287,7 @@ func (x *Heartbeat) GetPosition() string {
 // Extension: messages may have been missed, and cannot be recovered. Their number is not known.
 type Gap struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// evicted, node_lost, older_node or unknown_position.
+	// evicted, node_lost or unknown_position.
 	Reason string `protobuf:"bytes,1,opt,name=reason,proto3" json:"reason,omitempty"`
 	// The instance_uuid of the node on which the missing messages were published. Empty: not known, or several nodes.
 	SourceNodeId string `protobuf:"bytes,2,opt,name=source_node_id,json=sourceNodeId,proto3" json:"source_node_id,omitempty"`

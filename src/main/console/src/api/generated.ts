@@ -16,7 +16,6 @@ export interface ActionResult {
   skipped: number;
   unknown_ids: string[];
   silent_nodes: string[];
-  older_nodes: string[];
   operation?: string;
   omitted: number;
 }
@@ -329,7 +328,6 @@ export interface JobPage {
   jobs: JobView[];
   next_page_token?: string;
   silent_nodes: string[];
-  older_nodes: string[];
   omitted: number;
 }
 
@@ -566,7 +564,7 @@ export interface NodeHealth {
   role?: "server" | "sidecar";
   has_disk?: boolean;
   principal?: string;
-  state: "answered" | "silent" | "older";
+  state: "answered" | "silent";
   level: "bad" | "watch" | "unknown" | "good";
   findings: string[];
   inbound: number;

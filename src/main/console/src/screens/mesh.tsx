@@ -133,7 +133,7 @@ function Peers({ mesh: data, from, isPartial }: { mesh: MeshView; from: NodeInfo
       textOf={(row) => `${row.node.name} ${row.node.endpoint} ${stateOf(row)}`}
       empty={
         isPartial
-          ? "This node has not listed its neighbours. Nodes of release 0.1.0 do not."
+          ? "This node has not listed its neighbours."
           : "No other node is known. Nodes on one network find each other by multicast; elsewhere, set peers.static or peers.dns."
       }
     />

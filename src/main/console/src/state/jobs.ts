@@ -48,6 +48,6 @@ export function byError(jobs: JobView[]): { error: string; ids: string[] }[] {
 }
 
 /** The nodes that have not taken part; empty if all have. */
-export function missingNodes({ silent_nodes: silent, older_nodes: older }: Pick<ActionResult, "silent_nodes" | "older_nodes">): string {
-  return [silent.length > 0 && `No complete answer from ${names(silent, 10)}.`, older.length > 0 && `Too old to take part: ${names(older, 10)}.`].filter(Boolean).join(" ");
+export function missingNodes({ silent_nodes: silent }: Pick<ActionResult, "silent_nodes">): string {
+  return silent.length > 0 ? `No complete answer from ${names(silent, 10)}.` : "";
 }

@@ -137,7 +137,6 @@ class ArchitectureRulesTest {
     void shouldFindACoreThatKnowsLinksOrTopology() throws ClassNotFoundException {
         JavaClasses core = classes("io.nexusd.core.fixture.KnowsTheMesh");
         assertThat(Stream.of(
-                        ArchitectureTest.LINKS_DO_NOT_KNOW_THE_COMPAT_CLASSES_OF_THE_MESH,
                         ArchitectureTest.THE_CORE_HAS_ONE_VIEW_OF_LINKS,
                         ArchitectureTest.ONLY_MESH_AND_CLUSTER_KNOW_WHETHER_THE_MESH_IS_SPARSE))
                 .allMatch(rule -> rule.evaluate(core).hasViolation());
@@ -171,9 +170,9 @@ class ArchitectureRulesTest {
     }
 
     @Test
-    void shouldFindAUseOfTheCompatClassesOfJobs() throws ClassNotFoundException {
+    void shouldFindAUseOfFormat1() throws ClassNotFoundException {
         assertViolated(
-                ArchitectureTest.ONLY_THE_JOB_NODE_KNOWS_THE_COMPAT_CLASSES_OF_JOBS,
+                ArchitectureTest.ONLY_THE_JOB_NODE_KNOWS_FORMAT_1,
                 "core.jobs.dispatch.UsesOlderReleases");
     }
 

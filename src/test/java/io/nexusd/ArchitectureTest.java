@@ -174,16 +174,16 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.nexusd.core.compat..");
 
-    /** The rest of the jobs reaches older nodes and rows of format 1 only through what {@code JobNode} wires. */
+    /** The rest of the jobs reaches rows of format 1 only through what {@code JobNode} wires. */
     @ArchTest
-    static final ArchRule ONLY_THE_JOB_NODE_KNOWS_THE_COMPAT_CLASSES_OF_JOBS = noClasses()
+    static final ArchRule ONLY_THE_JOB_NODE_KNOWS_FORMAT_1 = noClasses()
             .that()
-            .resideOutsideOfPackage("io.nexusd.core.jobs.compat..")
+            .resideOutsideOfPackage("io.nexusd.core.jobs.format1..")
             .and()
             .doNotBelongToAnyOf(JobNode.class)
             .should()
             .dependOnClassesThat()
-            .resideInAPackage("io.nexusd.core.jobs.compat..");
+            .resideInAPackage("io.nexusd.core.jobs.format1..");
 
     /** A sealed interface and its implementations name each other, which is no cycle of design. */
     @ArchTest
@@ -243,17 +243,6 @@ class ArchitectureTest {
             .haveNameMatching(
                     ".*\\.core\\.session\\.(\\w+\\.)?(Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
                             + "|DurableSubscription)");
-
-    /** One class creates each: a link of protocol 1, its calls, and the messages for a restarted node. */
-    @ArchTest
-    static final ArchRule LINKS_DO_NOT_KNOW_THE_COMPAT_CLASSES_OF_THE_MESH = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.nexusd.mesh.*.compat..")
-            .and()
-            .haveNameNotMatching(".*\\.(PeerConnector|MeshApiVerticle|UndeliveredMessages)")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.nexusd.mesh.*.compat..");
 
     /** The rest of the core asks {@code NotePeers}. */
     @ArchTest

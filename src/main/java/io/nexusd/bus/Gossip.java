@@ -38,7 +38,7 @@ public final class Gossip {
     public static final Address<KnownMember> LOCATED = new Address<>("gossip.located");
 
     /**
-     * A frame for a member with the capability GOSSIP. The dialer writes it to its link ahead of waiting messages, and opens a link
+     * A frame for a member . The dialer writes it to its link ahead of waiting messages, and opens a link
      * if there is none. Frames keep their order. They are lost when the dial fails, the link breaks or too many of them wait.
      */
     @Flow(from = MESH_GOSSIP, to = MESH_DIALER)
@@ -62,7 +62,7 @@ public final class Gossip {
      * The members with lasting links.
      *
      * @param sparse false while every member is a neighbour, and every node that is heard of is dialed
-     * @param ids the neighbours of a sparse mesh, among them all members without the capability GOSSIP; otherwise empty
+     * @param ids the neighbours of a sparse mesh; otherwise empty
      */
     public record Neighbours(boolean sparse, Set<NodeId> ids) {
         /** A mesh in which every node links to every other. */

@@ -65,7 +65,7 @@ public final class Inspection {
     @Flow(from = FRONTEND_ADMIN, to = MESH_DIALER)
     public static final Query<Void, Queues> QUEUES = new Query<>("inspection.queues");
 
-    /** Fetches the membership table of a member over its link. Fails when the link is down or breaks, and for an older member. */
+    /** Fetches the membership table of a member over its link. Fails when the link is down or breaks. */
     @Flow(from = FRONTEND_ADMIN, to = MESH_DIALER)
     public static final Query<NodeId, Peers> FETCH_VIEW = Query.patient("inspection.fetch-view");
 

@@ -27,12 +27,10 @@ public final class Links {
     public static final Address<LocalHeartbeat> LOCAL_HEARTBEAT = new Address<>("links.local-heartbeat");
 
     /**
-     * A beacon of another node of this cluster, unverified: a hint that a known member is alive, and a candidate to dial. Beacons
+     * A beacon of another node of this cluster, unverified: a candidate to dial. Beacons
      * are lost, repeated and reordered by the network.
      */
-    @Flow(
-            from = MESH_DISCOVERY,
-            to = {MESH_DIALER, MESH_GOSSIP})
+    @Flow(from = MESH_DISCOVERY, to = MESH_DIALER)
     public static final Address<BeaconReceived> BEACON_RECEIVED = new Address<>("links.beacon-received");
 
     /**

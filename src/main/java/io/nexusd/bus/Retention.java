@@ -21,10 +21,6 @@ public final class Retention {
     @Flow(from = MESH_GOSSIP, to = CORE_ROUTING)
     public static final Address<PeerRetained> PEER_RETAINED = new Address<>("retention.peer-retained");
 
-    /** The retained messages in the state of a protocol-1 peer. Sent when the link to it comes up, unless there are none. */
-    @Flow(from = MESH_DIALER, to = CORE_ROUTING)
-    public static final Address<V1Retained> V1_RETAINED = new Address<>("retention.v1-retained");
-
     /** Requests the versions of this node in the buckets whose hashes differ, to answer a peer. */
     @Flow(from = MESH_LINK, to = CORE_ROUTING)
     public static final Query<DigestWanted, Digest> DIGEST = new Query<>("retention.digest");
@@ -34,10 +30,6 @@ public final class Retention {
             from = {MESH_LINK, FRONTEND_GRPC},
             to = CORE_ROUTING)
     public static final Query<MessagesWanted, Messages> MESSAGES = new Query<>("retention.messages");
-
-    /** Requests as many retained messages of this node as fit into one response, to answer a protocol-1 peer. */
-    @Flow(from = MESH_LINK, to = CORE_ROUTING)
-    public static final Query<AllWanted, Messages> ALL = new Query<>("retention.all");
 
     /** Adds retained messages that an application has stored outside of the mesh, unless there are newer ones. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -79,13 +71,6 @@ public final class Retention {
         }
     }
 
-    /** The retained messages of a protocol-1 peer. */
-    public record V1Retained(NodeId id, List<Envelope> envelopes) {
-        public V1Retained {
-            envelopes = List.copyOf(envelopes);
-        }
-    }
-
     /**
      * A page of the versions in the buckets that differ.
      *
@@ -116,9 +101,6 @@ public final class Retention {
      * @param cleared whether the version is a tombstone: the message was cleared
      */
     public record Version(String topic, long timestampMs, String source, String messageId, boolean cleared) {}
-
-    /** The maximum size of the retained messages of all topics together. */
-    public record AllWanted(long maxBytes) {}
 
     /** The topics whose retained messages are requested. */
     public record MessagesWanted(List<String> topics) {

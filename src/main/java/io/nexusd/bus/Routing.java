@@ -245,13 +245,8 @@ public final class Routing {
      */
     public record OverflowCount(int index, int dropped, int blocked, int waiting) {}
 
-    /**
-     * Messages of a peer, in order.
-     *
-     * @param fromV1Peer whether the peer is a protocol-1 peer, which has no groups and may send a message twice, so that ids are
-     *     compared
-     */
-    public record PeerMessages(List<Incoming> messages, boolean fromV1Peer) {
+    /** Messages of a peer, in order. */
+    public record PeerMessages(List<Incoming> messages) {
         public PeerMessages {
             messages = List.copyOf(messages);
         }

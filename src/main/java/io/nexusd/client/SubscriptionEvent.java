@@ -29,7 +29,7 @@ public sealed interface SubscriptionEvent {
             return new Gap(new TaggedList<>(filters, new Extent(reason, sourceNode, fromMs, untilMs)), missed);
         }
 
-        /** One of {@code evicted}, {@code node_lost}, {@code older_node} and {@code unknown_position}, or several with commas; empty if the daemon states none. */
+        /** One of {@code evicted}, {@code node_lost} and {@code unknown_position}, or several with commas; empty if the daemon states none. */
         public String reason() {
             return extent().reason();
         }

@@ -152,7 +152,7 @@ public final class EnvelopeEncoder {
         return new EncodedEnvelope(headOf(envelope), tail);
     }
 
-    /** The cached head, or a new one for a message that came without, such as one of a protocol-1 peer. */
+    /** The cached head, or a new one for a message that came without. */
     private static byte[] headOf(Envelope envelope) {
         if (envelope.encoded() instanceof MessageHead cached) {
             return cached.bytes();

@@ -39,7 +39,7 @@ public final class MemberCodec {
                 .setProtocolVersion(self.protocolVersion())
                 .setVersion(self.version())
                 .setStartedAtMs(self.startedAtMs())
-                .setCapabilities(self.capabilities())
+                .setCapabilities(MeshProtocol.FLAGS)
                 .setCertificateName(self.certificateName())
                 .setZone(self.zone())
                 .setRole(self.role()
@@ -48,7 +48,7 @@ public final class MemberCodec {
                 .setHasDisk(self.hasDisk());
     }
 
-    /** The identity in a hello. Links exist since protocol version 2, which is therefore the default. */
+    /** The identity in a hello. */
     public static NodeIdentity identity(LinkHello hello) {
         return new NodeIdentity(
                 new NodeId(hello.getInstanceUuid()),
@@ -56,10 +56,9 @@ public final class MemberCodec {
                 hello.getName(),
                 Endpoint.advertised(hello.getRpcHost(), hello.getRpcPort()),
                 hello.getAppPort(),
-                Math.max(NodeIdentity.PROTOCOL_VERSION, hello.getProtocolVersion()),
+                hello.getProtocolVersion(),
                 hello.getVersion(),
                 hello.getStartedAtMs(),
-                hello.getCapabilities(),
                 hello.getCertificateName(),
                 hello.getZone(),
                 role(hello.getRole()),

@@ -54,14 +54,6 @@ public final class MeshProtoMapper {
         return read(envelope, Envelope.expiry(envelope.getTtlMs(), publishedNs), publishedNs);
     }
 
-    /**
-     * The envelope of a message from a protocol-1 peer. Its age is unknown, because the peer does not state its clock, so its
-     * lifetime begins now.
-     */
-    public static Envelope fromV1Peer(MessageEnvelope envelope, long nowNs) {
-        return read(envelope, Envelope.expiry(envelope.getTtlMs(), nowNs), Envelope.UNKNOWN);
-    }
-
     /** The envelope of a retained message from a peer, with the rest of its lifetime. */
     public static Envelope fromProto(AgedEnvelope aged, long nowNs) {
         return read(aged.getEnvelope(), Envelope.expiry(aged.getRemainingMs(), nowNs), Envelope.UNKNOWN);
@@ -195,7 +187,7 @@ public final class MeshProtoMapper {
                 beacon.getTopicStateHash(),
                 beacon.getRetainedStateHash(),
                 beacon.getTimestampMs(),
-                Math.max(1, beacon.getProtocolVersion()),
+                beacon.getProtocolVersion(),
                 beacon.getLeaving());
     }
 

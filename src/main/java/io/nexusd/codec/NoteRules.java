@@ -81,12 +81,10 @@ public final class NoteRules {
             case HOLDING -> outcomes(note.getHolding().getOutcomesList());
             case SUCCEEDED -> outcomes(note.getSucceeded().getInheritedList());
             case SEGMENTS -> SegmentRules.check(note.getSegments());
-            case COPY -> copy(note.getCopy());
             case VOLUMES -> volumes(note.getVolumes());
             case KEYS -> keys(note.getKeys().getNote(), note.getKeys().getJobs());
             case LEASES -> leases(note.getLeases().getNote());
             case RETURNED -> nodes(note.getReturned().getOwnersList());
-            case TAKEOVERS -> takeovers(note.getTakeovers());
             case CENSUS -> require(note.getCensus().getAction() != Wire.Action.UNRECOGNIZED, "the action is unknown");
             case COUNTED -> note.getCounted().getGroupsList().forEach(figures -> group(figures.getGroup()));
             case SOUGHT -> sought(note.getSought());
@@ -140,36 +138,10 @@ public final class NoteRules {
         outcomes.forEach(one -> require(one.getResult() != Wire.Result.UNRECOGNIZED, "a result is unknown"));
     }
 
-    private static void takeovers(Wire.Takeovers note) {
-        nodes(note.getThroughByOwnerMap().keySet());
-        outcomes(note.getHandedList());
-        if (note.getHandedCount() > 0 || note.getReplicatedThrough() > 0) {
-            node(note.getDrained());
-        }
-    }
-
-    private static void copy(Wire.Copy copy) {
-        outcomes(copy.getOutcomesList());
-        outcomes(copy.getReplacedList());
-        int spilled = copy.getSpilled().getMessagesCount();
-        require(
-                copy.getSpilledRowsCount() == spilled && copy.getSpilledTablesCount() == spilled,
-                "spilled jobs and their rows differ in number");
-        copy.getSpilledTablesList().forEach(NoteRules::spillTable);
-        for (Wire.LoadedRow row : copy.getLoadedList()) {
-            spillTable(row.getTable());
-            require(
-                    row.getJobIndex() >= 0 && row.getJobIndex() < copy.getJobs().getMessagesCount(),
-                    "a loaded row names no job");
-        }
-        nodes(copy.getTakeovers().getThroughByOwnerMap().keySet());
-    }
-
     private static void volumes(VolumeNote note) {
         if (note.hasHello()) {
             node(note.getHello().getVolume());
         }
-        note.getLoaded().getRowsList().forEach(hint -> spillTable(hint.getTable()));
         for (Hint hint : note.getHints().getHintsList()) {
             spillTable(hint.getTable());
             require(

@@ -74,7 +74,6 @@ public final class RumourCodec {
             case DEAD ->
                 check(rumour.getDead().getInstanceUuid(), rumour.getDead().getIncarnation());
             case LEFT -> check(rumour.getLeft().getInstanceUuid());
-            case NAMED -> MemberCodec.fromProto(rumour.getNamed());
             case PROBE -> check(rumour.getProbe());
             case PROBE_RESULT -> check(rumour.getProbeResult().getInstanceUuid());
             case INTEREST_OFFER ->

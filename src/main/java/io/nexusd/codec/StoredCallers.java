@@ -25,7 +25,7 @@ public final class StoredCallers {
     public static Stored.Caller.Builder toStored(Caller caller) {
         return Stored.Caller.newBuilder()
                 .setPrincipal(caller.principal())
-                // Nodes of version 0.2 refuse a session with a proof that they do not know.
+                // The stored format has one proof for passwords and tokens.
                 .setProof((caller.proof() == Caller.Proof.PASSWORD ? Caller.Proof.TOKEN : caller.proof()).name())
                 .setAddress(caller.address())
                 .setLocal(caller.local())

@@ -10,7 +10,7 @@ import java.util.Map;
  *
  * @param messageId UUID that the message got when it was accepted
  * @param timestampMs time of the publish, milliseconds since the epoch on the clock of the source node
- * @param source id of the node that accepted the publish; a text, because a protocol-1 peer may send any string
+ * @param source id of the node that accepted the publish
  * @param ttlMs lifetime from timestampMs in milliseconds, 0 for none
  * @param headers user headers, in no particular order
  * @param expiresNs end of the lifetime, or {@link #NEVER}. On the monotonic clock ({@link System#nanoTime}) of this process, so that

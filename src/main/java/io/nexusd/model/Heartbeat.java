@@ -8,7 +8,7 @@ package io.nexusd.model;
  * @param topicHash {@link Crc64} over its interest; compared with earlier values of the same node only
  * @param retainedHash hash over its retained messages
  * @param timestampMs its wall clock, milliseconds since the epoch
- * @param protocolVersion 1: the methods that every version supports; 2: the extensions too
+ * @param protocolVersion the version of the protocol between nodes that it speaks
  * @param leaving whether the node is draining and gets no more messages
  */
 public record Heartbeat(

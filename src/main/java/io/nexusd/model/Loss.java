@@ -6,8 +6,6 @@ public enum Loss {
     EVICTED,
     /** The node with the log was killed, or has not returned in time. */
     NODE_LOST,
-    /** A node of the mesh keeps no log. */
-    OLDER_NODE,
     /** The mesh cannot tell what the subscription has received. */
     UNKNOWN_POSITION
 }

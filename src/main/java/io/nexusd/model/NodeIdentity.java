@@ -1,8 +1,6 @@
 package io.nexusd.model;
 
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The identity of an instance of a node.
@@ -10,13 +8,12 @@ import java.util.stream.Stream;
  * @param name {@code node.name}; not necessarily unique
  * @param mesh endpoint of its MeshService
  * @param appPort port of its SidecarService, 0 when unknown
- * @param protocolVersion 1: the methods that every version supports; 2: the extensions too
+ * @param protocolVersion the version of the protocol between nodes that it speaks
  * @param version version of its software, empty when unknown
  * @param startedAtMs its start on its own wall clock, milliseconds since the epoch; 0 when unknown
- * @param capabilities the flags of its {@link Capability capabilities}
  * @param certificateName the name that owns its id; empty unless it uses TLS between nodes
  * @param zone its failure domain, {@code node.zone}; may be empty
- * @param role empty for a node up to release 0.4, which states none
+ * @param role empty in the membership table of another node, which does not state it
  * @param hasDisk whether it states that it has a data directory
  */
 public record NodeIdentity(
@@ -28,19 +25,12 @@ public record NodeIdentity(
         int protocolVersion,
         String version,
         long startedAtMs,
-        long capabilities,
         String certificateName,
         String zone,
         Optional<Settings.Role> role,
         boolean hasDisk) {
     /** The protocol version of this software. */
     public static final int PROTOCOL_VERSION = 2;
-
-    /** The capabilities of this software. */
-    public static final long CAPABILITIES = Stream.of(Capability.values())
-            .filter(one -> one != Capability.UNRECOGNIZED)
-            .mapToLong(Capability::getNumber)
-            .sum();
 
     /** A node that states no role. */
     public NodeIdentity(
@@ -52,7 +42,6 @@ public record NodeIdentity(
             int protocolVersion,
             String version,
             long startedAtMs,
-            long capabilities,
             String certificateName,
             String zone) {
         this(
@@ -64,7 +53,6 @@ public record NodeIdentity(
                 protocolVersion,
                 version,
                 startedAtMs,
-                capabilities,
                 certificateName,
                 zone,
                 Optional.empty(),
@@ -80,22 +68,8 @@ public record NodeIdentity(
             int appPort,
             int protocolVersion,
             String version,
-            long startedAtMs,
-            long capabilities) {
-        this(id, clusterId, name, mesh, appPort, protocolVersion, version, startedAtMs, capabilities, "", "");
-    }
-
-    /** A node without capabilities. */
-    public NodeIdentity(
-            NodeId id,
-            String clusterId,
-            String name,
-            Endpoint mesh,
-            int appPort,
-            int protocolVersion,
-            String version,
             long startedAtMs) {
-        this(id, clusterId, name, mesh, appPort, protocolVersion, version, startedAtMs, 0);
+        this(id, clusterId, name, mesh, appPort, protocolVersion, version, startedAtMs, "", "");
     }
 
     public NodeIdentity withRole(Settings.Role stated, boolean withDisk) {
@@ -108,7 +82,6 @@ public record NodeIdentity(
                 protocolVersion,
                 version,
                 startedAtMs,
-                capabilities,
                 certificateName,
                 zone,
                 Optional.of(stated),
@@ -130,20 +103,12 @@ public record NodeIdentity(
         return SidecarNames.principal(certificateName);
     }
 
-    /** Whether it states that it is a server. A node up to release 0.4 may be either. */
+    /** Whether it states that it is a server. */
     public boolean isServer() {
         return role.isPresent() && role.get() == Settings.Role.SERVER;
     }
 
     public boolean isSidecar() {
         return role.isPresent() && role.get() == Settings.Role.SIDECAR;
-    }
-
-    public boolean has(Capability capability) {
-        return has(capabilities, capability);
-    }
-
-    public static boolean has(long flags, Capability capability) {
-        return (flags & capability.getNumber()) != 0;
     }
 }

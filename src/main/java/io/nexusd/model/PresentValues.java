@@ -2,7 +2,7 @@ package io.nexusd.model;
 
 /**
  * What marks a retained message as a present value, which lasts as long as its client is connected. The mark is the variant of the UUID in
- * the message id. No publisher can choose an id, and the id is part of every version and tombstone, also on nodes of older releases.
+ * the message id. No publisher can choose an id, and the id is part of every version and tombstone.
  */
 public final class PresentValues {
     /** The header with the name of the client that holds the value. */

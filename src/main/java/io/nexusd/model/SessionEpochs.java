@@ -1,6 +1,5 @@
 package io.nexusd.model;
 
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Title;
 
 /** Makes and reads the epochs of sessions. */
@@ -17,10 +16,5 @@ public final class SessionEpochs {
     /** Whether it is that of the name of a subscription, and not of an MQTT client id. */
     public static boolean isName(Title epoch) {
         return epoch.getKey().startsWith(NAME_PREFIX);
-    }
-
-    /** What a node needs to hold such a session. */
-    public static Capability capability(Title epoch) {
-        return isName(epoch) ? Capability.NAMES : Capability.ROAMING;
     }
 }

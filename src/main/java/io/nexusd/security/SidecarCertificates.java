@@ -3,7 +3,6 @@ package io.nexusd.security;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SidecarNames;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.UUID;
@@ -60,9 +59,6 @@ public final class SidecarCertificates {
     public static boolean fits(NodeIdentity stated, String principal) {
         return stated.isSidecar()
                 && stated.certificateName().equals(SidecarNames.stated(principal))
-                && stated.has(Capability.REPLAY)
-                && stated.has(Capability.GOSSIP)
-                && stated.has(Capability.JOBS)
                 && stated.id().equals(id(stated.id().value(), principal));
     }
 }

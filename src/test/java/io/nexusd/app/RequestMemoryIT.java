@@ -9,7 +9,6 @@ import io.nexusd.client.Collector;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.client.RawHttp2;
-import io.nexusd.proto.mesh.MessageEnvelope;
 import io.nexusd.proto.sidecar.PublishBatch;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
 import io.nexusd.proto.sidecar.PublishRequest;
@@ -112,7 +111,7 @@ class RequestMemoryIT {
 
     /** Sends complete messages in calls that do not end. */
     @ParameterizedTest
-    @ValueSource(strings = {"PushMessage", "GetNodeState", "RetainedDigest", "MeshView"})
+    @ValueSource(strings = {"GetNodeState", "RetainedDigest", "MeshView"})
     void shouldNotBufferMessagesOfUnfinishedCalls(String method) throws Exception {
         int refused = 0;
         for (int i = 0; i < 12; i++) {
@@ -120,10 +119,8 @@ class RequestMemoryIT {
             begin(client, 1, MESH + method);
             refused += client.send(1, padded(16 * MIB - 16)) ? 0 : 1;
         }
-        if (!method.equals("PushMessage")) {
-            // These methods accept small requests only.
-            assertThat(refused).isEqualTo(12);
-        }
+        // These methods accept small requests only.
+        assertThat(refused).isEqualTo(12);
         assertServing();
         await().atMost(LIMIT).until(() -> daemon.heapAfterCollection() < HEAP_LIMIT);
     }
@@ -261,34 +258,6 @@ class RequestMemoryIT {
         }
     }
 
-    /** Each acknowledgement repeats the id of its message. */
-    @Test
-    void shouldLimitUnreadAcknowledgements() throws Exception {
-        byte[] id = new byte[MIB];
-        Arrays.fill(id, (byte) 'x');
-        byte[] envelope = MessageEnvelope.newBuilder()
-                .setMessageIdBytes(ByteString.copyFrom(id))
-                .setTopic("t")
-                .build()
-                .toByteArray();
-        byte[] message = message(envelope.length, envelope.length);
-        System.arraycopy(envelope, 0, message, 5, envelope.length);
-        RawHttp2 client = deaf(mesh);
-        begin(client, 1, MESH + "PushMessageStream");
-        CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
-            try {
-                for (int i = 0; i < 300 && client.send(1, message); i++) {
-                    // Until the connection is closed.
-                }
-            } catch (IOException e) {
-                // Closed, by the daemon or by the end of the test.
-            }
-        });
-        await().atMost(LIMIT).until(() -> sent.isDone() || daemon.heapAfterCollection() < HEAP_LIMIT);
-        assertServing();
-        await().atMost(LIMIT).until(() -> daemon.heapAfterCollection() < HEAP_LIMIT);
-    }
-
     /** Together they send more than requests may hold, and the subscriber reads nothing at first. */
     @Test
     void shouldHoldPublishersBackInsteadOfRefusingThem() {
@@ -377,7 +346,7 @@ class RequestMemoryIT {
 
     /** Each entry of a map takes about ten bytes on the wire and a hundred in memory. */
     @ParameterizedTest
-    @ValueSource(strings = {"ResumeSubscribe 4", "Publish 7", "PublishStream 7", "PushMessage 10"})
+    @ValueSource(strings = {"ResumeSubscribe 4", "Publish 7", "PublishStream 7"})
     void shouldRejectALargeMap(String form) throws Exception {
         String[] parts = form.split(" ");
         ByteArrayOutputStream map = new ByteArrayOutputStream();
@@ -390,10 +359,9 @@ class RequestMemoryIT {
         }
         byte[] message = message(map.size(), map.size());
         System.arraycopy(map.toByteArray(), 0, message, 5, map.size());
-        boolean app = !parts[0].equals("PushMessage");
         for (int i = 0; i < 8; i++) {
-            RawHttp2 client = abuser(app ? daemon.appPort() : mesh);
-            begin(client, 1, (app ? SIDECAR : MESH) + parts[0]);
+            RawHttp2 client = abuser(daemon.appPort());
+            begin(client, 1, SIDECAR + parts[0]);
             client.send(1, message);
         }
         assertServing();

@@ -97,7 +97,7 @@ class SparseMembershipIT {
     }
 
     @Test
-    void shouldTakeInANodeOfTheFirstRelease() {
+    void shouldTakeInANodeOfTheLastRelease() {
         List<String> command = Program.java("-jar", Baseline.file("nexusd.jar").toString());
         try (TestDaemon released = daemon("released").command(command).start().awaitReady()) {
             List<TestDaemon> all = new ArrayList<>(DAEMONS);

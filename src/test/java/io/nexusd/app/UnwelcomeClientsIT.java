@@ -274,7 +274,6 @@ class UnwelcomeClientsIT {
                 "app sidecar.SidecarService/GetTopics",
                 "app sidecar.SidecarService/Unsubscribe",
                 "app admin.AdminService/GetInfo",
-                "mesh mesh.MeshService/PushMessage",
                 "mesh mesh.MeshService/GetNodeState",
                 "mesh mesh.MeshService/MeshView"
             })

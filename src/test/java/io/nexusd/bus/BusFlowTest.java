@@ -40,7 +40,7 @@ class BusFlowTest {
         assertThat(check.rows())
                 .as("addresses that were found")
                 .contains(
-                        "| `Links.BEACON_RECEIVED` | one way | mesh.discovery | mesh.dialer, mesh.gossip |",
+                        "| `Links.BEACON_RECEIVED` | one way | mesh.discovery | mesh.dialer |",
                         "| `Membership.PEERS` | query | frontend.admin, frontend.grpc, mesh.link | mesh.gossip |");
         assertThat(check.differences()).isEmpty();
     }

@@ -3,11 +3,11 @@ package io.nexusd.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.Program;
-import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
@@ -41,7 +41,7 @@ class ShopIT {
     static Path scratch;
 
     static List<Path> shops() {
-        return Release.last().withCurrent(Path.of("examples"), scratch);
+        return Baseline.withCurrent(Path.of("examples"), scratch);
     }
 
     @ParameterizedTest

@@ -35,12 +35,6 @@ class MemberCodecTest {
     }
 
     @Test
-    void shouldDefaultTheProtocolVersionOfAHelloToTheFirstWithLinks() {
-        LinkHello hello = MemberCodec.hello(own()).clearProtocolVersion().build();
-        assertThat(MemberCodec.identity(hello).protocolVersion()).isEqualTo(2);
-    }
-
-    @Test
     void shouldKeepALaterProtocolVersion() {
         LinkHello hello = MemberCodec.hello(own()).setProtocolVersion(3).build();
         assertThat(MemberCodec.identity(hello).protocolVersion()).isEqualTo(3);

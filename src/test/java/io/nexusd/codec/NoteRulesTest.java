@@ -57,7 +57,6 @@ class NoteRulesTest {
                 "report { outcomes { result: 9 } }",
                 "keys { note { submissions { jobs {} } } }",
                 "returned { owners: '' }",
-                "takeovers { through_by_owner { key: '' } }",
                 "census { action: 9 }",
                 "sought { spare {} }",
                 "roll_call { limit: -1 }"

@@ -75,8 +75,8 @@ class InstanceOwnersTest {
 
     @Test
     void shouldProtectAMemberBeforeItsFirstLink() {
-        owners.onMember(new NodeIdentity(id, "c", "", new Endpoint("h", 1), 0, 2, "", 0, 0, "a", ""));
-        owners.onMember(new NodeIdentity(id, "c", "", new Endpoint("h", 1), 0, 2, "", 0, 0, "b", ""));
+        owners.onMember(new NodeIdentity(id, "c", "", new Endpoint("h", 1), 0, 2, "", 0, "a", ""));
+        owners.onMember(new NodeIdentity(id, "c", "", new Endpoint("h", 1), 0, 2, "", 0, "b", ""));
         assertThat(owners.claim(id, "b")).isPresent();
         assertThat(owners.claim(id, "a")).isEmpty();
     }

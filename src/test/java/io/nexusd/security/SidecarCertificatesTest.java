@@ -21,8 +21,7 @@ class SidecarCertificatesTest {
     private static final Duration DAY = Duration.ofDays(1);
 
     private static NodeIdentity stating(NodeId id, String name, Role role) {
-        return new NodeIdentity(id, "c", "n", new Endpoint("h", 1), 0, 2, "", 0, NodeIdentity.CAPABILITIES, name, "")
-                .withRole(role, false);
+        return new NodeIdentity(id, "c", "n", new Endpoint("h", 1), 0, 2, "", 0, name, "").withRole(role, false);
     }
 
     @Test

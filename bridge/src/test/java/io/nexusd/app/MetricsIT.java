@@ -73,7 +73,7 @@ class MetricsIT {
             "nexusd_mesh_rpc_requests_total{method=\"Link\",status=\"OK\"}",
             "nexusd_mesh_rpc_requests_total{method=\"Link/Batch\",status=\"OK\"}",
             "nexusd_mesh_rpc_requests_total{method=\"GetNodeState\",status=\"OK\"}",
-            "nexusd_mesh_rpc_duration_seconds_count{method=\"PushMessage\"}",
+            "nexusd_mesh_rpc_duration_seconds_count{method=\"GetNodeState\"}",
             "nexusd_mesh_bytes_sent_total",
             "nexusd_mesh_bytes_received_total",
             "nexusd_discovery_beacons_sent_total",

@@ -28,10 +28,10 @@ final class JobActions {
                 output().line(Text.safe(text));
             }
             output().flush();
-            String missing = missing(result.getSilentNodesList(), result.getOlderNodesList());
+            String missing = missing(result.getSilentNodesList());
             if (!missing.isEmpty()) {
                 throw new CliException(
-                        CliException.TIMED_OUT, missing + "; repeat the command when those nodes are back or upgraded");
+                        CliException.TIMED_OUT, missing + "; repeat the command when those nodes are back");
             }
             if (result.getUnknownIdsCount() > 0) {
                 throw new CliException(

@@ -21,8 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -95,17 +93,12 @@ final class JobQueries {
         }
 
         /** The nodes that have not taken part; empty if all have. */
-        static String missing(List<String> silent, List<String> older) {
-            return Stream.of(
-                            silent.isEmpty() ? "" : "no complete answer from " + Text.names(silent),
-                            older.isEmpty() ? "" : "too old for this command: " + Text.names(older))
-                    .filter(part -> !part.isEmpty())
-                    .map(Text::safe)
-                    .collect(Collectors.joining("; "));
+        static String missing(List<String> silent) {
+            return silent.isEmpty() ? "" : Text.safe("no complete answer from " + Text.names(silent));
         }
 
         final void noteGaps(JobPage page) {
-            String missing = missing(page.getSilentNodesList(), page.getOlderNodesList());
+            String missing = missing(page.getSilentNodesList());
             if (!missing.isEmpty()) {
                 output().note(missing + "; the jobs there are not shown");
             }

@@ -163,12 +163,12 @@ final class Republish extends JobQueries.OnGroup {
         long listed = 0;
         do {
             JobPage page = call("ListJobs", request.build(), JobPage.parser());
-            String missing = missing(page.getSilentNodesList(), page.getOlderNodesList());
+            String missing = missing(page.getSilentNodesList());
             if (!missing.isEmpty()) {
                 throw new CliException(
                         CliException.TIMED_OUT,
                         missing
-                                + ", so jobs could be doubled, and none was published; repeat the command when those nodes are back or upgraded");
+                                + ", so jobs could be doubled, and none was published; repeat the command when those nodes are back");
             }
             if (page.getJobsList().stream().anyMatch(JobView::getRedacted)) {
                 throw new CliException(

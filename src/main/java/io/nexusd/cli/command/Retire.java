@@ -53,11 +53,6 @@ final class Retire extends Subcommand {
 
     private void explain(RetireResponse progress) {
         progress.getWaitsForList().forEach(what -> output().note("waiting for " + Text.safe(what)));
-        // Release 0.4 states no reason.
-        if (progress.getWaitsForCount() == 0 && progress.getJobs() + progress.getSessions() > 0) {
-            output().note(
-                            "no node takes the rest so far; the others need a data directory with room (data.max-bytes), and free memory for sessions");
-        }
         output().flush();
     }
 

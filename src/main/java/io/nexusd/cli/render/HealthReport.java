@@ -24,13 +24,8 @@ public record HealthReport(List<NodeHealth> nodes, int limit) {
         long needAttention = nodes.stream()
                 .filter(node -> node.getLevel().equals("bad") || node.getLevel().equals("watch"))
                 .count();
-        long older =
-                nodes.stream().filter(node -> node.getState().equals("older")).count();
         return new Fields()
-                .add(
-                        "nodes",
-                        nodes.size() + ", " + needAttention + " to look at"
-                                + (older == 0 ? "" : ", " + older + " without figures"))
+                .add("nodes", nodes.size() + ", " + needAttention + " to look at")
                 .add("no_answer", silent())
                 .add(
                         "versions",

@@ -254,9 +254,8 @@ public final class Topology {
         int width = members.stream().mapToInt(m -> Text.width(label(m))).max().orElse(0);
         for (Member from : members) {
             StringBuilder line = new StringBuilder(label(from)).append(" ".repeat(width - Text.width(label(from))));
-            if (!from.hasResponded() || (from.isPartial && from.known.isEmpty())) {
-                lines.add(line
-                        + (from.hasResponded() ? "  (an older node, the neighbour of all)" : "  (did not respond)"));
+            if (!from.hasResponded()) {
+                lines.add(line + "  (did not respond)");
                 continue;
             }
             for (Member to : judgedBy(from)) {

@@ -7,7 +7,6 @@ import io.nexusd.proto.notes.Wire.Call;
 import io.nexusd.proto.notes.Wire.Call.Method;
 import io.nexusd.proto.notes.Wire.CallOutcome;
 import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -142,7 +141,7 @@ public final class CallForwarder {
         Search search = searchesByKey.get(key);
         if (search == null) {
             search = new Search(key, peers.clock().nowNs() + SEARCH_NS);
-            search.silent.addAll(peers.members(Capability.CALLS));
+            search.silent.addAll(peers.members());
             searches.put(++lastSerial, search);
             searchesByKey.put(key, search);
             Call.Builder call =

@@ -4,7 +4,6 @@ import io.nexusd.bus.Links.Prospect;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.HashSet;
 import java.util.Map;
@@ -64,10 +63,6 @@ public final class Joining {
         hasMet = true;
         announced.remove(peer.id());
         namedNs.remove(peer.id());
-        // A node of release 0.1 has nothing to tell.
-        if (!peer.has(Capability.REPLAY)) {
-            join();
-        }
     }
 
     void onGreeted() {

@@ -7,14 +7,11 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.TopicTrie;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -60,8 +57,8 @@ public final class Latecomers {
     private final long startedAtMs;
     private final BooleanSupplier knowsMembers;
     private final Deque<Kept> kept = new ArrayDeque<>();
-    /** Older nodes whose interest is not known yet. */
-    private final Map<NodeId, NodeIdentity> awaited = new HashMap<>();
+    /** Nodes that started earlier, and whose interest is not known yet. */
+    private final Set<NodeId> awaited = new HashSet<>();
     /** All nodes that became members. One that leaves and returns gets no replay. */
     private final Set<NodeId> met = new HashSet<>();
 
@@ -107,7 +104,7 @@ public final class Latecomers {
     public void onMember(NodeIdentity peer) {
         boolean older = peer.startedAtMs() > 0 && peer.startedAtMs() < startedAtMs;
         if (!ended && met.add(peer.id()) && older) {
-            awaited.put(peer.id(), peer);
+            awaited.add(peer.id());
         }
     }
 
@@ -134,8 +131,8 @@ public final class Latecomers {
 
     /** Called with the first interest of a peer; returns the earlier publishes for it, in order. */
     public List<Forwarding> replayTo(NodeId peer, List<String> interest, long nowNs) {
-        NodeIdentity identity = awaited.remove(peer);
-        if (hasEnded(nowNs) || identity == null) {
+        boolean wasAwaited = awaited.remove(peer);
+        if (hasEnded(nowNs) || !wasAwaited) {
             return List.of();
         }
         TopicTrie<String> wanted = new TopicTrie<>();
@@ -148,11 +145,9 @@ public final class Latecomers {
             }
             matched.clear();
             wanted.match(publish.envelope.topic(), matched);
-            boolean direct = !identity.has(Capability.REPLAY)
-                    && matched.stream().anyMatch(element -> !SharedFilter.isShared(element));
             List<String> sharedFilters = publish.assignTo(matched);
-            if (direct || !sharedFilters.isEmpty()) {
-                replayed.add(new Forwarding(publish.envelope, List.of(new Receiver(peer, direct, sharedFilters, 0))));
+            if (!sharedFilters.isEmpty()) {
+                replayed.add(new Forwarding(publish.envelope, List.of(new Receiver(peer, false, sharedFilters, 0))));
             }
         }
         return replayed;

@@ -6,7 +6,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rank;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,10 +124,7 @@ public final class NotePeers {
         areAllEqual = rule == Settings.Placement.EQUAL;
     }
 
-    /**
-     * The rank of a member or of this node. A node that states none, or is no member, counts as a server that has a disk if this node has
-     * one, so that servers go on using each other during an upgrade.
-     */
+    /** The rank of a member or of this node. A node that is no member counts as a server that has a disk if this node has one. */
     public Rank rank(NodeId id) {
         if ((areAllEqual && !isRestricted(id)) || id.equals(self)) {
             return ownRank;
@@ -147,13 +143,11 @@ public final class NotePeers {
     void onUp(NodeIdentity peer) {
         joining.onUp(peer);
         names.put(peer.id(), peer.name());
-        if (peer.has(Capability.REPLAY)) {
-            Peer added = new Peer(peer, clock.nowNs());
-            added.isOnDemand = !isNeighbour(peer.id());
-            peers.put(peer.id(), added);
-            placement.onUp(peer.id());
-            added.wasLinked = isLinked(peer.id());
-        }
+        Peer added = new Peer(peer, clock.nowNs());
+        added.isOnDemand = !isNeighbour(peer.id());
+        peers.put(peer.id(), added);
+        placement.onUp(peer.id());
+        added.wasLinked = isLinked(peer.id());
     }
 
     /** Sets the neighbours. Returns the members with which this node has to {@link #start} again, because they relay for it from now on. */
@@ -401,11 +395,6 @@ public final class NotePeers {
         return peers.containsKey(id);
     }
 
-    public boolean has(NodeId id, Capability capability) {
-        Peer peer = peers.get(id);
-        return peer != null && peer.identity.has(capability);
-    }
-
     public boolean isLinked(NodeId id) {
         return linked.contains(id);
     }
@@ -450,8 +439,8 @@ public final class NotePeers {
         return find(id).map(peer -> peer.identity);
     }
 
-    public List<NodeId> members(Capability capability) {
-        return ids(peer -> peer.identity.has(capability));
+    public List<NodeId> members() {
+        return List.copyOf(peers.keySet());
     }
 
     private List<NodeId> ids(Predicate<Peer> condition) {

@@ -4,7 +4,6 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rank;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,9 +27,6 @@ public final class Placement {
     /** The names of the members of at least that rank which were removed without a drain, and have not returned. */
     private final Set<String> lostEquals = BoundedMap.newSet(MAX_LOST);
 
-    /** The servers of release 0.5 that have the rank of this node. */
-    private final Set<NodeId> olderEquals = new LinkedHashSet<>();
-
     private boolean hasMetSuperior;
 
     Placement(NotePeers peers) {
@@ -39,21 +35,14 @@ public final class Placement {
 
     void onUp(NodeId member) {
         lostEquals.remove(peers.name(member));
-        if (statesRank(member) && ownRank().isBelow(peers.rank(member))) {
+        if (ownRank().isBelow(peers.rank(member))) {
             superiors.add(member);
             hasMetSuperior = true;
-        }
-        if (statesRank(member)
-                && ownRank() == peers.rank(member)
-                && !isSidecar(member)
-                && !peers.has(member, Capability.SEGMENTS)) {
-            olderEquals.add(member);
         }
     }
 
     void onDown(NodeId member) {
         superiors.remove(member);
-        olderEquals.remove(member);
         if (peers.isMember(member) && isStayingEqual(member)) {
             lostEquals.add(peers.name(member));
         }
@@ -62,8 +51,7 @@ public final class Placement {
     /** Whether a node of at least the rank of this one may be cut off or restarting. */
     public boolean missesEqual() {
         return !lostEquals.isEmpty()
-                || peers.members(Capability.JOBS).stream()
-                        .anyMatch(member -> isStayingEqual(member) && !peers.isReachable(member));
+                || peers.members().stream().anyMatch(member -> isStayingEqual(member) && !peers.isReachable(member));
     }
 
     private boolean isStayingEqual(NodeId member) {
@@ -72,11 +60,6 @@ public final class Placement {
 
     private Rank ownRank() {
         return peers.rank(peers.self());
-    }
-
-    /** False for a node up to release 0.4, which may be a sidecar. */
-    public boolean statesRank(NodeId member) {
-        return peers.identity(member).flatMap(NodeIdentity::role).isPresent();
     }
 
     /** Whether a member or this node is a sidecar, which keeps nothing for others. */
@@ -107,57 +90,35 @@ public final class Placement {
     /** The members of the highest rank above that of this node that can take state now, the nearest first. A key spreads the load. */
     public List<NodeId> owners(String key) {
         int seed = 31 * peers.self().value().hashCode() + key.hashCode();
-        return ofFirstRank((isOnlyNewServer() ? olderEquals : superiors)
-                .stream()
-                        .filter(peers::canStandBy)
-                        .sorted(byRank().thenComparing(member -> !peers.isInOwnZone(member))
-                                .thenComparingLong(member -> new SplittableRandom(
-                                                31L * seed + member.value().hashCode())
-                                        .nextLong()))
-                        .toList());
+        return ofFirstRank(superiors.stream()
+                .filter(peers::canStandBy)
+                .sorted(byRank().thenComparing(member -> !peers.isInOwnZone(member))
+                        .thenComparingLong(member ->
+                                new SplittableRandom(31L * seed + member.value().hashCode()).nextLong()))
+                .toList());
     }
 
-    /** Whether a member can store the sessions and retained publishes of this node. */
-    public boolean isKeeper(NodeId member) {
-        return isAbove(member) && peers.has(member, Capability.KEEPER);
-    }
-
-    /** The best such member in reach. */
+    /** The best member in reach that can store the sessions and retained publishes of this node. */
     public Optional<NodeId> keeper() {
-        return superiors.isEmpty() ? Optional.empty() : peers.standby(this::isKeeper);
+        return superiors.isEmpty() ? Optional.empty() : peers.standby(this::isAbove);
     }
 
     /** Whether a keeper is out of reach that has probably not ended. */
     public boolean expectsKeeper() {
         return !superiors.isEmpty()
                 && superiors.stream()
-                        .anyMatch(member -> isKeeper(member)
-                                && !peers.isReachable(member)
-                                && !peers.isRefused(member)
-                                && !peers.isDraining(member));
+                        .anyMatch(member ->
+                                !peers.isReachable(member) && !peers.isRefused(member) && !peers.isDraining(member));
     }
 
-    /** Whether this node is a sidecar that reaches no server of any release. */
+    /** Whether this node is a sidecar that reaches no server . */
     public boolean lacksServer() {
         return isSidecar(peers.self()) && !peers.hasStandby(any -> true);
     }
 
-    /** Whether new jobs go to other nodes. A sidecar keeps them only beside servers that are too old to take any. */
+    /** Whether new jobs go to other nodes. */
     public boolean submitsJobs() {
         return isOutranked() || (isSidecar(peers.self()) && (hasMetSuperior || lacksServer()));
-    }
-
-    /** Whether this server could get no replica, because the others are of release 0.5. Those can still give a job two copies. */
-    public boolean isOnlyNewServer() {
-        return !olderEquals.isEmpty()
-                && !isOutranked()
-                && olderEquals.stream().anyMatch(peers::canStandBy)
-                && !peers.hasStandby(member -> peers.has(member, Capability.SEGMENTS));
-    }
-
-    /** Whether new jobs without a key go to other nodes. */
-    public boolean submitsKeylessJobs() {
-        return submitsJobs() || isOnlyNewServer();
     }
 
     /** Whether this node is a sidecar that takes no new job itself. */
@@ -175,13 +136,11 @@ public final class Placement {
         return false;
     }
 
-    /** The members with a capability that may own jobs. Sidecars do so only while there is no server. */
-    public List<NodeId> jobOwners(Capability capability) {
+    /** The members that may own jobs. Sidecars do so only while there is no server. */
+    public List<NodeId> jobOwners() {
         return lacksServer()
-                ? peers.members(capability)
-                : peers.members(capability).stream()
-                        .filter(member -> !isSidecar(member))
-                        .toList();
+                ? peers.members()
+                : peers.members().stream().filter(member -> !isSidecar(member)).toList();
     }
 
     /** Whether a member states that it has a data directory. */
@@ -213,12 +172,12 @@ public final class Placement {
                 .toList();
     }
 
-    /** A number that grows with the rank. A disk that is only assumed counts less than a stated one. */
+    /** A number that grows with the rank. */
     int level(NodeId member) {
         return switch (peers.rank(member)) {
             case SIDECAR -> 0;
             case SERVER -> 1;
-            case SERVER_WITH_DISK -> peers.isRanked() && !statesRank(member) ? 2 : 3;
+            case SERVER_WITH_DISK -> 2;
         };
     }
 

@@ -2,7 +2,6 @@ package io.nexusd.core.cluster;
 
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Verdict;
 import java.util.ArrayDeque;
@@ -32,10 +31,8 @@ public final class Standby {
 
     /** The state that is replicated. */
     public interface Source {
-        /** What a member needs to be the standby. */
-        Capability capability();
 
-        /** Whether a member with that capability may be the standby. */
+        /** Whether a member may be the standby. */
         default boolean suits(NodeId member) {
             return true;
         }
@@ -57,9 +54,8 @@ public final class Standby {
      *
      * @param through a position of the source, for {@link #hasAcknowledged}
      * @param isComplete whether the snapshot has ended with it or before it
-     * @param isAnswered false if its receiver is too old to acknowledge it
      */
-    public record Sent(long through, boolean isComplete, boolean isAnswered) {}
+    public record Sent(long through, boolean isComplete) {}
 
     private final NotePeers peers;
     private final Source source;
@@ -101,7 +97,7 @@ public final class Standby {
     }
 
     private boolean isWilling(NodeId member) {
-        return peers.has(member, source.capability()) && source.suits(member) && !hasDeclined(member);
+        return peers.isMember(member) && source.suits(member) && !hasDeclined(member);
     }
 
     public boolean hasDeclined(NodeId member) {
@@ -151,11 +147,7 @@ public final class Standby {
             progressNs = unacknowledged.isEmpty() ? peers.clock().nowNs() : progressNs;
             Sent sent = source.send(node, ++serial, isFirst);
             isFirst = false;
-            if (sent.isAnswered()) {
-                unacknowledged.add(sent);
-            } else {
-                onAcknowledged(sent);
-            }
+            unacknowledged.add(sent);
         }
     }
 

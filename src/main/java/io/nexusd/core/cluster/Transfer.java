@@ -112,7 +112,7 @@ public final class Transfer<P> {
 
     private final Map<NodeId, Long> failedNs = new BoundedMap<>(MAX_REMEMBERED);
 
-    /** Above the serials of other notes, which nodes of release 0.2 compare with it. */
+    /** Above the serials of other notes. */
     private long lastId = 1L << 40;
 
     /** When a receiver was last lost. */

@@ -3,7 +3,6 @@ package io.nexusd.core.cluster;
 import io.nexusd.bus.Membership;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Contacts;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Unreachable;
@@ -106,7 +105,7 @@ public final class UnreachablePeers implements NoteExchange.Protocol {
 
     /** Whether a member is a server of at least the rank of this node. */
     private boolean mayRelay(NodeId member) {
-        return peers.has(member, Capability.KEEPER)
+        return peers.isMember(member)
                 && !peers.placement().isSidecar(member)
                 && !peers.placement().isBelow(member);
     }
@@ -184,9 +183,7 @@ public final class UnreachablePeers implements NoteExchange.Protocol {
     private void announce() {
         List<NodeId> served = peers.isSparse()
                 ? List.of()
-                : peers.members(Capability.KEEPER).stream()
-                        .filter(this::isServed)
-                        .toList();
+                : peers.members().stream().filter(this::isServed).toList();
         if (!served.equals(announced)) {
             announced = served;
             served.forEach(this::announceTo);

@@ -4,7 +4,6 @@ import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Echo.Answer;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Wave;
@@ -104,15 +103,15 @@ public final class Waves {
     }
 
     /**
-     * Divides the members that a question concerns. A full mesh asks all that have the capability, each by a note of its own. A sparse mesh
+     * Divides the members that a question concerns. A full mesh asks all members, each by a note of its own. A sparse mesh
      * does that only where notes are on their way which a wave could overtake.
      */
-    public Audience audience(Capability capability, Collection<NodeId> concerned, Collection<NodeId> inOrder) {
+    public Audience audience(Collection<NodeId> concerned, Collection<NodeId> inOrder) {
         return peers.isSparse()
                 ? new Audience(
                         List.copyOf(inOrder),
                         concerned.stream().filter(id -> !inOrder.contains(id)).toList())
-                : new Audience(peers.members(capability), List.of());
+                : new Audience(peers.members(), List.of());
     }
 
     /** Whether an announcement reaches some members only through others. */
@@ -123,16 +122,16 @@ public final class Waves {
     /** Has all members confirm what this node has just announced. In a full mesh, they all answer the announcement itself. */
     public void confirmAnnouncement(Supplier<Note> announcement, Predicate<NodeId> isAwaited) {
         if (peers.isSparse()) {
-            ask(peers.members(Capability.REPLAY), announcement.get(), isAwaited);
+            ask(peers.members(), announcement.get(), isAwaited);
         }
     }
 
-    /** Sends a note that needs no answer to all members that have a capability. */
-    public void tell(Capability capability, Note note) {
+    /** Sends a note that needs no answer to all members . */
+    public void tell(Note note) {
         if (peers.isSparse()) {
             flood(note);
         } else {
-            peers.members(capability).forEach(member -> peers.send(member, note));
+            peers.members().forEach(member -> peers.send(member, note));
         }
     }
 

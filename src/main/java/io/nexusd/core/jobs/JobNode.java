@@ -7,7 +7,6 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.Freezes;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.jobs.compat.OlderReleases;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobPost;
@@ -18,6 +17,7 @@ import io.nexusd.core.jobs.dispatch.LeaseCalls;
 import io.nexusd.core.jobs.dispatch.LeaseOwner;
 import io.nexusd.core.jobs.dispatch.Leases;
 import io.nexusd.core.jobs.dispatch.Pollers;
+import io.nexusd.core.jobs.format1.Format1;
 import io.nexusd.core.jobs.groups.GroupMembers;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
@@ -51,13 +51,10 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.LeaseNote;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -77,7 +74,7 @@ public final class JobNode {
                             Table.SEGMENTS,
                             Table.KEY_HOLDERS,
                             Table.JOB_IDS),
-                    OlderReleases.TABLES.stream())
+                    Format1.TABLES.stream())
             .toList();
 
     private final NotePeers peers;
@@ -102,7 +99,7 @@ public final class JobNode {
     private final GroupMembers members;
     private final GroupCensus census;
     private final KeyHolders holders;
-    private final OlderReleases older;
+    private final Format1 format1;
     private final Resends resends;
     private final Paging paging;
     private final ClockSteps clockSteps;
@@ -143,8 +140,8 @@ public final class JobNode {
                 key -> Optional.ofNullable(store.queue(key)).ifPresent(store.changed()::add));
 
         JobChanges changes = new JobChanges(parts, room, () -> this.rules);
-        older = new OlderReleases(parts, room, attempts, this::holders, () -> this.rules);
-        operations = new JobOperations(parts, pauses, changes, this::away, older::isMigrating);
+        format1 = new Format1(parts, room, attempts, this::holders, () -> this.rules);
+        operations = new JobOperations(parts, pauses, changes, this::away, format1::isMigrating);
         clockSteps = new ClockSteps(parts);
 
         intake = new Intake(parts, room, () -> this.rules);
@@ -184,8 +181,8 @@ public final class JobNode {
                 replication.whereabouts(),
                 this::away,
                 () -> this.rules.isDiskACopy());
-        submitted = new Submitted(parts, admissions, intake, older::hasMark, post, () -> this.rules);
-        holders = new KeyHolders(parts, () -> this.rules, submitted::isBusy, older);
+        submitted = new Submitted(parts, admissions, intake, post, () -> this.rules);
+        holders = new KeyHolders(parts, submitted::isBusy, format1);
         submitter = new Submitter(parts, holders, post, () -> this.rules);
         late = new LateJobs(parts, intake, submitter);
         resends = new Resends(peers.clock(), store, () -> this.rules);
@@ -203,7 +200,6 @@ public final class JobNode {
     /** Sets the memory that is left for the jobs of other nodes, and how much more the only copies of a draining node may take. */
     public void setRoom(long bytes, long reserveBytes) {
         replication.setRoom(bytes, reserveBytes);
-        older.setRoom(bytes, reserveBytes);
         leaseCalls.setRoom(bytes);
     }
 
@@ -265,7 +261,7 @@ public final class JobNode {
 
     /** The names of the nodes that may have jobs which no running node counts. */
     private List<String> away() {
-        return Stream.concat(replication.whereabouts().away().stream(), older.away())
+        return Stream.concat(replication.whereabouts().away().stream(), format1.away())
                 .distinct()
                 .toList();
     }
@@ -308,8 +304,7 @@ public final class JobNode {
             case CONFUSED -> members.greet(from, true);
             case INQUIRE -> onInquiry(from, note);
             case HOLDING -> grants.onHolding(from, note.getHolding());
-            case COPY, DISCARD, TAKE_OVER, HANDED, TAKEOVERS, RETURNED, SUCCEEDED, VOLUMES ->
-                older.onNote(from, note, jobs);
+            case RETURNED, SUCCEEDED, VOLUMES -> format1.onNote(from, note);
             case JOB_CONTROL -> operations.onNote(from, note.getJobControl());
             case CENSUS -> census.onCensus(from, note);
             case COUNTED -> census.onCounted(from, note.getCounted());
@@ -324,7 +319,6 @@ public final class JobNode {
             case SEARCH -> submitted.onSearch(from, note);
             case VERDICTS, FOUND, SETTLED -> submitter.onNote(from, note);
             case INQUIRY, STATE, KIND_NOT_SET -> holders.onNote(from, received);
-            default -> older.onNote(from, received, jobs);
         }
     }
 
@@ -365,15 +359,15 @@ public final class JobNode {
             case FINISHED_SEGMENTS, SEGMENTS -> replication.restore(row);
             case KEY_HOLDERS -> holders.restore(row);
             case JOB_IDS -> replication.ids().restore(row);
-            default -> older.restore(row);
+            default -> format1.restore(row);
         }
     }
 
     /** To be called after the last row, with the keys that have rows of jobs. The jobs themselves are read later. */
     public void onRestored(List<Extent> extents) {
-        replication.onRestored(extents, older.wasUsed());
-        older.onRestored(replication.servers().directory(), extents);
-        formerWorkers = Math.max(replication.servers().workers(), older.workers());
+        replication.onRestored(extents, format1.wasUsed());
+        format1.onRestored(replication.servers().directory(), extents);
+        formerWorkers = Math.max(replication.servers().workers(), format1.workers());
         grants.claims().onRestart(formerWorkers);
     }
 
@@ -381,7 +375,7 @@ public final class JobNode {
     public void onStarted() {
         grants.claims().onRestart(formerWorkers);
         replication.onStarted();
-        older.onStarted();
+        format1.onStarted();
     }
 
     /** The wall clock was set forward by this time, which may be negative. */
@@ -393,14 +387,14 @@ public final class JobNode {
     public void onUp(NodeId peer) {
         members.onUp(peer);
         replication.onUp(peer);
-        older.onReset(peer);
+        format1.onReset(peer);
         holders.onChanged(peer, true);
     }
 
     /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
         pauses.greet(peer);
-        older.onReset(peer);
+        format1.onReset(peer);
         members.onReset(peer);
         workers.onReset(peer);
         pollers.onReset(peer);
@@ -422,7 +416,7 @@ public final class JobNode {
         leases.onReset(peer);
         leaseCalls.onReset(peer);
         replication.onDown(peer);
-        older.onDown(peer);
+        format1.onDown(peer);
         grants.onDown(peer);
         holders.onChanged(peer, false);
         submitter.onReset(peer);
@@ -435,8 +429,6 @@ public final class JobNode {
         if (phase == DrainPhase.HANDOVER) {
             mayWorkersDiffer = true;
             grants.stop();
-        } else {
-            older.onDrainEnding();
         }
     }
 
@@ -446,14 +438,14 @@ public final class JobNode {
                 && replication.whereabouts().isHandedOver()
                 && !holders.hasIdsToHandOver()
                 && !grants.awaitsAnswers()
-                && !(peers.isRetiring() && older.isMigrating());
+                && !(peers.isRetiring() && format1.isMigrating());
     }
 
     /** Whether this node has nothing with a deadline, because a higher rank keeps its jobs. */
     public boolean isIdle() {
         return peers.placement().isOutranked()
                 && replication.isEmpty()
-                && store.memory() + older.copyBytes() + pollers.bytes() + pauses.bytes() == 0;
+                && store.memory() + format1.bytes() + pollers.bytes() + pauses.bytes() == 0;
     }
 
     /** The number of jobs that are on the disk alone. */
@@ -497,7 +489,7 @@ public final class JobNode {
         leases.flush();
         // Jobs that have got their second copy are offered in the same turn.
         replication.release();
-        boolean isMigrating = older.advance();
+        boolean isMigrating = format1.advance();
         boolean isOperating = operations.advance();
         boolean waits;
         do {
@@ -532,7 +524,7 @@ public final class JobNode {
         replication.tick(group -> groups.get(group) != null);
         paging.tick();
         clockSteps.tick();
-        older.tick();
+        format1.tick();
         pauses.tick();
         retention.tick(rules, disk.isOn());
         room.tick();
@@ -543,22 +535,6 @@ public final class JobNode {
         resends.trim();
         submitter.fences().tick();
         submitted.expire();
-    }
-
-    /** Removes up to this many jobs of groups that have no worker, but members on nodes of release 0.1. They stay in the ledger. */
-    public List<JobCopy> takeStranded(Predicate<String> isPushed, int limit) {
-        List<JobCopy> taken = new ArrayList<>();
-        for (GroupQueue queue : store.queues()) {
-            while (taken.size() < limit
-                    && queue.oldest() != null
-                    && !queue.oldest().hasOptions(peers.clock())
-                    && !hasWorkers(queue)
-                    && isPushed.test(queue.group)) {
-                taken.add(queue.oldest().copy());
-                store.end(queue.oldest());
-            }
-        }
-        return taken;
     }
 
     private boolean hasWorkers(GroupQueue queue) {
@@ -618,18 +594,18 @@ public final class JobNode {
         return Math.max(0, replication.bodyBytes() - store.bytes())
                 + store.ids().table().bytes()
                 - IdTable.ENTRY_BYTES * ids()
-                + older.copyBytes();
+                + format1.bytes();
     }
 
     /** The number of nodes that have a job once it is confirmed. */
     public int copies() {
         if (peers.placement().submitsJobs()) {
-            return (int) peers.placement().jobOwners(Capability.JOBS).stream()
+            return (int) peers.placement().jobOwners().stream()
                     .filter(peers::canStandBy)
                     .limit(2)
                     .count();
         }
-        return rules.isDiskACopy() || peers.placement().isOnlyNewServer() ? 2 : replication.copies();
+        return rules.isDiskACopy() ? 2 : replication.copies();
     }
 
     /** The jobs on the disk alone that may lack a second copy. */

@@ -166,9 +166,6 @@ final class LogReads {
         if (origins.isPassedOver(origin) && !origin.mayMatch(read.filters())) {
             return Optional.of(Found.nothing(Progress.LIVE, read.after()));
         }
-        if (origin.isOlder) {
-            return Optional.of(Found.lost(Loss.OLDER_NODE, origin.isGivenUp ? clock.next() : 0));
-        }
         if (isReachable || (isExpected && origin.mayMatch(read.filters()))) {
             return Optional.empty();
         }

@@ -75,7 +75,6 @@ final class Origin {
     TopicCover blocked;
 
     boolean hasDisk;
-    boolean isOlder;
     /** Whether it fell silent on an open connection, so that it may have published on topics that it could not announce. */
     boolean isSilent;
     /** The id of the fetch whose answer ends its silence, 0 for none. */
@@ -137,7 +136,7 @@ final class Origin {
     }
 
     boolean hasUnknownTopics() {
-        return isOlder || (isSilent && sealedAt == 0);
+        return isSilent && sealedAt == 0;
     }
 
     boolean mayMatch(List<String> filters) {

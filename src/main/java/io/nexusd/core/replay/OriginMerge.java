@@ -83,7 +83,6 @@ final class OriginMerge {
             isInterrupted |= origins.hold(origin, from);
             origin.isSilent &= !isGreeting;
         } else if (isNew) {
-            origin.isOlder = fact.getOlder();
             // This node may have heard it to its end long ago, while the sender was frozen.
             origin.isSilent = fact.getSilent() && !origin.isRefused;
             origin.isGivenUp = fact.getWhereabouts() == Whereabouts.LOST;
@@ -106,10 +105,7 @@ final class OriginMerge {
         if (isNew && isGreeting && mayBeCutOff(fact)) {
             peers.joining().onCutOff();
         }
-        if (isGreeting
-                && fact.getWhereabouts() == Whereabouts.REACHABLE
-                && fact.getSealedAt() == 0
-                && !fact.getOlder()) {
+        if (isGreeting && fact.getWhereabouts() == Whereabouts.REACHABLE && fact.getSealedAt() == 0) {
             peers.joining().onAnnounced(note, new NodeId(origin.id));
         }
         if (fact.getWhereabouts() == Whereabouts.REACHABLE

@@ -167,7 +167,6 @@ final class OriginNews {
                 .setLostAt(origin.lostAt)
                 .setEndedAgoMs(agoMs)
                 .setSilent(origin.isSilent)
-                .setOlder(origin.isOlder)
                 .setRefused(origin.isRefused)
                 .addAllHeirs(NodeId.values(origin.heirs))
                 .setLate(origin.isLate)

@@ -13,7 +13,6 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Position;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.TopicCover;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -253,7 +252,7 @@ final class Origins {
      */
     void onRetainedFetched(String id, String topic) {
         Origin origin = origins.get(id);
-        if (origin == null || origin == own || origin.isOlder || origin.holders.isEmpty() || origin.sealedAt > 0) {
+        if (origin == null || origin == own || origin.holders.isEmpty() || origin.sealedAt > 0) {
             return;
         }
         if (origin.topics.add(topic, 1) != null || origin.checkedUntilNs - clock.nowNs() <= 0) {
@@ -264,7 +263,6 @@ final class Origins {
 
     void onUp(NodeIdentity peer) {
         Origin origin = obtain(peer.id().value());
-        origin.isOlder = !peer.has(Capability.REPLAY);
         origin.isRefused = false;
         origin.hasDisk = peer.hasDisk();
         hasMetServer |= !peers.placement().isSidecar(peer.id());
@@ -318,7 +316,7 @@ final class Origins {
                 origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
             } else if (!hasFailed) {
                 origin.isGivenUp = true;
-                boolean lacksSeal = reason == RemovalReason.LEFT && origin == member && !origin.isOlder;
+                boolean lacksSeal = reason == RemovalReason.LEFT && origin == member;
                 if (lacksSeal || peers.isOnDemand(id)) {
                     // Its seal may take another way than its departure.
                     origin.expectedUntilNs = clock.nowNs() + NotePeers.PATIENCE_NS;
@@ -327,7 +325,7 @@ final class Origins {
                     // Its last messages may not have arrived either.
                     interrupt(origin);
                 }
-            } else if (reason == RemovalReason.REPLACED || member.isRefused || member.isOlder) {
+            } else if (reason == RemovalReason.REPLACED || member.isRefused) {
                 giveUp(origin);
             }
         }
@@ -343,7 +341,7 @@ final class Origins {
     /** Makes the subscriptions that began after a reading of the clock read the log of a member, also for its new topics of the next time. */
     void onUnconfirmed(NodeId id, long since, long forNs) {
         Origin origin = origins.get(id.value());
-        if (origin != null && !origin.isOlder) {
+        if (origin != null) {
             boolean isPending = origin.unconfirmedUntilNs - clock.nowNs() > 0;
             origin.unconfirmedSince = isPending ? Math.min(since, origin.unconfirmedSince) : since;
             origin.unconfirmedUntilNs = clock.nowNs() + forNs;
@@ -379,7 +377,7 @@ final class Origins {
                 if (!origin.isGivenUp && unchangedNs > limits.get().lingerNs() && !isExpected(origin)) {
                     giveUp(origin);
                 }
-            } else if (!origin.isOlder && unchangedNs > NotePeers.PATIENCE_NS) {
+            } else if (unchangedNs > NotePeers.PATIENCE_NS) {
                 // A status can come from a node that never becomes a member.
                 origin.holders.removeIf(holder -> !holder.equals(peers.self()) && !peers.isMember(holder));
                 if (origin.holders.isEmpty()) {
@@ -417,7 +415,7 @@ final class Origins {
     /** Remembers since when messages may be missing, until the origin has had the time to greet this node and to name its topics. */
     private void noteAbsence(Origin origin, long sinceTickNs) {
         NodeId id = new NodeId(origin.id);
-        if (origin.isOlder || !peers.isReachable(id) || peers.isOnDemand(id)) {
+        if (!peers.isReachable(id) || peers.isOnDemand(id)) {
             origin.heardNs = clock.nowNs();
         }
         if (peers.isLinked(id) && peers.isReachable(id)) {

@@ -18,7 +18,6 @@ import io.nexusd.model.Position;
 import io.nexusd.model.Rank;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.TopicCover;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Fetch;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Status.Occasion;
@@ -392,7 +391,7 @@ public final class ReplayNode {
         origins.seal();
         // A member reports a gap if no neighbour relays the seal, even for a node without messages.
         if (!origins.own().topics.isEmpty() || peers.waves().dependsOnRelays()) {
-            unaware.addAll(peers.members(Capability.REPLAY));
+            unaware.addAll(peers.members());
             peers.waves().confirmAnnouncement(() -> news.ownStatus(Occasion.SEAL), unaware::contains);
         }
     }

@@ -21,8 +21,8 @@ final class Silences {
         NodeId id = new NodeId(origin.id);
         if (!origin.isSilent || !peers.isReachable(id)) {
             origin.question = 0;
-        } else if (origin.isOlder || peers.isOnDemand(id)) {
-            // The first announces no topics, and the second does so through its neighbours.
+        } else if (peers.isOnDemand(id)) {
+            // Such a member announces its topics through its neighbours.
             origin.isSilent = false;
         } else {
             origin.question = origin.question == 0 ? ++lastQuestion : origin.question;

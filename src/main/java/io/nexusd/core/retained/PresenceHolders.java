@@ -14,9 +14,7 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.PresentValues;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -38,7 +36,6 @@ final class PresenceHolders {
     /** A client whose connection broke has this long to return. The departure of a killed client still arrives within a second. */
     static final long RECONNECT_MS = 500;
 
-    private static final long RENEWAL_NS = PresenceHosts.LEASE_MS * 1_000_000 / 3;
     private static final int HOLD_BYTES = 400;
 
     private static final class Hold {
@@ -75,10 +72,6 @@ final class PresenceHolders {
     /** The topics whose last publish was refused. The next tick tries again. */
     private final Set<String> postponed = new HashSet<>();
 
-    /** The members that keep a value only for its lifetime. */
-    private final Set<NodeId> olderMembers = new HashSet<>();
-
-    private long renewalDueNs;
     private long lastHandle;
     private boolean isDraining;
 
@@ -191,22 +184,11 @@ final class PresenceHolders {
         if (notes.peers().isRestricted(notes.peers().self())) {
             return;
         }
-        for (NodeId host : notes.peers().members(Capability.PRESENCE)) {
+        for (NodeId host : notes.peers().members()) {
             store.present().topicsOf(host.value()).stream()
                     .filter(topic -> !notes.gate().mayRetain(host, topic))
                     .forEach(topic -> depart(store.held(topic)));
         }
-    }
-
-    void onUp(NodeIdentity member) {
-        if (!member.has(Capability.PRESENCE)) {
-            olderMembers.add(member.id());
-            renewalDueNs = System.nanoTime();
-        }
-    }
-
-    void onDown(NodeId member) {
-        olderMembers.remove(member);
     }
 
     /** Restores the rule on the topics that have changed. */
@@ -245,13 +227,9 @@ final class PresenceHolders {
         return shown != null && shown.messageId().equals(hold.value.messageId());
     }
 
-    void tick(long nowNs) {
+    void tick() {
         unsettled.addAll(postponed);
         postponed.clear();
-        if (!olderMembers.isEmpty() && !isDraining && nowNs - renewalDueNs >= 0) {
-            renewalDueNs = nowNs + RENEWAL_NS;
-            byHandle.values().stream().filter(this::isShown).toList().forEach(hold -> publish(hold, nextId()));
-        }
     }
 
     private String nextId() {
@@ -262,8 +240,7 @@ final class PresenceHolders {
         Envelope before = hold.value;
         Envelope renewed = before.withId(PresentValues.valueId(id))
                 .publishedAt(store.timestampFor(before.topic(), System.currentTimeMillis()));
-        Envelope published =
-                PresentValues.lasting(renewed, olderMembers.isEmpty() ? 0 : PresenceHosts.LEASE_MS, System.nanoTime());
+        Envelope published = PresentValues.lasting(renewed, 0, System.nanoTime());
         hold.value = published;
         Future<Optional<String>> refusal = route(published);
         Envelope shown = store.held(before.topic());

@@ -109,7 +109,7 @@ final class RetainedCommits {
     }
 
     void onAnswer(NodeId from, RetainedStored answer) {
-        if (answer.hasRoom() && placement.isKeeper(from)) {
+        if (answer.hasRoom() && placement.isAbove(from)) {
             RetainedStored.Room room = answer.getRoom();
             roomOwner = from;
             keeperRoom = Optional.of(new RetainedRoom(
@@ -162,7 +162,7 @@ final class RetainedCommits {
     }
 
     private void ask(long serial, Request request) {
-        request.keeper = peers.standby(member -> placement.isKeeper(member)
+        request.keeper = peers.standby(member -> placement.isAbove(member)
                         && request.refusers.stream()
                                 .noneMatch(refuser -> refuser.equals(member)
                                         || peers.rank(member).isBelow(peers.rank(refuser))))

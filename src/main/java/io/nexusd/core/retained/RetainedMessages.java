@@ -169,13 +169,11 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         keeper = new RetainedKeeper(peers, store, relay, directory, bus.memory());
         gauges = new RetainedGauges(meters);
 
-        bus.on(Retention.V1_RETAINED, peer -> peer.envelopes().forEach(this::onFetched));
         bus.answer(
                 Retention.DIGEST,
                 wanted -> Future.succeededFuture(
                         store.digest(wanted.bucketHashes(), wanted.fromBucket(), wanted.maxVersions())));
         bus.answer(Inspection.RETAINED, wanted -> Future.succeededFuture(new RetainedView(store).find(wanted)));
-        bus.answer(Retention.ALL, wanted -> Future.succeededFuture(fitting(wanted.maxBytes())));
         bus.answer(Retention.RESTORE, stored -> Future.succeededFuture(restore(stored.envelopes())));
         bus.answer(
                 Retention.MESSAGES,
@@ -306,20 +304,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         }
     }
 
-    private Retention.Messages fitting(long maxBytes) {
-        List<Envelope> fitting = new ArrayList<>();
-        long size = 0;
-        for (Envelope envelope : store.all(System.nanoTime())) {
-            int bytes = envelope.memoryBytes();
-            if (size + bytes <= maxBytes) {
-                size += bytes;
-                fitting.add(envelope);
-            }
-        }
-        return forPeers(fitting);
-    }
-
-    /** A node of an older release knows no hosts, and drops a present value only when its lifetime ends. */
+    /** The lifetime of a present value tells the peer how long to keep the value of a host that is no member there. */
     private Retention.Messages forPeers(List<Envelope> messages) {
         long nowNs = System.nanoTime();
         return new Retention.Messages(messages.stream()
@@ -591,7 +576,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 || store.room().refusal(growth).isEmpty();
     }
 
-    private void onFetched(Envelope envelope) {
+    void onFetched(Envelope envelope) {
         if (EventSize.of(envelope) > maxEventBytes) {
             meters.refused(Meters.Refused.OVERSIZED);
             sync.ignore(envelope.messageId());

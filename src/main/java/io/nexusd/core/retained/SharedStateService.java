@@ -1,14 +1,12 @@
 package io.nexusd.core.retained;
 
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.SharedState;
 import io.nexusd.bus.SharedState.Page;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.Note;
 import io.vertx.core.Future;
@@ -144,17 +142,7 @@ public final class SharedStateService implements NoteExchange.Protocol {
 
     @Override
     public void tick() {
-        holders.tick(System.nanoTime());
-    }
-
-    @Override
-    public void onUp(NodeIdentity peer) {
-        holders.onUp(peer);
-    }
-
-    @Override
-    public void onDown(Membership.PeerDown down) {
-        holders.onDown(down.id());
+        holders.tick();
     }
 
     @Override

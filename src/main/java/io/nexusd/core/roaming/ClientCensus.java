@@ -7,7 +7,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.admin.MqttClient;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
@@ -15,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Lists and ends the sessions of all nodes for operators. Does no I/O. Not thread-safe. */
 final class ClientCensus {
@@ -37,7 +35,7 @@ final class ClientCensus {
 
     /** Asks every node. In a large mesh, fewer sessions are listed than the limit allows. */
     void take(RollCall wanted, Consumer<GetMqttClientsResponse> reply) {
-        List<NodeId> members = peers.members(isOfNames(wanted) ? Capability.NAMES : Capability.FLEET).stream()
+        List<NodeId> members = peers.members().stream()
                 // The sessions of a sidecar that has ended are at its keeper.
                 .filter(member -> !(peers.placement().isSidecar(member) && peers.isRefused(member)))
                 .toList();
@@ -59,8 +57,6 @@ final class ClientCensus {
                         .setConnected(sum.getConnected())
                         .setAway(sum.getAway())
                         .addAllSilentNodes(silent)
-                        .addAllSilentNodes(
-                                isOfNames(wanted) ? List.of() : olderNodes().toList())
                         .build()));
     }
 
@@ -95,13 +91,6 @@ final class ClientCensus {
                 .setConnected(some.getConnected() + others.getConnected())
                 .setAway(some.getAway() + others.getAway())
                 .build();
-    }
-
-    /** The names of the members that have sessions and cannot be asked for them. */
-    private Stream<String> olderNodes() {
-        return peers.members(Capability.ROAMING).stream()
-                .filter(node -> !peers.has(node, Capability.FLEET))
-                .map(peers::name);
     }
 
     void onRollCall(NodeId from, Note question) {

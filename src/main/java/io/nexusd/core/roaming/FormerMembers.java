@@ -2,7 +2,6 @@ package io.nexusd.core.roaming;
 
 import io.nexusd.bus.Roaming;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -72,7 +71,7 @@ final class FormerMembers {
     }
 
     private int present() {
-        return (int) peers.members(Capability.ROAMING).stream()
+        return (int) peers.members().stream()
                 .filter(member -> !peers.placement().isBelow(member))
                 .count();
     }

@@ -10,13 +10,11 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -58,8 +56,8 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
     /** A parcel comes again if its confirmation was lost. */
     private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
-    /** The sessions of a draining node that wait for an heir, by what that needs and by key. A partition can leave several copies. */
-    private final Map<Capability, Map<String, Deque<Parcel>>> orphans = new EnumMap<>(Capability.class);
+    /** The sessions of a draining node that wait for an heir, by key. A partition can leave several copies. */
+    private final Map<String, Deque<Parcel>> orphans = new LinkedHashMap<>();
     /** The subscriptions that have the streams of held names. */
     private final Map<String, String> holders = new HashMap<>();
 
@@ -242,7 +240,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     @Override
     public boolean suits(NodeId member) {
-        return peers.has(member, Capability.ROAMING);
+        return peers.isMember(member);
     }
 
     @Override
@@ -263,9 +261,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     @Override
     public Iterator<Transfer.Piece> pieces(Parcel parcel, NodeId receiver, long id) {
-        if (peers.has(receiver, Capability.MERGE)) {
-            endings.of(parcel.epoch()).ifPresent(ending -> peers.send(receiver, Endings.note(List.of(ending))));
-        }
+        endings.of(parcel.epoch()).ifPresent(ending -> peers.send(receiver, Endings.note(List.of(ending))));
         return Parcels.cut(parcel, id, full.contains(receiver), peers.clock());
     }
 
@@ -282,8 +278,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         if (peers.isDraining(peers.self())) {
             leaving.put(parcel.epoch().getKey(), Optional.empty());
             lastOrphan = parcel;
-            orphans.computeIfAbsent(SessionEpochs.capability(parcel.epoch()), needed -> new LinkedHashMap<>())
-                    .computeIfAbsent(parcel.epoch().getKey(), first -> new ArrayDeque<>(1))
+            orphans.computeIfAbsent(parcel.epoch().getKey(), first -> new ArrayDeque<>(1))
                     .add(parcel);
         } else {
             leaving.remove(parcel.epoch().getKey());
@@ -303,14 +298,13 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     /** Sends a session that waits for an heir to the node at which its client asks, whatever the rank of that. */
     void offerOrphan(Title wanted, NodeId seeker) {
-        Map<String, Deque<Parcel>> waiting = orphans.getOrDefault(SessionEpochs.capability(wanted), Map.of());
-        Deque<Parcel> copies = waiting.get(wanted.getKey());
+        Deque<Parcel> copies = orphans.get(wanted.getKey());
         if (copies != null && peers.isReachable(seeker) && !peers.isDraining(seeker)) {
             Predicate<Parcel> isWanted = copy -> copy.epoch().getOwner().equals(wanted.getOwner());
             copies.stream().filter(isWanted).forEach(copy -> transfers.send(seeker, copy));
             copies.removeIf(isWanted);
             if (copies.isEmpty()) {
-                waiting.remove(wanted.getKey());
+                orphans.remove(wanted.getKey());
             }
         }
     }
@@ -337,16 +331,12 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** Continues the transfers; returns whether they last. */
     boolean advance() {
         transfers.advance();
-        boolean mayPlace = false;
-        for (Map.Entry<Capability, Map<String, Deque<Parcel>>> waiting : orphans.entrySet()) {
-            Predicate<NodeId> suits = member -> peers.has(member, waiting.getKey());
-            if (!waiting.getValue().isEmpty()) {
-                transfers.place(preferRoom(suits), () -> removeFirst(waiting.getValue()));
-            }
-            mayPlace |= !waiting.getValue().isEmpty()
-                    && (peers.isAnyArriving()
-                            || !peers.placement().heirs(suits, isStored()).isEmpty());
+        if (!orphans.isEmpty()) {
+            transfers.place(preferRoom(this::suits), () -> removeFirst(orphans));
         }
+        boolean mayPlace = !orphans.isEmpty()
+                && (peers.isAnyArriving()
+                        || !peers.placement().heirs(this::suits, isStored()).isEmpty());
         return transfers.isBusy() || mayPlace;
     }
 }

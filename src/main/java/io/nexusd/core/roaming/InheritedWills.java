@@ -7,7 +7,6 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Testaments;
@@ -96,7 +95,7 @@ final class InheritedWills {
     }
 
     void onCopies(NodeId from, Testaments note) {
-        if (!note.getFirst() && note.getSerial() == 0 && peers.has(from, Capability.REPLICA_ACKS)) {
+        if (!note.getFirst() && note.getSerial() == 0 && peers.isMember(from)) {
             note.getChangesList().forEach(will -> onTakenOver(from, will.getTitle()));
         } else if (peers.isMember(from)) {
             copies.apply(from, note);
@@ -136,7 +135,7 @@ final class InheritedWills {
     private void tellAll(List<Title> epochs, Function<List<Title>, Note> note) {
         if (!epochs.isEmpty()) {
             Parts.of(epochs, epoch -> 1, EPOCHS_PER_NOTE)
-                    .forEach(part -> peers.waves().tell(Capability.REPLICA_ACKS, note.apply(part)));
+                    .forEach(part -> peers.waves().tell(note.apply(part)));
         }
     }
 

@@ -78,10 +78,6 @@ final class Reception {
         if (received.parcel().isStored() && (holdings.isLeaving(epoch.getKey()) || precedesGreeting(received))) {
             return false;
         }
-        if (rivals.isOlder(received.from()) && !SessionEpochs.isName(epoch)) {
-            // It does not say whether the session began with a clean start.
-            rivals.onEnded(epoch);
-        }
         holdings.adopt(received.parcel());
         Runnable confirm = () -> {
             if (!confirmIfSafe(received)) {

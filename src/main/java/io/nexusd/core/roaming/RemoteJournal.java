@@ -12,7 +12,6 @@ import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.SessionChanges;
 import io.nexusd.proto.notes.Wire.Verdict;
@@ -167,13 +166,8 @@ final class RemoteJournal implements Standby.Source {
     }
 
     @Override
-    public Capability capability() {
-        return Capability.KEEPER;
-    }
-
-    @Override
     public boolean suits(NodeId member) {
-        return peers.placement().isKeeper(member);
+        return peers.placement().isAbove(member);
     }
 
     @Override
@@ -214,7 +208,7 @@ final class RemoteJournal implements Standby.Source {
                             peers.clock().nowNs()));
         }
         peers.send(to, Note.newBuilder().setSessionChanges(note));
-        return new Standby.Sent(part.isLast() ? part.version() : part.version() - 1, part.isLast(), true);
+        return new Standby.Sent(part.isLast() ? part.version() : part.version() - 1, part.isLast());
     }
 
     @Override

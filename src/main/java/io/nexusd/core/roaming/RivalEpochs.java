@@ -6,7 +6,6 @@ import io.nexusd.core.cluster.Parts;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.proto.notes.Wire.Titles;
@@ -104,19 +103,12 @@ final class RivalEpochs {
     /** Leaves the latest endings to another node, because this one may be down when a copy returns. */
     void handOver() {
         if (hasDisk) {
-            peers.standby(member -> peers.has(member, Capability.MERGE))
-                    .ifPresent(heir -> send(heir, endings.newest(HANDED_OVER)));
+            peers.standby(peers::isMember).ifPresent(heir -> send(heir, endings.newest(HANDED_OVER)));
         }
     }
 
     private void send(NodeId to, List<Title> ended) {
-        Parts.of(ended, epoch -> 1, EPOCHS_PER_NOTE)
-                .forEach(part -> peers.send(to, isOlder(to) ? note(part) : Endings.note(part)));
-    }
-
-    /** Whether a node is of a release in which every epoch ends the earlier ones. */
-    boolean isOlder(NodeId node) {
-        return peers.isMember(node) && !peers.has(node, Capability.MERGE);
+        Parts.of(ended, epoch -> 1, EPOCHS_PER_NOTE).forEach(part -> peers.send(to, Endings.note(part)));
     }
 
     void onGranted(Title epoch) {
@@ -167,10 +159,7 @@ final class RivalEpochs {
 
     /** Sends a session to the node that has stated a later one. If that is not possible now, a new announcement leads here again. */
     private void offer(Title own, Title later, NodeId to) {
-        // A node of release 0.3 takes only what a standby has collected for a name.
-        if (isOlder(to) && !(SessionEpochs.isName(own) && own.getStamp() == later.getStamp() - 1)) {
-            holdings.release(own, Optional.empty(), Cause.OUTDATED);
-        } else if (peers.isMember(to)
+        if (peers.isMember(to)
                 && !peers.isDraining(to)
                 && offeredNs.putIfAbsent(own, peers.clock().nowNs()) == null) {
             holdings.release(own, Optional.of(to), Cause.OUTDATED);
@@ -190,7 +179,7 @@ final class RivalEpochs {
     }
 
     void advance() {
-        notes(unannounced).forEach(note -> peers.waves().tell(Capability.ROAMING, note));
+        notes(unannounced).forEach(note -> peers.waves().tell(note));
         unannounced.clear();
         if (!pending.isEmpty()) {
             settlePending();

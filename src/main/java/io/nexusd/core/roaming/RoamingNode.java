@@ -19,7 +19,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Seek;
 import io.nexusd.proto.notes.Wire.Sought;
@@ -369,7 +368,7 @@ public final class RoamingNode {
         Title epoch = seek.getTitle();
         peers.clock().observe(epoch.getStamp());
         wills.onClaimed(epoch);
-        if (!seek.getClean() && peers.has(from, Capability.MERGE)) {
+        if (!seek.getClean() && peers.isMember(from)) {
             // The next session takes the ending along.
             endings.of(epoch)
                     .filter(ending -> (former != null || isRemote) && ending.getStamp() < epoch.getStamp())
@@ -513,7 +512,7 @@ public final class RoamingNode {
 
     private void noteSilence() {
         silentSinceNs.keySet().removeIf(node -> !peers.isMember(node) || peers.isReachable(node));
-        for (NodeId node : peers.members(Capability.ROAMING)) {
+        for (NodeId node : peers.members()) {
             if (!peers.isReachable(node) && !peers.isArriving(node)) {
                 silentSinceNs.putIfAbsent(node, peers.clock().nowNs());
             }
@@ -526,7 +525,7 @@ public final class RoamingNode {
         copies.standby().onReset(peer);
         nameCopies.standby().onReset(peer);
         searches.values().forEach(search -> search.canvass.repeat(peer));
-        if (peers.has(peer, Capability.ROAMING)) {
+        if (peers.isMember(peer)) {
             RivalEpochs.notes(holdings.epochs()).forEach(note -> peers.send(peer, note));
         }
     }
@@ -604,7 +603,6 @@ public final class RoamingNode {
         }
         restartOvertaken();
         Set<NodeId> reachable = new LinkedHashSet<>(searches.isEmpty() ? List.of() : peers.reachable());
-        reachable.removeIf(node -> !peers.has(node, Capability.ROAMING));
         Set<NodeId> expected = new LinkedHashSet<>(reachable);
         if (!searches.isEmpty()) {
             noteSilence();
@@ -715,7 +713,7 @@ public final class RoamingNode {
                 frontend.onArrived(InheritedNames.parcel(copy));
                 // Otherwise the standby would continue it too.
 
-                peers.waves().tell(Capability.NAMES, RivalEpochs.note(List.of(epoch)));
+                peers.waves().tell(RivalEpochs.note(List.of(epoch)));
             });
         }
         names.onHeld(epoch);
@@ -733,8 +731,7 @@ public final class RoamingNode {
                         search.silentHolders.stream().map(NodeId::value).toList());
         canvass.ask(
                 reachable.stream()
-                        .filter(node ->
-                                !canvass.awaits(node) && peers.has(node, SessionEpochs.capability(search.epoch)))
+                        .filter(node -> !canvass.awaits(node) && peers.isMember(node))
                         .toList(),
                 Note.newBuilder().setSeek(seek).build(),
                 node -> searches.containsKey(search.epoch.getStamp()) && canvass.awaits(node));
@@ -766,7 +763,7 @@ public final class RoamingNode {
         }
         boolean isLater =
                 held != null && held.getOwner().equals(wanted.getOwner()) && held.getStamp() > wanted.getStamp();
-        if (isLater && (!peers.isMember(asked.by()) || peers.has(asked.by(), Capability.FLEET))) {
+        if (isLater) {
             // The answer of a wave can overtake the epoch, so it makes its author ask again.
 
             peers.send(asked.by(), RivalEpochs.note(List.of(held)));
@@ -786,7 +783,7 @@ public final class RoamingNode {
             Cause cause =
                     !peers.isMember(asked.by()) && peers.clock().next() - wanted.getStamp() > NotePeers.PATIENCE_NS
                             ? Cause.OUTDATED
-                            : peers.has(asked.by(), Capability.FLEET) ? Cause.TAKEOVER_WITH_WILL : Cause.TAKEOVER;
+                            : peers.isMember(asked.by()) ? Cause.TAKEOVER_WITH_WILL : Cause.TAKEOVER;
             holdings.release(held, ends ? Optional.empty() : Optional.of(asked.by()), cause);
             return false;
         }

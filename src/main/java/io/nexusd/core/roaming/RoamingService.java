@@ -17,7 +17,6 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.proto.notes.Wire.Title;
@@ -220,9 +219,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         return Optional.of("another server to store the sessions of sidecars")
                 .filter(text -> kept.holders() > 0
                         && (peers.isRetiring()
-                                || !placement
-                                        .heirs(member -> peers.has(member, Capability.KEEPER), true)
-                                        .isEmpty()));
+                                || !placement.heirs(peers::isMember, true).isEmpty()));
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.nexusd.core.roaming;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Testaments;
@@ -107,11 +106,6 @@ final class SessionReplication implements Standby.Source {
     }
 
     @Override
-    public Capability capability() {
-        return isOfNames ? Capability.NAMES : Capability.FLEET;
-    }
-
-    @Override
     public void restart() {
         unsent.clear();
         if (standby.exists()) {
@@ -134,11 +128,10 @@ final class SessionReplication implements Standby.Source {
             note.addChanges(next);
             room -= bytes(next);
         }
-        boolean isAnswered = peers.has(to, Capability.REPLICA_ACKS);
-        peers.send(to, Note.newBuilder().setTestaments(note.setSerial(isAnswered ? serial : 0)));
+        peers.send(to, Note.newBuilder().setTestaments(note.setSerial(serial)));
         sentNs = peers.clock().nowNs();
         snapshotLeft = Math.max(0, snapshotLeft - note.getChangesCount());
-        return new Standby.Sent(0, snapshotLeft == 0, isAnswered);
+        return new Standby.Sent(0, snapshotLeft == 0);
     }
 
     @Override

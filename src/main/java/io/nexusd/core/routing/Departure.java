@@ -8,7 +8,6 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.proto.admin.RetireResponse;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Unplaced;
 import io.vertx.core.Future;
@@ -80,11 +79,9 @@ final class Departure {
                     "this node has no data directory; stop it, which hands over what it has");
         }
         if (!peers.isRetiring()
-                && peers.placement()
-                        .heirs(member -> peers.has(member, Capability.MERGE), true)
-                        .isEmpty()) {
+                && peers.placement().heirs(peers::isMember, true).isEmpty()) {
             return Retirement.Progress.refused(
-                    "no other node is in reach that can take the data of this one; start a server of this release with a data directory first");
+                    "no other node is in reach that can take the data of this one; start a server with a data directory first");
         }
         peers.onRetiring();
         List<String> pending = isHandingOver ? pending(true) : List.of();

@@ -150,17 +150,6 @@ public final class GroupAssignment {
         return list.isEmpty() ? Optional.empty() : Optional.of(list.get(Math.floorMod(turn, list.size())));
     }
 
-    /**
-     * Whether this node delivers the messages of a protocol-1 peer for the shared filter. Such a peer sends them to every node; of the
-     * nodes that have members, the one with the lowest id is responsible.
-     */
-    boolean isResponsible(String sharedFilter, NodeId self) {
-        Holders holders = holdersBySharedFilter.get(sharedFilter);
-        return holders != null
-                && !holders.members.isEmpty()
-                && holders.nodes.stream().allMatch(id -> id.compareTo(self) > 0);
-    }
-
     private Holders holders(String sharedFilter) {
         return holdersBySharedFilter.computeIfAbsent(sharedFilter, text -> {
             sharedFilters.add(SharedFilter.of(text).orElseThrow().filter(), text);

@@ -15,7 +15,6 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -77,11 +76,7 @@ final class PeerInterests {
 
     void listen() {
         bus.on(Membership.PEER_UP, up -> {
-            if (up.peer().has(Capability.REPLAY)) {
-                unrouted.add(up.peer().id());
-            } else {
-                routes.addPeer(up.peer().id());
-            }
+            unrouted.add(up.peer().id());
             latecomers.onMember(up.peer());
         });
         bus.on(Membership.PEER_DOWN, down -> {

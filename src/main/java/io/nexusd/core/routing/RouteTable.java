@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The routes of topics: the local subscriptions, peers and groups that get a message. Owns the tries of filters and a bounded cache of
@@ -236,8 +235,8 @@ public final class RouteTable implements JobRoutes {
     }
 
     @Override
-    public boolean hasNode(String group, Predicate<NodeId> condition) {
-        return groups().hasNode(group, condition);
+    public boolean hasNode(String group) {
+        return groups().hasNode(group, any -> true);
     }
 
     @Override
@@ -297,12 +296,5 @@ public final class RouteTable implements JobRoutes {
         } else {
             peers.remove(interest, id);
         }
-    }
-
-    /** The shared filters for which this node delivers a message that every interested node receives. */
-    List<String> responsibilities(String topic, NodeId self) {
-        return route(topic).sharedFilters().stream()
-                .filter(sharedFilter -> groups().isResponsible(sharedFilter, self))
-                .toList();
     }
 }

@@ -27,7 +27,6 @@ import io.nexusd.core.cluster.rights.SidecarGate;
 import io.nexusd.core.compat.BookmarkService;
 import io.nexusd.core.compat.Bookmarks;
 import io.nexusd.core.compat.ReplayQuery;
-import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.jobs.service.JobDrain;
@@ -167,7 +166,7 @@ public final class RouterVerticle extends VerticleBase {
                 replay.node(),
                 confirmations::onJobSettled,
                 job -> onRouted(job, true, 1, 0));
-        jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings, this::redeliver);
+        jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings);
         LocalSubscriptions subscriptions =
                 new LocalSubscriptions(vertx, bus, meters, routes, retained, replay.node()::start, jobs);
         UnreachablePeers unreachable = new UnreachablePeers(
@@ -250,8 +249,7 @@ public final class RouterVerticle extends VerticleBase {
         ReplayQuery replays = new ReplayQuery(history, retained::matching);
         bus.answer(Routing.PUBLISH, publish -> gate.pass(() -> onPublish(publish)));
         bus.answer(Routing.PUBLISH_CONFIRMED, publish -> gate.pass(() -> onPublishConfirmed(publish)));
-        V1Messages v1 = new V1Messages(topic -> routes.responsibilities(topic, self));
-        bus.answer(Routing.PEER_MESSAGES, messages -> onPeerMessages(v1.translate(messages)));
+        bus.answer(Routing.PEER_MESSAGES, this::onPeerMessages);
         bus.on(Links.ISOLATION, dispatch::onIsolation);
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
         bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replay(replays, wanted)));

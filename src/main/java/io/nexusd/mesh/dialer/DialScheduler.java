@@ -3,7 +3,6 @@ package io.nexusd.mesh.dialer;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
-import io.nexusd.bus.Retention;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.mesh.dialer.AddressBook.Failure;
 import io.nexusd.mesh.dialer.Candidate.Source;
@@ -306,9 +305,6 @@ final class DialScheduler {
             // The name or the address of this node has changed during the dial.
             link.sendIdentity(heartbeat);
         }
-        if (!link.retained().isEmpty()) {
-            bus.publish(Retention.V1_RETAINED, new Retention.V1Retained(id, link.retained()));
-        }
     }
 
     private void onFailed(Candidate candidate, Throwable e) {
@@ -321,7 +317,11 @@ final class DialScheduler {
         }
         if (e instanceof PeerConnector.OtherClusterException) {
             if (book.refused(candidate, e.getMessage(), MonotonicClock.nowMs()) && mayLog(candidate)) {
-                LOG.warn("other cluster endpoint={}: {}", candidate.endpoint(), e.getMessage());
+                if (e instanceof PeerConnector.OlderNodeException) {
+                    LOG.warn("older node refused endpoint={}: {}", candidate.endpoint(), e.getMessage());
+                } else {
+                    LOG.warn("other cluster endpoint={}: {}", candidate.endpoint(), e.getMessage());
+                }
             }
             return;
         }

@@ -139,7 +139,7 @@ public final class DialerVerticle extends VerticleBase {
         memberLinks = new MemberLinks(vertx, bus, plan, channels, scheduler, () -> settings);
         channels.setDemand(memberLinks);
         if (settings.node().role() == Settings.Role.SIDECAR) {
-            policyFeed = Optional.of(new PolicyFeed(bus, self, channels, plan, memberLinks, () -> tls));
+            policyFeed = Optional.of(new PolicyFeed(bus, self, channels, plan, memberLinks));
             policyFeed.get().listen();
         }
         supervisor = new LinkSupervisor(
@@ -421,11 +421,11 @@ public final class DialerVerticle extends VerticleBase {
 
     private void onBeacon(BeaconReceived beacon) {
         NodeId id = beacon.heartbeat().id();
-        Link link = channels.link(id);
         configured.heard(id);
-        if (link != null) {
-            link.beaconReceived();
-        } else if (plan.isSparse()) {
+        if (channels.link(id) != null) {
+            return;
+        }
+        if (plan.isSparse()) {
             if (!plan.isMember(id) && !beacon.heartbeat().leaving()) {
                 scheduler.offerLater(beacon.heartbeat().mesh(), id, NEWCOMER_MS);
             }

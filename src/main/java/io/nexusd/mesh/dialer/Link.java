@@ -8,7 +8,6 @@ import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Retention;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Endpoint;
-import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.EnvelopeReceipt;
 import io.nexusd.proto.survey.SurveyWire.Config;
@@ -74,7 +73,7 @@ public interface Link {
     /** Sends a batch; {@link #writable()} must hold. */
     void send(Outbox.Batch batch);
 
-    /** Sends a note. A peer of protocol version 1 gets none. */
+    /** Sends a note. */
     default void send(NoteQueue.Numbered note) {}
 
     /** Sends a frame of gossip, even while the link takes no batch. It is dropped if too many of them wait. */
@@ -83,10 +82,7 @@ public interface Link {
     /** Tells the peer that the {@link #close} which follows means only that nothing needs the link. */
     default void announceIdle() {}
 
-    /** Writes batches that the link has buffered. To be called at the end of a turn of the event loop. */
-    void flush();
-
-    /** Sends a heartbeat. To a peer of protocol version 1, which has none, it polls the peer's state if beacons are missing. */
+    /** Sends a heartbeat. */
     void sendHeartbeat(LocalHeartbeat heartbeat);
 
     /** Takes the place of {@link #sendHeartbeat} while nothing depends on the link, and leaves most heartbeats out. */
@@ -103,10 +99,10 @@ public interface Link {
         return false;
     }
 
-    /** Sends a changed name or address of this node. A peer of protocol version 1 learns it from beacons only. */
+    /** Sends a changed name or address of this node. */
     void sendIdentity(LocalHeartbeat heartbeat);
 
-    /** Confirms to the peer that this node routes by a revision of its interest. A peer of protocol version 1 does not wait for it. */
+    /** Confirms to the peer that this node routes by a revision of its interest. */
     default void confirmInterest(long revision) {}
 
     /** Fetches the peer's interest. */
@@ -118,21 +114,14 @@ public interface Link {
     /** Fetches the membership table of the peer. */
     Future<Peers> fetchView();
 
-    /** Fetches the configuration of the peer. Fails for a peer of protocol version 1. */
-    default Future<Config> fetchConfig() {
-        return Future.failedFuture("protocol version 1 does not provide it");
-    }
+    /** Fetches the configuration of the peer. */
+    Future<Config> fetchConfig();
 
     /** Fetches the versions of the peer's retained messages in the buckets whose hashes differ, from the given bucket on. */
     Future<Retention.Digest> fetchRetainedDigest(List<Long> bucketHashes, int fromBucket);
 
     /** Fetches the peer's retained messages on these topics, as many as fit into a response. */
     Future<Retention.Messages> fetchRetained(List<String> topics);
-
-    /** The retained messages that a peer of protocol version 1 sent with its state; none for others. */
-    default List<Envelope> retained() {
-        return List.of();
-    }
 
     /** When the last complete message was received over the link, monotonic milliseconds. */
     long lastMessageMonoMs();
@@ -142,29 +131,19 @@ public interface Link {
         return lastMessageMonoMs();
     }
 
-    /** A beacon of the peer was received. */
-    void beaconReceived();
-
     /** Closes the connection. The listener is not notified. */
     void close();
 
     /** The events of a link. */
     interface Listener {
-        /**
-         * The peer has received all messages up to the sequence number.
-         *
-         * @param refused how many of them it has refused
-         */
-        void onAcknowledged(long throughSequence, int refused);
+        /** The peer has received all messages up to the sequence number. */
+        void onAcknowledged(long throughSequence);
 
         /** The peer has received the notes up to and including a number. The messages between them remain unacknowledged. */
         default void onNotesAcknowledged(long throughSequence) {}
 
         /** The numbers of subscribers of messages that the next {@link #onAcknowledged} acknowledges, as far as the peer states them. */
         default void onReceipts(List<EnvelopeReceipt> receipts) {}
-
-        /** The peer has received none of the unacknowledged messages; they are to be sent again over this link. */
-        void onResendRequired();
 
         /** {@link #writable()} holds again. */
         void onWritable();

@@ -7,7 +7,6 @@ import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MonotonicClock;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.EnvelopeBatch;
 import io.nexusd.proto.mesh.GroupTarget;
 import io.nexusd.proto.mesh.InterestApplied;
@@ -15,7 +14,6 @@ import io.nexusd.proto.mesh.LinkFrame;
 import io.nexusd.proto.mesh.LinkHeartbeat;
 import io.nexusd.proto.mesh.LinkNote;
 import io.nexusd.proto.mesh.MembersRequest;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.transport.grpc.FrameArrays;
 import io.nexusd.transport.grpc.FrameBuilder;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -63,13 +61,12 @@ final class LinkFrames {
      * Encodes a batch around envelopes that are encoded already. The result equals that of building the LinkFrame, but each
      * envelope is encoded once for all peers.
      *
-     * @param capabilities those of the peer
      * @param nowMs wall clock
      * @param nowNs monotonic clock
      */
-    static Buffer batch(Outbox.Batch batch, long capabilities, long nowMs, long nowNs, FrameArrays arrays) {
-        boolean ackMayWait = batch.ackMayWait() && NodeIdentity.has(capabilities, Capability.DELAYED_ACKS);
-        byte[] numbers = NodeIdentity.has(capabilities, Capability.REPLAY) ? numbers(batch) : NO_BYTES;
+    static Buffer batch(Outbox.Batch batch, long nowMs, long nowNs, FrameArrays arrays) {
+        boolean ackMayWait = batch.ackMayWait();
+        byte[] numbers = numbers(batch);
         byte[] targets = groupTargets(batch);
         byte[] receipts = receiptsFor(batch);
         byte[] lifetimes = lifetimes(batch, nowNs);

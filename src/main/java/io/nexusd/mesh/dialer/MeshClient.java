@@ -4,10 +4,8 @@ import com.google.protobuf.MessageLite;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Retention;
-import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MeshProtoMapper;
 import io.nexusd.codec.MessageSlice;
-import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -32,7 +30,6 @@ import io.nexusd.transport.grpc.UnaryCalls;
 import io.nexusd.transport.tls.PeerCertificates;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpClientConnection;
-import io.vertx.grpc.common.GrpcStatus;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -119,10 +116,7 @@ public final class MeshClient {
                 .build());
     }
 
-    /**
-     * Fetches the peer's identity and protocol version. A peer of protocol version 1 ignores the restriction and sends its whole
-     * state.
-     */
+    /** Fetches the peer's identity and protocol version. */
     Future<NodeState> identity() {
         return nodeState(NodeStateRequest.newBuilder().setIdentityOnly(true).build());
     }
@@ -154,12 +148,10 @@ public final class MeshClient {
         if (ignored > 0 && warnings.firstTime(id, "ignored=" + ignored)) {
             LOG.warn("invalid or repeated filters of peer ignored peer={} filters={}", id, ignored);
         }
-        // A peer of protocol version 1 may omit the hash; a computed one serves the same purpose.
-        long hash = state.getTopicStateHash() == 0 ? Crc64.ofLines(valid) : state.getTopicStateHash();
-        return new NodeInterest(id, valid, hash, state.getInterestRevision());
+        return new NodeInterest(id, valid, state.getTopicStateHash(), state.getInterestRevision());
     }
 
-    /** Fetches a page of the versions in the buckets whose hashes differ. An older node sends all of them at once. */
+    /** Fetches a page of the versions in the buckets whose hashes differ.  */
     Future<Retention.Digest> retainedDigest(List<Long> bucketHashes, int fromBucket) {
         RetainedDigestRequest request = RetainedDigestRequest.newBuilder()
                 .addAllBucketHashes(bucketHashes)
@@ -199,11 +191,7 @@ public final class MeshClient {
     /** Fetches the values of the peer's configuration that should be the same on all nodes. */
     Future<Config> sharedConfig() {
         return unary("SharedConfig", SharedConfigRequest.getDefaultInstance())
-                .map(bytes -> bytes.parsed(Config.parser()))
-                .recover(e -> Future.failedFuture(
-                        e instanceof GrpcStatusException refused && refused.status() == GrpcStatus.UNIMPLEMENTED
-                                ? new IllegalStateException("its version does not provide the configuration")
-                                : e));
+                .map(bytes -> bytes.parsed(Config.parser()));
     }
 
     /** Fetches the retained messages on these topics. */

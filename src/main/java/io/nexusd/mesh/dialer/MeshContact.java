@@ -31,7 +31,6 @@ final class MeshContact {
 
     private final boolean needsServer;
     private final Set<NodeId> members = new HashSet<>();
-    /** Includes the nodes up to release 0.4, which state no role. */
     private final Set<NodeId> servers = new HashSet<>();
 
     private final Map<Endpoint, Failure> failures = new LinkedHashMap<>();

@@ -112,7 +112,7 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         link = newLink;
         name = newLink.peer().name().isEmpty() ? id.value() : newLink.peer().name();
         meters.forwarded(name, 0);
-        countSettled(outbox.relink(newLink.lastReceivedSequence()), 0);
+        countSettled(outbox.relink(newLink.lastReceivedSequence()));
         settlements.confirmed(id, outbox.takeConfirmed(), Map.of());
         newLink.listen(this);
         pump();
@@ -229,9 +229,6 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
             }
             link.send(batch);
         }
-        if (link != null) {
-            link.flush();
-        }
         logLosses();
     }
 
@@ -277,8 +274,8 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     }
 
     @Override
-    public void onAcknowledged(long throughSequence, int refused) {
-        countSettled(outbox.acknowledge(throughSequence), refused);
+    public void onAcknowledged(long throughSequence) {
+        countSettled(outbox.acknowledge(throughSequence));
         settlements.confirmed(id, outbox.takeConfirmed(), receipts);
         receipts.clear();
         long nowNs = System.nanoTime();
@@ -301,12 +298,6 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
     }
 
     @Override
-    public void onResendRequired() {
-        outbox.relink(0);
-        pump();
-    }
-
-    @Override
     public void onWritable() {
         pump();
     }
@@ -324,13 +315,9 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         onBroken.onBroken(end);
     }
 
-    private void countSettled(int messages, int refused) {
-        if (messages > refused) {
-            meters.forwarded(name, messages - refused);
-        }
-        if (refused > 0) {
-            meters.dropped(Dropped.PEER_DOWN, refused);
-            LOG.warn("peer refused messages peer={} name={} messages={}", id, name, refused);
+    private void countSettled(int messages) {
+        if (messages > 0) {
+            meters.forwarded(name, messages);
         }
     }
 

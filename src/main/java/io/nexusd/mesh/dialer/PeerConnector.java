@@ -2,10 +2,9 @@ package io.nexusd.mesh.dialer;
 
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.codec.GrpcStatusException;
-import io.nexusd.mesh.dialer.compat.V1Link;
+import io.nexusd.codec.MeshProtocol;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.mesh.NodeState;
 import io.nexusd.security.InstanceOwners;
@@ -64,11 +63,26 @@ final class PeerConnector {
     }
 
     /** The node that answered belongs to another cluster. The message names both clusters. */
-    static final class OtherClusterException extends RuntimeException {
+    static class OtherClusterException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         OtherClusterException(String message) {
             super(message);
+        }
+    }
+
+    /** The node that answered is too old for this mesh. It is dialed as rarely as a node of another cluster. */
+    static final class OlderNodeException extends OtherClusterException {
+        private static final long serialVersionUID = 1L;
+
+        OlderNodeException(String message) {
+            super(message);
+        }
+    }
+
+    static void refuseIfOlder(Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw new OlderNodeException(problem.get());
         }
     }
 
@@ -90,7 +104,7 @@ final class PeerConnector {
     /** Replaces a link by one to the address that its peer advertises. Returns the given link unless the peer answers there soon. */
     Future<Link> direct(Link link, LocalHeartbeat own) {
         Optional<Endpoint> address = link.directAddress();
-        if (address.isEmpty() || link.peer().protocolVersion() < NodeIdentity.PROTOCOL_VERSION) {
+        if (address.isEmpty()) {
             return Future.succeededFuture(link);
         }
         return dial(
@@ -173,25 +187,22 @@ final class PeerConnector {
                         }));
     }
 
-    /** A peer of protocol version 1 gets no calls that it does not know. */
     private Future<Link> openLink(MeshClient client, LocalHeartbeat own, Optional<NodeId> expected) {
         return client.identity()
                 .compose(state -> ofThisMesh(client, state, own, expected))
-                .compose(state -> state.getProtocolVersion() >= NodeIdentity.PROTOCOL_VERSION
-                        ? V2Link.open(client, own, meters).<Link>map(link -> {
-                            link.answeredByPeer(state.getInstanceUuid());
-                            return link;
-                        })
-                        : openV1(client, state, own));
+                .compose(state -> GrpcLink.open(client, own, meters).<Link>map(link -> {
+                    link.answeredByPeer(state.getInstanceUuid());
+                    return link;
+                }));
     }
 
     /** Decided before the hello, which would make this node a member over there. */
     private Future<NodeState> ofThisMesh(
             MeshClient client, NodeState state, LocalHeartbeat own, Optional<NodeId> expected) {
+        refuseIfOlder(MeshProtocol.problemWith(state));
         String answered = state.getInstanceUuid();
         if (expected.isEmpty()
                 || expected.get().value().equals(answered)
-                || state.getProtocolVersion() < NodeIdentity.PROTOCOL_VERSION
                 || !state.getClusterId().equals(own.self().clusterId())
                 || strangers.isKnown(answered)) {
             return Future.succeededFuture(state);
@@ -205,16 +216,6 @@ final class PeerConnector {
                                         new OtherClusterException(
                                                 "the address of " + expected.get()
                                                         + " now belongs to a node with the same cluster id that shares no member and no seed with this mesh; it is left alone")));
-    }
-
-    private Future<Link> openV1(MeshClient client, NodeState state, LocalHeartbeat own) {
-        return V1Link.open(
-                        client,
-                        state,
-                        own.self().clusterId(),
-                        () -> settings.discovery().beaconIntervalMs(),
-                        meters)
-                .map(link -> link);
     }
 
     private static Link sameCluster(Link link, LocalHeartbeat own) {
@@ -256,8 +257,8 @@ final class PeerConnector {
     }
 
     /**
-     * Limits an attempt to its share of the remaining time, counted from the last received byte: a peer of protocol version 1
-     * answers with its whole state, which may take longer. A result that arrives after the limit is passed to {@code late}.
+     * Limits an attempt to its share of the remaining time, counted from the last received byte.
+     * A result that arrives after the limit is passed to {@code late}.
      */
     private <T> Future<T> within(
             Future<T> future,

@@ -7,21 +7,14 @@ import io.nexusd.bus.Membership;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.security.ServerPolicy;
-import io.nexusd.security.SidecarCertificates;
-import io.nexusd.security.TlsSettings;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Takes the policy of the servers from the links of a sidecar, and keeps such links open in a sparse mesh. Runs on dialer's event loop. */
 final class PolicyFeed {
-    private static final Logger LOG = LoggerFactory.getLogger(PolicyFeed.class);
 
     /** A server that has failed unnoticed delays no change. */
     private static final int SERVERS = 2;
@@ -31,26 +24,17 @@ final class PolicyFeed {
     private final Channels channels;
     private final LinkPlan plan;
     private final PeerChannel.Demand demand;
-    private final Supplier<TlsSettings> tls;
     private final ServerPolicies policies = new ServerPolicies();
     private final Map<NodeId, NodeIdentity> servers = new HashMap<>();
     private Optional<ServerPolicy> published = Optional.empty();
-    private boolean hasMetReleasedNode;
     private boolean isStarted;
 
-    PolicyFeed(
-            Bus bus,
-            NodeId self,
-            Channels channels,
-            LinkPlan plan,
-            PeerChannel.Demand demand,
-            Supplier<TlsSettings> tls) {
+    PolicyFeed(Bus bus, NodeId self, Channels channels, LinkPlan plan, PeerChannel.Demand demand) {
         this.bus = bus;
         this.self = self;
         this.channels = channels;
         this.plan = plan;
         this.demand = demand;
-        this.tls = tls;
     }
 
     void listen() {
@@ -69,7 +53,6 @@ final class PolicyFeed {
 
     private void onLinked(Link link) {
         NodeIdentity peer = link.peer();
-        hasMetReleasedNode |= !peer.has(Capability.SIDECAR_RIGHTS) && !peer.isSidecar();
         if (peer.isServer()) {
             link.onPolicy(policy -> {
                 policies.onStated(peer, policy);
@@ -88,15 +71,6 @@ final class PolicyFeed {
         }
         if (plan.isSparse()) {
             keepLinks();
-        }
-        // Servers of release 0.4 send no rules. A node certificate is trusted there as it is here.
-        if (isStarted
-                && published.isEmpty()
-                && hasMetReleasedNode
-                && servers.isEmpty()
-                && SidecarCertificates.ownPrincipal(tls.get()).isEmpty()) {
-            LOG.warn("no member can send access rules, so this sidecar applies only its own; upgrade the servers");
-            publish(ServerPolicy.OPEN);
         }
     }
 

@@ -5,7 +5,6 @@ import io.nexusd.bus.Interests.PeerRoutes;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Redeliver;
 import io.nexusd.bus.Routing.Redelivery;
-import io.nexusd.mesh.dialer.compat.HintedHandoff;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;

@@ -67,7 +67,7 @@ final class Confirmations {
             return;
         }
         List<NodeId> missing = waits.unconfirmed().stream()
-                .filter(id -> members.gossiper(id) != null)
+                .filter(id -> members.get(id) != null)
                 .toList();
         if (missing.size() > Echo.MAX_DIRECT) {
             ask(revision);
@@ -82,7 +82,7 @@ final class Confirmations {
     }
 
     void onAwait(NodeId from, Await await, List<MembershipEvent> events) {
-        RemoteMember origin = members.gossiper(new NodeId(await.getOrigin()));
+        RemoteMember origin = members.get(new NodeId(await.getOrigin()));
         if (origin == null || echo.hear(origin.id(), await.getRound(), from).isEmpty()) {
             return;
         }
@@ -147,7 +147,7 @@ final class Confirmations {
     void tick(int intervalMs, List<MembershipEvent> events) {
         open.values().removeIf(question -> lag.awakeMs() - question.atMs() > OPEN_INTERVALS * intervalMs);
         open.forEach((id, question) -> {
-            RemoteMember origin = members.gossiper(id);
+            RemoteMember origin = members.get(id);
             if (origin != null && origin.interestRevision() >= question.revision()) {
                 onStored(origin, events);
             }

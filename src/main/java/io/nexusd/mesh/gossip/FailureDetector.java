@@ -65,7 +65,7 @@ final class FailureDetector {
         neighbours.forEach(member -> watch(member, nowMonoMs, events));
         probes.tick(table.beaconIntervalMs());
         if (!suspicions.isEmpty()) {
-            List.copyOf(suspicions.keySet()).forEach(id -> conclude(members.gossiper(id), nowMonoMs, events));
+            List.copyOf(suspicions.keySet()).forEach(id -> conclude(members.get(id), nowMonoMs, events));
         }
         if (members.isSparse() && lag.awakeMs() - contactMs > Suspicion.LONGEST_TIMEOUT * timeoutMs(0)) {
             // Cut off from everybody. To judge a thousand members eight at a time would take an hour.
@@ -160,7 +160,7 @@ final class FailureDetector {
         Suspicion suspicion = current(id, suspect.getIncarnation());
         if (suspicion != null && suspicion.addAccuser(new NodeId(suspect.getAccuser()), lag.awakeMs())) {
             queue.spreadLater(Rumour.newBuilder().setSuspect(suspect).build());
-            RemoteMember member = members.gossiper(id);
+            RemoteMember member = members.get(id);
             if (!isAudible(member, nowMonoMs)) {
                 show(member, true, 0, events);
             }
@@ -188,7 +188,7 @@ final class FailureDetector {
                 : suspicion.rumouredAtMs() + SUSPECT_INTERVALS * table.beaconIntervalMs() * lag.patience();
         if (suspicion.condemn(dueMs)) {
             queue.spread(Rumour.newBuilder().setDead(dead).build());
-            conclude(members.gossiper(id), nowMonoMs, events);
+            conclude(members.get(id), nowMonoMs, events);
         }
     }
 
@@ -232,7 +232,7 @@ final class FailureDetector {
 
     /** The suspicion against an incarnation; null where the node is no member or has refuted it. */
     private Suspicion current(NodeId id, long incarnation) {
-        RemoteMember member = members.gossiper(id);
+        RemoteMember member = members.get(id);
         if (member == null || incarnation < member.incarnation()) {
             return null;
         }

@@ -14,13 +14,11 @@ import io.nexusd.mesh.gossip.MembershipEvent.Joined;
 import io.nexusd.mesh.gossip.MembershipEvent.Learned;
 import io.nexusd.mesh.gossip.MembershipEvent.Removed;
 import io.nexusd.mesh.gossip.MembershipEvent.Send;
-import io.nexusd.model.Heartbeat;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.mesh.GossipFrame.Digest;
 import io.nexusd.proto.mesh.GossipFrame.Rumour;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -122,7 +120,7 @@ final class GossipNode {
             queue.spread(InterestSpread.difference(own.interest(), changed));
         } else if (own.interest().filters().size() >= MemberInterest.LARGE_FILTERS) {
             List<NodeId> linked = members.all().stream()
-                    .filter(member -> member.gossips() && member.isLinked())
+                    .filter(RemoteMember::isLinked)
                     .map(RemoteMember::id)
                     .toList();
             if (!linked.isEmpty()) {
@@ -203,14 +201,10 @@ final class GossipNode {
         return finish(events, nowMonoMs);
     }
 
-    List<MembershipEvent> onBeacon(Heartbeat beacon, long nowMonoMs, long nowWallMs) {
-        return finish(table.onBeacon(beacon, nowMonoMs, nowWallMs), nowMonoMs);
-    }
-
     List<MembershipEvent> onInterestFetched(NodeInterest state, long nowMonoMs, long nowWallMs) {
         List<MembershipEvent> events = table.onInterestFetched(state, nowMonoMs, nowWallMs);
         if (takesPart
-                && members.gossiper(state.id()) != null
+                && members.get(state.id()) != null
                 && events.stream().anyMatch(InterestChanged.class::isInstance)) {
             // The fetch has overtaken the rumour, which this node will therefore not relay.
             queue.spread(Rumours.interestOffer(state.id(), state.revision()));
@@ -218,10 +212,10 @@ final class GossipNode {
         return finish(events, nowMonoMs);
     }
 
-    /** A long list from a member that gossips is mostly that of a sparse mesh, whose rumours follow: only a few of it are dialed. */
+    /** A long list from a member is mostly that of a sparse mesh, whose rumours follow: only a few of it are dialed. */
     List<MembershipEvent> onMembersFetched(NodeId from, KnownMembers known, long nowMonoMs) {
         List<MembershipEvent> learned = table.onMembersFetched(known, nowMonoMs);
-        if (members.gossiper(from) == null || learned.size() < members.fullMeshLimit()) {
+        if (members.get(from) == null || learned.size() < members.fullMeshLimit()) {
             return learned;
         }
         return List.of(learned.get(random.nextInt(learned.size())));
@@ -243,7 +237,7 @@ final class GossipNode {
 
     /** A frame was received. Only members are believed, so every rumour has come through nodes that were admitted by their hello. */
     List<MembershipEvent> onRumours(NodeId from, List<Rumour> rumours, long nowMonoMs, long nowWallMs) {
-        RemoteMember sender = members.gossiper(from);
+        RemoteMember sender = members.get(from);
         if (sender == null) {
             return List.of();
         }
@@ -256,7 +250,7 @@ final class GossipNode {
                 continue;
             }
             switch (rumour.getKindCase()) {
-                case ALIVE, SUSPECT, DEAD, LEFT, NAMED -> memberRumours.on(from, rumour, nowMonoMs, nowWallMs, events);
+                case ALIVE, SUSPECT, DEAD, LEFT -> memberRumours.on(from, rumour, nowMonoMs, nowWallMs, events);
                 case INTEREST_CHANGE, INTEREST_OFFER, INTEREST_REQUEST, INTEREST_PAGE -> {
                     if (takesPart || members.isSparse() || !members.contains(from)) {
                         interestSpread.on(from, rumour, events);
@@ -300,9 +294,7 @@ final class GossipNode {
                         .get(Math.floorMod(repairs++, neighbours.size()))
                         .id());
             }
-            members.former()
-                    .nextToDial(members.gossiping() + 1, random)
-                    .ifPresent(lost -> events.add(new Learned(lost)));
+            members.former().nextToDial(members.size() + 1, random).ifPresent(lost -> events.add(new Learned(lost)));
         }
         queue.onTick();
         return finish(events, nowMonoMs);
@@ -356,9 +348,6 @@ final class GossipNode {
             neighbourhood.onJoined(member);
             plan.onJoined(member, nowMonoMs, events);
         });
-        if (!peer.has(Capability.GOSSIP)) {
-            plan.onOthersChanged();
-        }
     }
 
     private void onRemoved(Removed removed) {
@@ -367,12 +356,9 @@ final class GossipNode {
         detector.onRemoved(peer.id());
         pulls.onRemoved(peer.id());
         confirmations.onRemoved(peer.id());
-        if (!peer.has(Capability.GOSSIP)) {
-            plan.onOthersChanged();
-        }
         if (takesPart && removed.reason() == RemovalReason.DEAD) {
             members.former().markLost(peer.id());
-        } else if (takesPart && removed.reason() == RemovalReason.LEFT && peer.has(Capability.GOSSIP)) {
+        } else if (takesPart && removed.reason() == RemovalReason.LEFT) {
             queue.spread(Rumours.left(peer.id(), peer.startedAtMs()));
         }
     }

@@ -223,10 +223,6 @@ public final class GossipVerticle extends VerticleBase {
                 Gossip.LINKS_READ,
                 read -> apply(node.onLinksRead(read, MonotonicClock.nowMs(), System.currentTimeMillis())));
         bus.on(Gossip.RECEIVED, this::onFrame);
-        bus.on(
-                Links.BEACON_RECEIVED,
-                received ->
-                        apply(node.onBeacon(received.heartbeat(), MonotonicClock.nowMs(), System.currentTimeMillis())));
         bus.on(Links.INTEREST_CONFIRMED, confirmed -> waits.onConfirmed(List.of(confirmed.id()), confirmed.revision()));
         bus.on(
                 Interests.INTEREST_APPLIED,
@@ -241,7 +237,7 @@ public final class GossipVerticle extends VerticleBase {
             apply(node.onPeerConnected(connected, MonotonicClock.nowMs(), System.currentTimeMillis()));
             onConnection(connected.peer(), connected.localIp(), connected.fromIp());
             // In a sparse mesh a new link is ordinary, and the confirmation is often what has caused it.
-            if (members.find(id).filter(members::isRumoured).isEmpty()) {
+            if (!members.isSparse() || !members.contains(id)) {
                 waits.onConnected(id);
             }
         }
@@ -389,7 +385,6 @@ public final class GossipVerticle extends VerticleBase {
                 NodeIdentity.PROTOCOL_VERSION,
                 version,
                 startedAtMs,
-                NodeIdentity.CAPABILITIES,
                 certificateName,
                 settings.node().zone(),
                 Optional.of(role),

@@ -97,7 +97,7 @@ final class InterestPulls {
             NodeId id = entry.getKey();
             Pull pull = entry.getValue();
             next.remove();
-            RemoteMember member = members.gossiper(id);
+            RemoteMember member = members.get(id);
             if (member != null && member.interestRevision() < pull.offered && members.contains(pull.offeredBy)) {
                 pull.source = pull.offeredBy;
                 running.put(id, pull);

@@ -94,7 +94,7 @@ final class InterestSpread {
 
     /** The member if this node lacks that revision of its interest; otherwise null. */
     private RemoteMember behind(NodeId id, long revision) {
-        RemoteMember member = members.gossiper(id);
+        RemoteMember member = members.get(id);
         return member != null && member.interestRevision() < revision ? member : null;
     }
 

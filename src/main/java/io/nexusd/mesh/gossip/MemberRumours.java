@@ -2,6 +2,7 @@ package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Links.KnownMember;
 import io.nexusd.codec.MemberCodec;
+import io.nexusd.codec.MeshProtocol;
 import io.nexusd.mesh.gossip.MembershipEvent.ConfigStated;
 import io.nexusd.mesh.gossip.MembershipEvent.Located;
 import io.nexusd.model.BoundedMap;
@@ -10,7 +11,6 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.GossipFrame.Alive;
 import io.nexusd.proto.mesh.GossipFrame.Left;
 import io.nexusd.proto.mesh.GossipFrame.Rumour;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.List;
 import java.util.Map;
 
@@ -40,7 +40,6 @@ final class MemberRumours {
             case SUSPECT -> detector.onSuspect(rumour.getSuspect(), nowMonoMs, events);
             case DEAD -> detector.onDead(rumour.getDead(), nowMonoMs, events);
             case LEFT -> onLeft(rumour.getLeft(), nowMonoMs, events);
-            case NAMED -> table.onNamed(MemberCodec.fromProto(rumour.getNamed()), nowMonoMs, events);
             default -> {}
         }
     }
@@ -53,7 +52,7 @@ final class MemberRumours {
             return;
         }
         if (id.equals(own.id())
-                || !identity.has(Capability.GOSSIP)
+                || MeshProtocol.problemWith(alive.getIdentity()).isPresent()
                 || !identity.clusterId().equals(own.clusterId())) {
             return;
         }

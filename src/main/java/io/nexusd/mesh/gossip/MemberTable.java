@@ -93,13 +93,13 @@ final class MemberTable {
         }
         join(up.peer(), nowMonoMs, nowWallMs, events).ifPresent(member -> {
             member.linkUp(up.dialed(), up.encrypted());
-            if (members.isRumoured(member)) {
+            if (members.isSparse()) {
                 return;
             }
             member.interest().advertised(up.topicHash(), 0);
             // The hash of an empty interest is 0, and practically no other interest has this hash: no fetch is needed.
             // An interest that is known already may be newer than this link.
-            if (up.topicHash() == 0 && !member.isV1() && member.interest().revision() == 0) {
+            if (up.topicHash() == 0 && member.interest().revision() == 0) {
                 store(member, new NodeInterest(member.id(), List.of(), 0), events);
             } else if (member.interest().isStale()) {
                 fetchInterest(member, Sync.LINK_UP, events);
@@ -158,12 +158,12 @@ final class MemberTable {
         }
         heard(member, nowMonoMs, nowWallMs, events);
         member.measured(received.roundTripUs(), received.clockAheadMs());
-        if (members.isRumoured(member)) {
+        if (members.isSparse()) {
             return events;
         }
         advertised(member, heartbeat.topicHash(), received.awaitedRevision(), nowMonoMs, events);
         if (received.membersHash() != members.hash()
-                && canFetchMembers(member)
+                && member.isLinked()
                 && member.startMembersFetch(MEMBERS_FETCH_SPACING_MS, nowMonoMs)) {
             events.add(new MembersFetchDue(member.id()));
         }
@@ -176,20 +176,6 @@ final class MemberTable {
         members.find(id)
                 .filter(member -> nowMonoMs - agoMs > member.heardMonoMs())
                 .ifPresent(member -> heard(member, nowMonoMs - agoMs, nowWallMs - agoMs, events));
-        return events;
-    }
-
-    /** A beacon was received. It counts only for a member of protocol version 1, which sends no heartbeats over links. */
-    List<MembershipEvent> onBeacon(Heartbeat beacon, long nowMonoMs, long nowWallMs) {
-        List<MembershipEvent> events = new ArrayList<>();
-        members.find(beacon.id()).filter(RemoteMember::isV1).ifPresent(member -> {
-            if (beacon.leaving()) {
-                removeLeaving(member, nowMonoMs, events);
-            } else {
-                heard(member, nowMonoMs, nowWallMs, events);
-                advertised(member, beacon.topicHash(), 0, nowMonoMs, events);
-            }
-        });
         return events;
     }
 
@@ -275,11 +261,7 @@ final class MemberTable {
 
     /** Whether an outbound link to a member is up over which its members and retained messages can be fetched. */
     boolean isLinked(NodeId id) {
-        return members.find(id).filter(MemberTable::canFetchMembers).isPresent();
-    }
-
-    private static boolean canFetchMembers(RemoteMember member) {
-        return member.isLinked() && !member.isV1();
+        return members.find(id).filter(RemoteMember::isLinked).isPresent();
     }
 
     private boolean isNew(NodeId id) {
@@ -306,13 +288,12 @@ final class MemberTable {
         RemoteMember member = found.orElseGet(() -> new RemoteMember(peer, random));
         if (found.isEmpty()) {
             members.add(member);
-            if (!members.isRumoured(member)) {
+            if (!members.isSparse()) {
                 member.watchFrom(nowMonoMs);
             }
             tombstones.rejoined(peer.id());
             events.add(new Joined(peer));
-        } else if (!member.isLinked()
-                || peer.protocolVersion() >= member.identity().protocolVersion()) {
+        } else {
             NodeIdentity before = member.identity();
             if (!peer.name().equals(before.name()) || !peer.mesh().equals(before.mesh())) {
                 events.add(new IdentityChanged(before, peer));
@@ -352,7 +333,7 @@ final class MemberTable {
         members.changed(member);
         if (member.interest().isCurrent()) {
             confirm(member, events);
-        } else if (!member.gossips() || !member.interest().expectsDifference()) {
+        } else if (!member.interest().expectsDifference()) {
             fetchIfStale(member, nowMonoMs, events);
         }
     }
@@ -360,7 +341,7 @@ final class MemberTable {
     /** Fetches the interests whose differences have not come. To be called at each tick. */
     void fetchOverdue(long nowMonoMs, List<MembershipEvent> events) {
         for (RemoteMember member : members.unrumoured()) {
-            if (member.gossips() && member.interest().isDifferenceOverdue()) {
+            if (member.interest().isDifferenceOverdue()) {
                 member.interest().missDifference();
                 fetchIfStale(member, nowMonoMs, events);
             }

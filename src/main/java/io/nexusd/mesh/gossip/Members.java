@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /** The members by id, without this node, and the indexes and hashes over them. Bounded. Not thread-safe. */
 final class Members {
@@ -24,9 +23,7 @@ final class Members {
 
     private final NodeId self;
     private final Map<NodeId, RemoteMember> byId = new HashMap<>();
-    /** The members that do not gossip. */
-    private final Map<NodeId, RemoteMember> others = new TreeMap<>();
-    /** The latest member that gossips at each advertised endpoint. */
+    /** The latest member at each advertised endpoint. */
     private final Map<Endpoint, RemoteMember> byEndpoint = new HashMap<>();
 
     private final MemberBuckets buckets = new MemberBuckets();
@@ -51,30 +48,23 @@ final class Members {
 
     /** Whether only some of the members are neighbours. */
     boolean isSparse() {
-        return gossiping() >= fullMeshLimit;
+        return byId.size() >= fullMeshLimit;
     }
 
-    /** Whether this node learns about the member from rumours, and not by its own fetches and timeouts alone. */
-    boolean isRumoured(RemoteMember member) {
-        return member.gossips() && isSparse();
-    }
-
-    /** The number of members that gossip. */
-    int gossiping() {
-        return byId.size() - others.size();
+    int size() {
+        return byId.size();
     }
 
     Optional<RemoteMember> find(NodeId id) {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** The member with this id if it gossips; otherwise null. */
-    RemoteMember gossiper(NodeId id) {
-        RemoteMember member = byId.get(id);
-        return member != null && member.gossips() ? member : null;
+    /** The member with this id, or null. */
+    RemoteMember get(NodeId id) {
+        return byId.get(id);
     }
 
-    /** The latest member that gossips and advertises this endpoint. */
+    /** The latest member that advertises this endpoint. */
     Optional<RemoteMember> at(Endpoint endpoint) {
         return Optional.ofNullable(byEndpoint.get(endpoint));
     }
@@ -123,30 +113,19 @@ final class Members {
 
     private void index(RemoteMember member) {
         restricted += member.identity().isRestricted() ? 1 : 0;
-        if (member.gossips()) {
-            byEndpoint.merge(
-                    member.identity().mesh(), member, (known, added) -> added.startedAfter(known) ? added : known);
-            buckets.add(member);
-        } else {
-            others.put(member.id(), member);
-        }
+        byEndpoint.merge(member.identity().mesh(), member, (known, added) -> added.startedAfter(known) ? added : known);
+        buckets.add(member);
     }
 
     private void unindex(RemoteMember member) {
         restricted -= member.identity().isRestricted() ? 1 : 0;
-        if (member.gossips()) {
-            byEndpoint.remove(member.identity().mesh(), member);
-            buckets.remove(member);
-        } else {
-            others.remove(member.id());
-        }
+        byEndpoint.remove(member.identity().mesh(), member);
+        buckets.remove(member);
     }
 
     /** To be called after a change of the incarnation of a member, or of the revision of its interest. */
     void changed(RemoteMember member) {
-        if (member.gossips()) {
-            buckets.update(member);
-        }
+        buckets.update(member);
     }
 
     MemberBuckets buckets() {
@@ -169,14 +148,9 @@ final class Members {
         return byId.values();
     }
 
-    /** A copy of the members that do not gossip. */
-    List<RemoteMember> others() {
-        return others.isEmpty() ? List.of() : List.copyOf(others.values());
-    }
-
-    /** A copy of the members that are not {@link #isRumoured rumoured}. */
+    /** A copy of the members that this node judges by its own fetches and timeouts. In a sparse mesh, rumours tell about all. */
     List<RemoteMember> unrumoured() {
-        return isSparse() ? others() : all();
+        return isSparse() ? List.of() : all();
     }
 
     long count(boolean suspected) {

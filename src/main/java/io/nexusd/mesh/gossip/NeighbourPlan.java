@@ -15,7 +15,6 @@ final class NeighbourPlan {
     private final Neighbourhood neighbourhood;
     private final FailureDetector detector;
     private Neighbours plan = Neighbours.ALL;
-    private boolean hasOthersChanged;
 
     NeighbourPlan(Members members, MemberTable table, Neighbourhood neighbourhood, FailureDetector detector) {
         this.members = members;
@@ -28,14 +27,9 @@ final class NeighbourPlan {
         return plan.contains(id);
     }
 
-    /** A member that does not gossip has come or gone. */
-    void onOthersChanged() {
-        hasOthersChanged = true;
-    }
-
     /** A step can cross the limit and return, so a new member may have been admitted by the rules of the other kind of mesh. */
     void onJoined(RemoteMember member, long nowMonoMs, List<MembershipEvent> events) {
-        if (plan.sparse() && members.isRumoured(member)) {
+        if (plan.sparse() && members.isSparse()) {
             member.unwatch();
         } else if (!plan.sparse() && !members.isSparse() && !member.isWatched()) {
             member.watchFrom(nowMonoMs);
@@ -45,8 +39,7 @@ final class NeighbourPlan {
 
     /** Adds a change of the plan to the events of a step. */
     void review(long nowMonoMs, List<MembershipEvent> events) {
-        boolean isChanged = neighbourhood.review() || hasOthersChanged;
-        hasOthersChanged = false;
+        boolean isChanged = neighbourhood.review();
         if (members.isSparse() && (isChanged || !plan.sparse())) {
             planSparse(nowMonoMs, events);
         } else if (!members.isSparse() && plan.sparse()) {
@@ -56,7 +49,6 @@ final class NeighbourPlan {
 
     private void planSparse(long nowMonoMs, List<MembershipEvent> events) {
         Set<NodeId> ids = new HashSet<>(neighbourhood.ids());
-        members.others().forEach(member -> ids.add(member.id()));
         Neighbours before = plan;
         plan = new Neighbours(true, ids);
         if (!before.sparse()) {

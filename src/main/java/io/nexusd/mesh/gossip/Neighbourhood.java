@@ -52,15 +52,12 @@ final class Neighbourhood {
     int watchers(RemoteMember member) {
         return member.identity().isRestricted()
                 ? spokes.watchers()
-                : Math.min(nearest.length, members.gossiping() - members.restricted());
+                : Math.min(nearest.length, members.size() - members.restricted());
     }
 
     void onJoined(RemoteMember member) {
         isChanged |= spokes.add(member);
-        if (!member.gossips()
-                || passedOver.contains(member)
-                || isRestricted
-                || member.identity().isRestricted()) {
+        if (passedOver.contains(member) || isRestricted || member.identity().isRestricted()) {
             return;
         }
         for (int side = 0; side < nearest.length; side += 2) {

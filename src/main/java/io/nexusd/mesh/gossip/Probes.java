@@ -108,7 +108,7 @@ final class Probes {
 
     /** Another node asks for help. A link to the target is opened, and its hello is the answer. */
     void onProbe(NodeId asker, NodeId target, int intervalMs, long nowMonoMs) {
-        RemoteMember member = members.gossiper(target);
+        RemoteMember member = members.get(target);
         if (member == null || member.wasHeardWithin(intervalMs, nowMonoMs)) {
             queue.tell(asker, Rumours.probeResult(target, member != null));
             return;

@@ -10,7 +10,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.mesh.GossipFrame.Alive;
 import io.nexusd.proto.mesh.GossipFrame.Rumour;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,7 +37,6 @@ final class RemoteMember {
     private String connectedFrom = "";
 
     private final long key;
-    private boolean gossips;
     /** As far as this node knows; 0 before a rumour has told it. */
     private long incarnation;
 
@@ -88,12 +86,6 @@ final class RemoteMember {
 
     void setIdentity(NodeIdentity changed) {
         identity = changed;
-        gossips = changed.has(Capability.GOSSIP);
-    }
-
-    /** Whether it sends and relays rumours. */
-    boolean gossips() {
-        return gossips;
     }
 
     boolean startedAfter(RemoteMember other) {
@@ -146,11 +138,6 @@ final class RemoteMember {
     long renewFingerprint() {
         fingerprint = Fingerprint.of(key, incarnation, interestRevision());
         return fingerprint;
-    }
-
-    /** Whether the member speaks protocol version 1: it sends no heartbeats over links, only beacons. */
-    boolean isV1() {
-        return identity.protocolVersion() < NodeIdentity.PROTOCOL_VERSION;
     }
 
     MemberInterest interest() {

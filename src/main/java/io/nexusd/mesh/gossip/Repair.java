@@ -1,8 +1,6 @@
 package io.nexusd.mesh.gossip;
 
 import io.nexusd.bus.Gossip;
-import io.nexusd.bus.Links.KnownMember;
-import io.nexusd.codec.MemberCodec;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.mesh.GossipFrame.Buckets;
 import io.nexusd.proto.mesh.GossipFrame.Digest;
@@ -37,11 +35,7 @@ final class Repair {
         for (int bucket = 0; bucket < Gossip.BUCKETS; bucket++) {
             hash += sum(bucket);
         }
-        long othersHash = 0;
-        for (RemoteMember other : members.others()) {
-            othersHash += other.key();
-        }
-        return Digest.newBuilder().setHash(hash).setOthersHash(othersHash).build();
+        return Digest.newBuilder().setHash(hash).build();
     }
 
     void on(NodeId from, Rumour rumour) {
@@ -67,14 +61,6 @@ final class Repair {
             }
             Buckets.Builder buckets = Buckets.newBuilder().addAllHashes(sums);
             queue.tell(from, Rumour.newBuilder().setBuckets(buckets).build());
-        }
-        if (theirs.getOthersHash() != ours.getOthersHash()) {
-            for (RemoteMember other : members.others()) {
-                KnownMember known = other.description();
-                queue.tell(
-                        from,
-                        Rumour.newBuilder().setNamed(MemberCodec.toProto(known)).build());
-            }
         }
     }
 

@@ -89,7 +89,7 @@ final class RumourQueue {
             return;
         }
         byReceiver.forEach((receiver, rumours) -> {
-            if (members.gossiper(receiver) != null) {
+            if (members.get(receiver) != null) {
                 events.add(new Send(List.of(receiver), List.copyOf(rumours)));
             }
         });

@@ -23,7 +23,7 @@ final class RumourRights {
             case AWAIT -> rumour.getAwait().getOrigin().equals(id);
             case CONFIRMED -> rumour.getConfirmed().getMembersList().stream().allMatch(id::equals);
             case PROBE, PING, INTEREST_REQUEST, DIGEST, BUCKETS, FINGERPRINTS -> true;
-            case SUSPECT, DEAD, NAMED, PROBE_RESULT, KIND_NOT_SET -> false;
+            case SUSPECT, DEAD, PROBE_RESULT, KIND_NOT_SET -> false;
         };
     }
 }

@@ -28,8 +28,6 @@ record CallRights(Supplier<Access> access, Supplier<DeclaredSidecars> sidecars, 
             "RetainedDigest", Rule.FILTERED,
             "RetainedMessages", Rule.FILTERED,
             "MeshView", Rule.ALLOWED,
-            "PushMessage", Rule.REFUSED,
-            "PushMessageStream", Rule.REFUSED,
             "SharedConfig", Rule.REFUSED,
             "Survey", Rule.REFUSED);
 

@@ -14,6 +14,7 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.HeartbeatExchange;
 import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.MeshProtoMapper;
+import io.nexusd.codec.MeshProtocol;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.codec.TransitTime;
 import io.nexusd.model.Bytes;
@@ -27,7 +28,6 @@ import io.nexusd.proto.mesh.LinkFrame;
 import io.nexusd.proto.mesh.LinkHeartbeat;
 import io.nexusd.proto.mesh.LinkHello;
 import io.nexusd.proto.mesh.LinkNote;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.DeclaredSidecars;
@@ -254,6 +254,9 @@ final class InboundLink {
                             + SafeText.of(hello.getClusterId()) + "'");
         }
         NodeIdentity stated = identity(hello);
+        MeshProtocol.problemWith(hello).ifPresent(problem -> {
+            throw new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, problem);
+        });
         verify(stated);
         peer = stated;
         write(LinkFrame.newBuilder()
@@ -297,9 +300,7 @@ final class InboundLink {
             restricted = new MessageRights(
                     peer.id(), new SidecarRights(peer.principal(), fromIp, access, shared.audit()::refused));
         }
-        if (peer.isSidecar()
-                && peer.has(Capability.SIDECAR_RIGHTS)
-                && shared.localHeartbeat().get().self().isServer()) {
+        if (peer.isSidecar() && shared.localHeartbeat().get().self().isServer()) {
             ServerPolicy policy = ServerPolicy.of(access);
             if (!policy.equals(sentPolicy)) {
                 sentPolicy = policy;
@@ -352,7 +353,7 @@ final class InboundLink {
             shared.holding().remove(peer.id());
             earlier.flush();
         }
-        flowControl.route(new PeerMessages(messages, false), bytes, received -> {
+        flowControl.route(new PeerMessages(messages), bytes, received -> {
             if (ackMayWait && received.receipts().isEmpty()) {
                 acks.sendSoon(first + count - 1, bytes);
             } else {

@@ -10,7 +10,6 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Links.LocalHeartbeat;
 import io.nexusd.bus.Membership;
 import io.nexusd.codec.EventSize;
-import io.nexusd.mesh.link.compat.V1Calls;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
@@ -85,7 +84,6 @@ public final class MeshApiVerticle extends VerticleBase {
     private final RpcMeters rpcs;
     private final CallDispatcher calls;
     private final InboundLink.Shared shared;
-    private final V1Calls v1Calls;
     private final MeshQueryCalls queryCalls;
     private final Set<InboundLink> links = new HashSet<>();
     private final Set<String> loggedRefusals = new HashSet<>();
@@ -108,7 +106,6 @@ public final class MeshApiVerticle extends VerticleBase {
         this.access = access;
         this.bus = bus;
         this.settings = settings;
-        this.v1Calls = new V1Calls(bus, meters, this::maxEventBytes);
         Audit audit = new Audit(meters.security());
         this.rights = new CallRights(() -> this.access, this::sidecars, audit);
         this.queryCalls = new MeshQueryCalls(bus, rights);
@@ -229,8 +226,6 @@ public final class MeshApiVerticle extends VerticleBase {
         GrpcService queries = new GrpcService(ServiceNames.MESH, Loop.CONNECTION, any -> MAX_QUERY_BYTES, false);
         return Stream.of(
                         messages.call("Link", Shape.BIDI_STREAM, PEER, this::link),
-                        messages.call("PushMessage", Shape.UNARY, PEER, v1Calls::pushMessage),
-                        messages.call("PushMessageStream", Shape.BIDI_STREAM, PEER, v1Calls::pushMessageStream),
                         queries.unary("GetNodeState", PEER, NodeStateRequest.parser(), this::nodeState),
                         queries.unary("RetainedDigest", PEER, RetainedDigestRequest.parser(), queryCalls::digest),
                         queries.unary("RetainedMessages", PEER, RetainedMessagesRequest.parser(), queryCalls::messages),
@@ -242,10 +237,7 @@ public final class MeshApiVerticle extends VerticleBase {
     }
 
     private Future<NodeState> nodeState(Caller caller, NodeStateRequest request) {
-        Future<NodeState> own = queryCalls.nodeState(clusterId(), request);
-        boolean isV2 = request.getIdentityOnly() || (request.getWithoutRetained() && request.getWithSharedFilters());
-        // The form of protocol version 1 has retained messages.
-        return isV2 || rights.of(caller).isPresent() ? own : own.compose(state -> v1Calls.adapt(state, request));
+        return queryCalls.nodeState(clusterId(), request);
     }
 
     private DeclaredSidecars sidecars() {

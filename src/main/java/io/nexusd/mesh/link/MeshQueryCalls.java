@@ -61,7 +61,6 @@ final class MeshQueryCalls {
                     GrpcStatus.INVALID_ARGUMENT,
                     "bucket_hashes has " + request.getBucketHashesCount() + " values; it needs " + Retention.BUCKETS);
         }
-        // An older node does not state a page size and gets all versions at once.
         int maxVersions = request.getMaxVersions() > 0
                 ? Math.min(request.getMaxVersions(), Retention.MAX_VERSIONS)
                 : Retention.MAX_VERSIONS;

@@ -97,11 +97,7 @@ class TopologyTest {
         assertThat(topology.links()).isEqualTo(4);
         assertThat(topology.linksOfAWholeMesh()).isEqualTo(5);
         assertThat(topology.drawing(0, false))
-                .startsWith(
-                        "node-1  ● node-2  ● node-4",
-                        "node-2  ● node-1  ○ node-3",
-                        "node-3  ● node-2",
-                        "node-4  (an older node, the neighbour of all)");
+                .startsWith("node-1  ● node-2  ● node-4", "node-2  ● node-1  ○ node-3", "node-3  ● node-2", "node-4");
         assertThat(topology.objects()).hasSize(6);
     }
 

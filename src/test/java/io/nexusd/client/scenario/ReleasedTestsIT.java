@@ -4,11 +4,11 @@ import static io.nexusd.client.scenario.ClientBuilds.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.NodeProject;
 import io.nexusd.testkit.Program;
-import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.File;
@@ -47,7 +47,7 @@ class ReleasedTestsIT {
     void shouldPassInGo(@TempDir Path files) throws IOException {
         Needs.GO.require();
         Path released = released("clients/go");
-        assumeTrue(hasOtherExamples(released, "go") || Release.last().isChanged("clients/go/*_test.go"), UNCHANGED);
+        assumeTrue(hasOtherExamples(released, "go") || Baseline.isChanged("clients/go/*_test.go"), UNCHANGED);
         Path module = Files.createDirectory(directory.resolve("module"));
         String home = module.toString();
         run("sh", "-ec", "cp -r clients/go/. \"$0\"; rm \"$0\"/*_test.go", home);
@@ -69,7 +69,7 @@ class ReleasedTestsIT {
     @Test
     void shouldPassInPython(@TempDir Path files) throws IOException {
         Path released = released("clients/python");
-        assumeTrue(hasOtherExamples(released, "python") || Release.last().isChanged("clients/python/tests"), UNCHANGED);
+        assumeTrue(hasOtherExamples(released, "python") || Baseline.isChanged("clients/python/tests"), UNCHANGED);
         String python = ClientBuilds.python().resolve("venv/bin/python").toString();
         Path tests = released.resolve("tests");
         try (DirectoryStream<Path> sources = Files.newDirectoryStream(tests, "test_*.py")) {
@@ -92,13 +92,11 @@ class ReleasedTestsIT {
     @Test
     void shouldPassInNode() throws Exception {
         Needs.NODE.require();
-        assumeTrue(
-                hasOtherExamples(released("clients/js"), "js") || Release.last().isChanged("clients/js/tests"),
-                UNCHANGED);
+        assumeTrue(hasOtherExamples(released("clients/js"), "js") || Baseline.isChanged("clients/js/tests"), UNCHANGED);
         NodeProject project = NodeProject.install("node-released-tests", Path.of("clients", "js"), Path.of("LICENSE"));
         Path tests = project.home().resolve("tests");
         run("rm", "-r", tests.toString());
-        Release.last().extract(project.home().resolve("../.."), "clients/js/tests", "clients/js/README.md");
+        Baseline.extract(project.home().resolve("../.."), "clients/js/tests", "clients/js/README.md");
         // They test internal modules, and the layout of the repository.
         Files.delete(tests.resolve("parts.test.js"));
         Files.delete(tests.resolve("install.test.js"));
@@ -111,7 +109,7 @@ class ReleasedTestsIT {
     @Test
     void shouldPassInJava() {
         String home = "src/test/java/io/nexusd/client/";
-        assumeTrue(JAVA_TESTS.stream().anyMatch(test -> Release.last().isChanged(home + test + ".java")), UNCHANGED);
+        assumeTrue(JAVA_TESTS.stream().anyMatch(test -> Baseline.isChanged(home + test + ".java")), UNCHANGED);
         Path sources = released(home);
         String classes = directory.resolve("classes").toString();
         String current = System.getProperty("java.class.path");
@@ -155,7 +153,7 @@ class ReleasedTestsIT {
     }
 
     private Path released(String path) {
-        return Release.last().extract(directory, path).resolve(path);
+        return Baseline.extract(directory, path).resolve(path);
     }
 
     private static String withoutTestsOfPrivateMembers(String python) {

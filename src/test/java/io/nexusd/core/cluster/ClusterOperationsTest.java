@@ -34,8 +34,7 @@ class ClusterOperationsTest {
     @BeforeEach
     void addMembers() {
         for (NodeId id : List.of(NEAR, FAR)) {
-            peers.onUp(new NodeIdentity(
-                    id, "c", id.value(), new Endpoint("127.0.0.1", 1), 0, 2, "", 1, NodeIdentity.CAPABILITIES));
+            peers.onUp(new NodeIdentity(id, "c", id.value(), new Endpoint("127.0.0.1", 1), 0, 2, "", 1));
         }
     }
 

@@ -27,8 +27,8 @@ class LatecomersTest {
         publish("1", "a/b");
         publish("2", "x");
         publish("3", "a/c");
-        assertThat(ids(replay.replayTo(OLDER, List.of("a/#"), 1))).containsExactly("1", "3");
-        assertThat(replay.replayTo(OLDER, List.of("#"), 2)).isEmpty();
+        assertThat(ids(replay.replayTo(OLDER, List.of("$share/g/a/#"), 1))).containsExactly("1", "3");
+        assertThat(replay.replayTo(OLDER, List.of("$share/g/#"), 2)).isEmpty();
     }
 
     @Test
@@ -36,8 +36,8 @@ class LatecomersTest {
         replay.onMember(identity(OLDER, START_MS + 1));
         replay.onMember(identity(OTHER, 0));
         publish("1", "a");
-        assertThat(replay.replayTo(OLDER, List.of("#"), 1)).isEmpty();
-        assertThat(replay.replayTo(OTHER, List.of("#"), 1)).isEmpty();
+        assertThat(replay.replayTo(OLDER, List.of("$share/g/#"), 1)).isEmpty();
+        assertThat(replay.replayTo(OTHER, List.of("$share/g/#"), 1)).isEmpty();
     }
 
     @Test
@@ -47,7 +47,7 @@ class LatecomersTest {
         assertThat(replay.replayTo(OLDER, List.of(), 1)).isEmpty();
         publish("2", "a");
         replay.onMember(identity(OLDER, 1));
-        assertThat(replay.replayTo(OLDER, List.of("a"), 2)).isEmpty();
+        assertThat(replay.replayTo(OLDER, List.of("$share/g/a"), 2)).isEmpty();
     }
 
     @Test
@@ -68,7 +68,7 @@ class LatecomersTest {
         replay.keep(envelope("1", "a", Envelope.NEVER), List.of(new Receiver(OLDER, true, List.of(), 0)), List.of(), 0);
         replay.keep(envelope("2", "a", 5), List.of(), List.of(), 0);
         publish("3", "a");
-        assertThat(ids(replay.replayTo(OLDER, List.of("a"), 6))).containsExactly("3");
+        assertThat(ids(replay.replayTo(OLDER, List.of("$share/g/a"), 6))).containsExactly("3");
     }
 
     @Test
@@ -80,8 +80,9 @@ class LatecomersTest {
         for (int i = 0; i < 5; i++) {
             publish(Integer.toString(i), "a");
         }
-        assertThat(ids(replay.replayTo(OLDER, List.of("a"), UNTIL_NS - 1))).containsExactly("2", "3", "4");
-        assertThat(replay.replayTo(OTHER, List.of("a"), UNTIL_NS)).isEmpty();
+        assertThat(ids(replay.replayTo(OLDER, List.of("$share/g/a"), UNTIL_NS - 1)))
+                .containsExactly("2", "3", "4");
+        assertThat(replay.replayTo(OTHER, List.of("$share/g/a"), UNTIL_NS)).isEmpty();
     }
 
     private void publish(String id, String topic) {

@@ -27,7 +27,7 @@ class RanksTest {
 
     @Test
     void releasedNodeHasADiskIfThisNodeHasOne() {
-        NodeId released = TestPeers.add(peers, "released", NodeIdentity.CAPABILITIES);
+        NodeId released = TestPeers.add(peers, "released");
         assertTrue(peers.identity(released).orElseThrow().rank().isEmpty());
         assertEquals(Rank.SERVER, peers.rank(released));
         peers.setRole(Role.SERVER, true, Settings.Placement.RANKED);

@@ -13,9 +13,9 @@ public final class TestPeers {
     private TestPeers() {}
 
     /** Adds a member that is linked and has greeted. */
-    public static NodeId add(NotePeers peers, String name, long capabilities) {
+    public static NodeId add(NotePeers peers, String name) {
         NodeId id = new NodeId(name);
-        peers.onUp(new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1, capabilities));
+        peers.onUp(new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1));
         peers.setLinked(id, true);
         peers.onGreeted(id);
         return id;
@@ -24,7 +24,7 @@ public final class TestPeers {
     /** Adds a current member of a rank that is linked and has greeted. */
     public static NodeId add(NotePeers peers, String name, Rank rank) {
         NodeId id = new NodeId(name);
-        peers.onUp(new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1, NodeIdentity.CAPABILITIES)
+        peers.onUp(new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1)
                 .withRole(
                         rank == Rank.SIDECAR ? Settings.Role.SIDECAR : Settings.Role.SERVER,
                         rank == Rank.SERVER_WITH_DISK));
@@ -34,10 +34,9 @@ public final class TestPeers {
     }
 
     /** Puts the node of the table, or a member, into a zone. */
-    public static NodeId place(NotePeers peers, String name, String zone, long capabilities) {
+    public static NodeId place(NotePeers peers, String name, String zone) {
         NodeId id = new NodeId(name);
-        NodeIdentity node =
-                new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1, capabilities, "", zone);
+        NodeIdentity node = new NodeIdentity(id, "c", name, new Endpoint(name, 5671), 0, 2, "", 1, "", zone);
         if (id.equals(peers.self())) {
             peers.locate(node);
         } else {

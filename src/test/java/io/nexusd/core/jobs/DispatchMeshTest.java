@@ -280,18 +280,12 @@ class DispatchMeshTest {
     }
 
     @Test
-    void shouldCountAndPushOnlyJobsThatAreDue() {
+    void shouldCountOnlyJobsThatAreDue() {
         owner.publish(3);
         owner.publish(1, DELAY_MS, "90000");
         assertThat(owner.node.attended()).isZero();
-        long worker = owner.worker(GROUP, 0);
+        owner.worker(GROUP, 0);
         assertThat(owner.node.attended()).isEqualTo(3);
-        assertThat(owner.node.takeStranded(key -> true, 9)).isEmpty();
-        owner.node.members().remove(worker);
-        assertThat(owner.node.takeStranded(key -> false, 9)).isEmpty();
-        assertThat(owner.node.takeStranded(key -> true, 2)).hasSize(2);
-        assertThat(owner.node.takeStranded(key -> true, 9)).hasSize(1);
-        owner.effects.forwarded(standby.id, 3);
     }
 
     @Test

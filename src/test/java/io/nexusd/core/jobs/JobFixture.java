@@ -37,7 +37,6 @@ import io.nexusd.model.Settings;
 import io.nexusd.proto.jobs.Merge;
 import io.nexusd.proto.jobs.SegmentNote;
 import io.nexusd.proto.jobs.SegmentPart;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.GroupState;
 import io.nexusd.proto.notes.Wire.Groups;
 import io.nexusd.proto.notes.Wire.Note;
@@ -73,10 +72,6 @@ public abstract class JobFixture {
     static final long BOOT_MS = 1_700_000_000_000L;
 
     protected static final NodeId SELF = new NodeId("self");
-    protected static final long RELEASE_0_2 =
-            Capability.REPLAY_VALUE | Capability.JOBS_VALUE | Capability.ROAMING_VALUE;
-    protected static final long RELEASE_0_3 = RELEASE_0_2 | Capability.TRANSFER_VALUE | Capability.STORAGE_VALUE;
-    protected static final long RELEASE_0_4 = RELEASE_0_3 | Capability.JOB_STATUS_VALUE;
     protected long nowNs = START_NS;
     protected final MeshClock clock = new MeshClock(() -> nowNs, ns(BOOT_MS) + nowNs);
     private final Map<NodeId, List<Note>> sent = new HashMap<>();

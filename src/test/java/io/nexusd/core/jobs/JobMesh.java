@@ -65,15 +65,7 @@ final class JobMesh {
         disk.isOn = rank == Rank.SERVER_WITH_DISK;
         processes++;
         NodeIdentity identity = new NodeIdentity(
-                        new NodeId(name + processes),
-                        "c",
-                        name,
-                        new Endpoint(name, 5671),
-                        0,
-                        2,
-                        "",
-                        processes,
-                        NodeIdentity.CAPABILITIES)
+                        new NodeId(name + processes), "c", name, new Endpoint(name, 5671), 0, 2, "", processes)
                 .withRole(rank == Rank.SIDECAR ? Settings.Role.SIDECAR : Settings.Role.SERVER, disk.isOn);
         MeshNode added = new MeshNode(this, identity, disk);
         nodes.add(added);

@@ -51,9 +51,8 @@ class JobNodeTest {
     @Test
     void shouldRefuseOnlyThePrincipalThatHasReachedItsLimit() {
         Sender limited = new Sender("shop", Sender.Allowance.UNLIMITED, new Sender.Allowance(3000, "acl.yaml:1"));
-        Function<Sender, JobPlan> plan = sender -> lone.node
-                .admissions()
-                .plan(lone.message("j/1").sentBy(sender), JobOptions.NONE, group -> false, groups -> false);
+        Function<Sender, JobPlan> plan = sender ->
+                lone.node.admissions().plan(lone.message("j/1").sentBy(sender), JobOptions.NONE, groups -> false);
         lone.sender = limited;
         lone.publish(2);
         assertThat(plan.apply(limited).refusal()).contains("the limit of shop");

@@ -159,9 +159,8 @@ final class MeshNode {
     List<Acceptance> submit(String topic, String... headers) {
         Envelope message = message(topic, headers);
         JobOptions options = JobOptions.of(message);
-        List<String> takers = node.admissions()
-                .planWithoutRoom(message, options, group -> false)
-                .takers();
+        List<String> takers =
+                node.admissions().planWithoutRoom(message, options).takers();
         return ask(reply ->
                 node.submitter().submit(new PendingPublish(message, options, takers, false, () -> receipt, reply)));
     }

@@ -82,7 +82,7 @@ class RemovalTest {
                         "Intake.dropLate",
                         "JobOutlet.damaged");
         assertThat(callers(JobStore.class, "end", "replace", "dropUnloaded"))
-                .containsOnly("JobNode.takeStranded", "JobTask.onRead", "JobChanges.moveDeferred", "DiskRoom.free");
+                .containsOnly("JobTask.onRead", "JobChanges.moveDeferred", "DiskRoom.free");
         assertThat(callers(Replication.class, "end"))
                 .containsOnly("JobStore.end", "JobStore.endReserved", "JobStore.dropUnloaded");
         assertThat(callers(SegmentTable.class, "end", "close", "finish", "release"))

@@ -10,7 +10,6 @@ import io.nexusd.bus.SharedState.Limit;
 import io.nexusd.bus.SharedState.Opened;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.RouterFixture;
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.Copies;
@@ -18,7 +17,6 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.PresentValues;
 import io.nexusd.model.Rank;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.sim.load.Simulated;
 import io.vertx.core.Future;
@@ -99,9 +97,9 @@ class PresenceHoldersTest {
         router.run(() -> holders.release(new SharedState.Release(handle, end)));
     }
 
-    private void tick(long nowNs) {
+    private void tick() {
         router.run(() -> {
-            holders.tick(nowNs);
+            holders.tick();
             holders.advance();
         });
     }
@@ -116,10 +114,6 @@ class PresenceHoldersTest {
 
     private long memory() {
         return router.bus.memory().held(Holder.SUBSCRIPTIONS);
-    }
-
-    private void meet(NodeId member) {
-        router.run(() -> holders.onUp(router.peers.identity(member).orElseThrow()));
     }
 
     @Test
@@ -231,7 +225,7 @@ class PresenceHoldersTest {
         release(handle, End.CLOSED);
         isRefusing = false;
         assertThat(shown()).isEqualTo("here");
-        tick(0);
+        tick();
         assertThat(shown()).isEmpty();
     }
 
@@ -243,33 +237,10 @@ class PresenceHoldersTest {
             store.dropHost(store.present().hosts().iterator().next());
         });
         assertThat(routed).hasSize(2);
-        tick(0);
+        tick();
         assertThat(routed).hasSize(3);
         release(handle, End.CLOSED);
         assertThat(routed).map(PresentValues::isValue).containsExactly(true, true, true, false);
-    }
-
-    @Test
-    void shouldRenewTheShownValueEveryTenSecondsForAnOlderMember() {
-        announce("a", "hidden");
-        announce("b", "shown");
-        meet(router.add("current", Rank.SERVER));
-        long startNs = router.call(System::nanoTime) + 60 * SECOND_NS;
-        tick(startNs);
-        assertThat(routed).map(Envelope::ttlMs).containsExactly(0L, 0L);
-        NodeId older = router.call(() -> TestPeers.add(router.peers, "older", Capability.REPLAY_VALUE));
-        meet(older);
-        tick(startNs);
-        tick(startNs + 10 * SECOND_NS - 1);
-        assertThat(routed).map(Envelope::ttlMs).containsExactly(0L, 0L, 30_000L);
-        isRefusing = true;
-        tick(startNs + 10 * SECOND_NS);
-        isRefusing = false;
-        assertThat(routed).hasSize(4);
-        holders.onDown(older);
-        tick(startNs + 20 * SECOND_NS);
-        assertThat(routed).hasSize(4);
-        assertThat(shown()).isEqualTo("shown");
     }
 
     @Test

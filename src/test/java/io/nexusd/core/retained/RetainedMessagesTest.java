@@ -197,16 +197,9 @@ class RetainedMessagesTest {
     @Test
     void shouldDeliverAFetchedMessageOnceToThoseThatWantIt() {
         retained.onSubscribe(1, List.of());
-        router.run(() -> router.bus.publish(
-                Retention.V1_RETAINED,
-                new Retention.V1Retained(
-                        PEER,
-                        List.of(
-                                message("s", 1),
-                                message("s", 2),
-                                message("s", 1),
-                                message("s/never", 1, 0),
-                                message("a", 1)))));
+        router.run(() -> Stream.of(
+                        message("s", 1), message("s", 2), message("s", 1), message("s/never", 1, 0), message("a", 1))
+                .forEach(retained::onFetched));
         assertThat(found)
                 .map(Routing.RetainedFound::subscriptions, Routing.RetainedFound::first)
                 .containsExactly(tuple(List.of(1L), true), tuple(List.of(1L), false));
@@ -295,16 +288,6 @@ class RetainedMessagesTest {
         arrive(message("b", 1), message("c", 1));
         assertThat(router.log("half of their room")).hasSize(1);
         assertThat(router.metric(MeterId.RETAINED_FILL_RATIO)).isEqualTo(0.75);
-    }
-
-    @Test
-    void shouldAnswerWithTheMessagesThatFit() {
-        arrive(message("a", 1), message("b", 1, 99), message("c", 1), message("d", 1));
-        assertThat(router.call(() -> router.bus.request(Retention.ALL, new Retention.AllWanted(2L * SIZE)))
-                        .result()
-                        .envelopes())
-                .map(Envelope::topic)
-                .containsExactly("a", "c");
     }
 
     @Test

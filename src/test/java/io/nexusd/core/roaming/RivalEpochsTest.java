@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Roaming.Parcel;
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
@@ -129,15 +128,6 @@ class RivalEpochsTest extends JobFixture {
         assertThat(releases).containsOnly("move OUTDATED");
     }
 
-    @ParameterizedTest
-    @CsvSource({"client, 6, end", "name, 6, move", "name, 7, end"})
-    void shouldSendAnOldNodeOnlyWhatAStandbyHasCollected(String key, long stamp, String action) {
-        load();
-        holdings.hold(SessionEpochs.of(key, "owner", 5));
-        hear(TestPeers.add(peers, "old", RELEASE_0_3), SessionEpochs.of(key, "owner", stamp));
-        assertThat(releases).containsExactly(action + " OUTDATED");
-    }
-
     @Test
     void shouldAnnounceTheNextEpochOfASessionThatTwoNodesHave() {
         load();
@@ -182,7 +172,6 @@ class RivalEpochsTest extends JobFixture {
         assertThat(clock.next()).isGreaterThan(ending.getStamp());
         hear(peer, OWN);
         assertThat(lastTo(peer).getTitles().getEndedList()).containsExactly(ending);
-        TestPeers.add(peers, "senior", RELEASE_0_3);
         rivals.handOver();
         assertThat(lastTo(third).getTitles().getEndedList()).containsExactly(ending);
     }

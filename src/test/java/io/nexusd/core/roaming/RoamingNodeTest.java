@@ -11,7 +11,6 @@ import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Note;
@@ -31,8 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one node sends and keeps. The simulations of whole nodes have neither older versions nor a view of memory that is shared. */
 class RoamingNodeTest {
-    private static final long NAMES_FLAG = 4096;
-    private static final long REPLICA_ACKS_FLAG = 1 << 21;
     private static final NodeId SELF = new NodeId("self");
     private static final Title CLIENT = SessionEpochs.of("a", "owner", 1);
     private static final Title NAME = SessionEpochs.of(SessionEpochs.NAME_PREFIX + "a", "owner", 2);
@@ -101,35 +98,11 @@ class RoamingNodeTest {
                 .toList();
     }
 
-    @Test
-    void shouldGiveNamesAndTheirCopiesOnlyToNodesThatKnowThem() {
-        NodeId released = TestPeers.add(peers, "released", NodeIdentity.CAPABILITIES & ~NAMES_FLAG);
-        List.of(CLIENT, NAME).forEach(node::onRestored);
-        node.onNameChanged(Testament.newBuilder()
-                .setTitle(NAME)
-                .setWill(ByteString.copyFromUtf8("state"))
-                .build());
-        pass(1);
-        peers.onDraining(SELF);
-        for (Title epoch : List.of(CLIENT, NAME)) {
-            node.onReleased(new Roaming.Released(
-                    epoch, Optional.of(new Parcel(epoch, Bytes.EMPTY, List.of())), Optional.empty()));
-        }
-        pass(1);
-
-        assertThat(sentTo(released, Piece.class)).extracting(Piece::getTitle).containsExactly(CLIENT);
-        assertThat(sentTo(released, Testaments.class)).isEmpty();
-
-        NodeId current = TestPeers.add(peers, "current", NodeIdentity.CAPABILITIES);
-        pass(1);
-        assertThat(sentTo(current, Piece.class)).extracting(Piece::getTitle).containsExactly(NAME);
-    }
-
     @ParameterizedTest(name = "stated by {0}")
     @CsvSource({"holder, 1", "other, 0"})
     void shouldKeepTheCopyOfANameUntilAnotherNodeHasALaterEpoch(String stater, int continued) {
-        NodeId holder = TestPeers.add(peers, "holder", NodeIdentity.CAPABILITIES);
-        TestPeers.add(peers, "other", NodeIdentity.CAPABILITIES);
+        NodeId holder = TestPeers.add(peers, "holder");
+        TestPeers.add(peers, "other");
         Testament.Builder copy = Testament.newBuilder().setTitle(NAME).setWill(ByteString.copyFromUtf8("state"));
         node.onNote(
                 holder,
@@ -148,7 +121,7 @@ class RoamingNodeTest {
     @ParameterizedTest(name = "its sender comes into reach: {0}")
     @ValueSource(booleans = {true, false})
     void shouldTakeASecondCopyOnlyWhenTheLogOfItsSenderCanBeRead(boolean isReached) {
-        NodeId from = TestPeers.add(peers, "from", NodeIdentity.CAPABILITIES);
+        NodeId from = TestPeers.add(peers, "from");
         TestPeers.setLinked(peers, from, false);
         node.onRestored(CLIENT);
         Parcel copy = new Parcel(
@@ -168,8 +141,8 @@ class RoamingNodeTest {
     @ParameterizedTest(name = "its sender drains: {0}")
     @ValueSource(booleans = {true, false})
     void shouldNotKeepADrainWaitingWhileAnotherCopyCannotLeave(boolean isDraining) {
-        NodeId silent = TestPeers.add(peers, "silent", NodeIdentity.CAPABILITIES);
-        NodeId from = TestPeers.add(peers, "from", NodeIdentity.CAPABILITIES);
+        NodeId silent = TestPeers.add(peers, "silent");
+        NodeId from = TestPeers.add(peers, "from");
         RoamingNode heir = new RoamingNode(peers, new Frontend() {
             @Override
             public void release(Roaming.Release release) {}
@@ -202,7 +175,7 @@ class RoamingNodeTest {
 
     @Test
     void shouldPassOverAnHeirWithoutALinkForOneThatHasConfirmed() {
-        NodeId proven = TestPeers.add(peers, "proven", NodeIdentity.CAPABILITIES);
+        NodeId proven = TestPeers.add(peers, "proven");
         TestPeers.setNeighbours(peers, proven);
         peers.onDraining(SELF);
         node.onReleased(new Roaming.Released(
@@ -213,7 +186,7 @@ class RoamingNodeTest {
                 Note.newBuilder()
                         .setTaken(sentTo(proven, Piece.class).get(0).getSerial())
                         .build());
-        NodeId distant = TestPeers.add(peers, "distant", NodeIdentity.CAPABILITIES);
+        NodeId distant = TestPeers.add(peers, "distant");
         TestPeers.setIdle(peers, distant);
 
         node.onReleased(
@@ -226,7 +199,7 @@ class RoamingNodeTest {
 
     @Test
     void shouldCountAWillAtItsNodeAndAtOneStandby() {
-        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, NodeIdentity.CAPABILITIES));
+        List.of("one", "other").forEach(name -> TestPeers.add(peers, name));
         node.onWillChanged(Testament.newBuilder()
                 .setTitle(CLIENT)
                 .setWill(ByteString.copyFromUtf8("offline"))
@@ -235,7 +208,7 @@ class RoamingNodeTest {
 
         assertThat(sent).hasSize(1);
         NotePeers ofStandby = peers(sent.get(0).to());
-        TestPeers.add(ofStandby, SELF.value(), NodeIdentity.CAPABILITIES);
+        TestPeers.add(ofStandby, SELF.value());
         RoamingNode standby = new RoamingNode(ofStandby, new Frontend());
         standby.onNote(SELF, sent.get(0).note());
         assertThat(standby.willBytes()).isPositive().isEqualTo(node.willBytes());
@@ -243,7 +216,7 @@ class RoamingNodeTest {
 
     @Test
     void shouldForgetTheMessagesOfEarlierMovesWhileOthersKeepArriving() {
-        NodeId from = TestPeers.add(peers, "from", NodeIdentity.CAPABILITIES);
+        NodeId from = TestPeers.add(peers, "from");
         Envelope first = arrive(from, "shared");
         assertThat(arrive(from, "shared")).isSameAs(first);
         for (int i = 0; i < 8; i++) {
@@ -257,10 +230,10 @@ class RoamingNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldMoveReplicasToAnotherZoneAndReleaseTheOldStandbyAfterTheAcknowledgement(boolean isName) {
-        TestPeers.place(peers, SELF.value(), "a", NodeIdentity.CAPABILITIES);
-        NodeId near = TestPeers.place(peers, "near", "a", NodeIdentity.CAPABILITIES);
+        TestPeers.place(peers, SELF.value(), "a");
+        NodeId near = TestPeers.place(peers, "near", "a");
         replicate(isName);
-        NodeId far = TestPeers.place(peers, "far", "b", NodeIdentity.CAPABILITIES);
+        NodeId far = TestPeers.place(peers, "far", "b");
         node.tick();
         pass(1);
         assertThat(sentTo(far, Testaments.class))
@@ -269,7 +242,7 @@ class RoamingNodeTest {
         assertThat(sentTo(near, Testaments.class)).hasSize(1);
 
         NotePeers ofStandby = peers(far);
-        TestPeers.add(ofStandby, SELF.value(), NodeIdentity.CAPABILITIES);
+        TestPeers.add(ofStandby, SELF.value());
         new RoamingNode(ofStandby, new Frontend())
                 .onNote(SELF, sent.get(sent.size() - 1).note());
         node.onNote(far, sent.get(sent.size() - 1).note());
@@ -284,23 +257,11 @@ class RoamingNodeTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldReplaceAStandbyThatDoesNotAcknowledge(boolean isName) {
-        List.of("one", "other").forEach(name -> TestPeers.add(peers, name, NodeIdentity.CAPABILITIES));
+        List.of("one", "other").forEach(name -> TestPeers.add(peers, name));
         replicate(isName);
         pass(11);
 
         assertThat(sent).extracting(Sent::to).hasSize(2).doesNotHaveDuplicates();
-    }
-
-    @Test
-    void shouldExpectNoAcknowledgementOfAReleasedNode() {
-        NodeId released = TestPeers.add(peers, "released", NodeIdentity.CAPABILITIES & ~REPLICA_ACKS_FLAG);
-        for (int i = 0; i < 20; i++) {
-            replicate(true);
-        }
-
-        assertThat(sentTo(released, Testaments.class))
-                .hasSize(20)
-                .allMatch(note -> note.getSerial() == 0 && note.getChangesCount() == 1);
     }
 
     private void replicate(boolean isName) {

@@ -12,7 +12,6 @@ import io.nexusd.bus.Routing.PeerMessages;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.cluster.Latecomers;
-import io.nexusd.core.compat.V1Messages;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.Backlogs;
 import io.nexusd.core.jobs.service.JobBatch;
@@ -36,7 +35,6 @@ class DispatchTest {
 
     private final Store store = new Store("self");
     private final RouteTable routes = new RouteTable(store);
-    private final V1Messages v1 = new V1Messages(topic -> routes.responsibilities(topic, SELF));
     private final List<String> routed = new ArrayList<>();
     /** Subscriptions that have received every retained message. */
     private final List<Long> upToDate = new ArrayList<>();
@@ -126,8 +124,8 @@ class DispatchTest {
         return batch;
     }
 
-    private DispatchBatch receive(boolean fromV1Peer, Incoming... messages) {
-        return dispatch.peerMessages(v1.translate(new PeerMessages(List.of(messages), fromV1Peer)), null);
+    private DispatchBatch receive(Incoming... messages) {
+        return dispatch.peerMessages(new PeerMessages(List.of(messages)), null);
     }
 
     private static Receiver direct(NodeId id) {
@@ -217,7 +215,7 @@ class DispatchTest {
         routes.setPeerInterest(PEER, List.of("#"));
         Envelope envelope = Envelopes.message("1", "a/b");
 
-        DispatchBatch batch = receive(false, new Incoming(envelope, true, List.of(), 0));
+        DispatchBatch batch = receive(new Incoming(envelope, true, List.of(), 0));
 
         assertThat(batch.forwardings()).isEmpty();
         assertThat(batch.deliveries()).containsExactly(new Delivery(envelope, 1, List.of(1L), List.of(), true));
@@ -228,7 +226,7 @@ class DispatchTest {
     void shouldLeaveAMessageUnassignedWhenItsGroupHasNoMemberHere() {
         Envelope envelope = Envelopes.message("1", "a/b");
 
-        DispatchBatch batch = receive(false, new Incoming(envelope, false, List.of(SHARED), 3));
+        DispatchBatch batch = receive(new Incoming(envelope, false, List.of(SHARED), 3));
 
         assertThat(batch.deliveries()).isEmpty();
         assertThat(batch.unassigned()).containsExactly(new Redelivery(envelope, SHARED, 3, 0));
@@ -241,30 +239,10 @@ class DispatchTest {
         routes.addSubscription(2, List.of("a/b"));
         upToDate.add(1L);
 
-        DispatchBatch batch = receive(false, new Incoming(Envelopes.of("1", "a/b"), true, List.of(), 0));
+        DispatchBatch batch = receive(new Incoming(Envelopes.of("1", "a/b"), true, List.of(), 0));
 
         assertThat(batch.deliveries())
                 .singleElement()
                 .satisfies(delivery -> assertThat(delivery.subscriptions()).containsExactly(2L));
-    }
-
-    @Test
-    void shouldTakeAMessageOfAV1PeerOnceAndForGroupsOnlyWhereItIsResponsible() {
-        routes.addSubscription(5, List.of(SHARED));
-        Incoming once = new Incoming(Envelopes.message("1", "a/b"), true, List.of(), 0);
-
-        assertThat(receive(true, once, once).deliveries()).hasSize(1);
-        routes.addPeer(PEER);
-        routes.setPeerInterest(PEER, List.of(SHARED));
-        assertThat(receive(true, new Incoming(Envelopes.message("2", "a/b"), true, List.of(), 0))
-                        .deliveries())
-                .as("the id of the peer is higher")
-                .hasSize(1);
-        NodeId lower = new NodeId("a");
-        routes.addPeer(lower);
-        routes.setPeerInterest(lower, List.of(SHARED));
-        assertThat(receive(true, new Incoming(Envelopes.message("3", "a/b"), true, List.of(), 0))
-                        .deliveries())
-                .isEmpty();
     }
 }

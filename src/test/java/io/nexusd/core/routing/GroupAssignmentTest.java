@@ -42,15 +42,4 @@ class GroupAssignmentTest {
         groups.removeMember(FILTER, 1);
         assertThat(groups.assignMember(FILTER)).contains(2L);
     }
-
-    @Test
-    void shouldMakeTheNodeWithTheLowestIdResponsibleForV1Peers() {
-        NodeId self = new NodeId("b");
-        assertThat(groups.isResponsible(FILTER, self)).isFalse();
-        groups.addMember(FILTER, 1);
-        groups.addNode(FILTER, new NodeId("c"));
-        assertThat(groups.isResponsible(FILTER, self)).isTrue();
-        groups.addNode(FILTER, new NodeId("a"));
-        assertThat(groups.isResponsible(FILTER, self)).isFalse();
-    }
 }

@@ -91,44 +91,14 @@ class RouterVerticleTest {
     }
 
     @Test
-    void shouldReplayStartupPublishesToOlderNodes(VertxTestContext context) {
-        NodeId newer = new NodeId("newer");
-        bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope("1", "a/b"), envelope("2", "x"))))
-                .compose(published -> {
-                    bus.publish(Membership.PEER_UP, up(PEER, STARTED_AT_MS - 1));
-                    bus.publish(Membership.PEER_UP, up(newer, STARTED_AT_MS + 1));
-                    bus.publish(Membership.PEER_INTEREST, new Membership.PeerInterest(newer, List.of("#")));
-                    bus.publish(Membership.PEER_INTEREST, new Membership.PeerInterest(PEER, List.of("a/+")));
-                    bus.publish(Membership.PEER_INTEREST, new Membership.PeerInterest(PEER, List.of("a/+", "x")));
-                    return bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope("3", "a/c"))));
-                })
-                .onComplete(context.succeeding(published -> context.verify(() -> {
-                    assertThat(forwardings)
-                            .extracting(forwarding -> forwarding.envelope().messageId() + " "
-                                    + forwarding.receivers().stream()
-                                            .map(receiver -> receiver.id().value())
-                                            .sorted()
-                                            .toList())
-                            .containsExactly("1 [peer]", "3 [newer, peer]");
-                    context.completeNow();
-                })));
-    }
-
-    private static Membership.PeerUp up(NodeId id, long startedAtMs) {
-        return new Membership.PeerUp(new NodeIdentity(id, "c", "p", new Endpoint("h", 1), 0, 2, "", startedAtMs));
-    }
-
-    @Test
-    void shouldRoutePeerMessagesToLocalSubscriptionsOnlyAndEachOnce(VertxTestContext context) {
+    void shouldRoutePeerMessagesToLocalSubscriptionsOnly(VertxTestContext context) {
         bus.publish(
                 Membership.PEER_UP,
                 new Membership.PeerUp(new NodeIdentity(PEER, "c", "p", new Endpoint("h", 1), 0, 2, "", 0)));
         bus.publish(Membership.PEER_INTEREST, new Membership.PeerInterest(PEER, List.of("#")));
         Routing.Incoming once = new Routing.Incoming(envelope("1", "a"), true, List.of(), 0);
-        List<Routing.Incoming> twice = List.of(once, once);
         bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(7, List.of("a"), "", false))
-                .compose(subscribed -> bus.request(Routing.PEER_MESSAGES, new Routing.PeerMessages(twice, true)))
-                .compose(taken -> bus.request(Routing.PEER_MESSAGES, new Routing.PeerMessages(twice, true)))
+                .compose(subscribed -> bus.request(Routing.PEER_MESSAGES, new Routing.PeerMessages(List.of(once))))
                 .onComplete(context.succeeding(taken -> context.verify(() -> {
                     assertThat(deliveries)
                             .containsExactly(new Routing.Delivery(envelope("1", "a"), 1, List.of(7L), List.of(), true));
@@ -209,17 +179,15 @@ class RouterVerticleTest {
                         bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(8, List.of("a"), "g", false)))
                 .compose(subscribed -> bus.request(
                         Routing.PEER_MESSAGES,
-                        new Routing.PeerMessages(
-                                List.of(
-                                        // A redelivery to the group before and after the message arrives for other
-                                        // subscriptions, then a message for the group only.
-                                        new Routing.Incoming(envelope("1", "a"), false, List.of(sharedFilter), 1),
-                                        new Routing.Incoming(envelope("1", "a"), true, List.of(), 0),
-                                        new Routing.Incoming(envelope("1", "a"), false, List.of(sharedFilter), 1),
-                                        new Routing.Incoming(envelope("2", "a"), false, List.of(sharedFilter), 0),
-                                        new Routing.Incoming(envelope("3", "a"), true, List.of(sharedFilter), 0),
-                                        new Routing.Incoming(envelope("3", "a"), false, List.of(sharedFilter), 2)),
-                                false)))
+                        new Routing.PeerMessages(List.of(
+                                // A redelivery to the group before and after the message arrives for other
+                                // subscriptions, then a message for the group only.
+                                new Routing.Incoming(envelope("1", "a"), false, List.of(sharedFilter), 1),
+                                new Routing.Incoming(envelope("1", "a"), true, List.of(), 0),
+                                new Routing.Incoming(envelope("1", "a"), false, List.of(sharedFilter), 1),
+                                new Routing.Incoming(envelope("2", "a"), false, List.of(sharedFilter), 0),
+                                new Routing.Incoming(envelope("3", "a"), true, List.of(sharedFilter), 0),
+                                new Routing.Incoming(envelope("3", "a"), false, List.of(sharedFilter), 2)))))
                 .compose(taken -> replayAll())
                 .onComplete(context.succeeding(replayed -> context.verify(() -> {
                     assertThat(deliveries)
@@ -237,8 +205,7 @@ class RouterVerticleTest {
         Routing.Incoming next = new Routing.Incoming(envelope("2", "a"), false, List.of(sharedFilter), 0);
         bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(8, List.of("a"), "g", false))
                 .compose(subscribed -> bus.request(
-                        Routing.PEER_MESSAGES,
-                        new Routing.PeerMessages(List.of(redelivered, redelivered, next), false)))
+                        Routing.PEER_MESSAGES, new Routing.PeerMessages(List.of(redelivered, redelivered, next))))
                 .compose(taken -> replayAll())
                 .onComplete(context.succeeding(replayed -> context.verify(() -> {
                     assertThat(deliveries)

@@ -14,6 +14,7 @@ import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
 import io.nexusd.proto.mesh.GossipFrame.InterestPage;
 import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.lang.reflect.Field;
@@ -93,8 +94,8 @@ final class HeapOfMembers {
     private static NodeIdentity member(int number) {
         NodeId id = new NodeId(String.format("00000000-0000-4000-8000-%012d", number));
         Endpoint mesh = new Endpoint("10.0." + number / 250 + "." + (1 + number % 250), 5671);
-        return new NodeIdentity(
-                id, "default", "service-7d9c8b6f5-" + number, mesh, 5672, 2, "0.2.0", 1, NodeIdentity.CAPABILITIES);
+        return new NodeIdentity(id, "default", "service-7d9c8b6f5-" + number, mesh, 5672, 2, "0.6.0", 1)
+                .withRole(Settings.Role.SERVER, false);
     }
 
     private static Rumour page(NodeId id) {

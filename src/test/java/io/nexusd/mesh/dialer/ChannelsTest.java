@@ -24,6 +24,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
+import io.nexusd.proto.survey.SurveyWire.Config;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.Rounds;
 import io.nexusd.testkit.TestSettings;
@@ -89,8 +90,8 @@ class ChannelsTest {
             assertThat(other.lastSent).as("sent to the other one").isEqualTo(1);
             FakeLink next = run.linkUp(A);
             assertThat(next.lastSent).as("sent again").isEqualTo(1);
-            next.acknowledge(1, 0);
-            other.acknowledge(1, 0);
+            next.acknowledge(1);
+            other.acknowledge(1);
             assertThat(run.unaccounted()).isZero();
             assertThat(run.channels.waiting()).isZero();
             context.completeNow();
@@ -114,7 +115,7 @@ class ChannelsTest {
             FakeLink next = run.linkUp(A);
             assertThat(next.lastSent).isEqualTo(2);
             assertThat(waiting.succeeded()).isTrue();
-            next.acknowledge(2, 0);
+            next.acknowledge(2);
             assertThat(run.unaccounted()).isZero();
             assertThat(run.channels.waiting()).isZero();
             context.completeNow();
@@ -142,7 +143,7 @@ class ChannelsTest {
             FakeLink reading = run.linkUp(A);
             for (int i = 1; i <= 100; i++) {
                 run.forward(List.of(A), Envelope.NEVER);
-                reading.acknowledge(i, 0);
+                reading.acknowledge(i);
             }
             assertThat(reading.lastSent).isEqualTo(100);
             assertThat(run.unaccounted()).isZero();
@@ -343,13 +344,13 @@ class ChannelsTest {
         void acknowledgeSome() {
             long through = Math.min(lastSent, run.taken.getOrDefault(id, 0L));
             if (through > lastAcknowledged) {
-                acknowledge(through - run.random.nextInt((int) (through - lastAcknowledged)), 0);
+                acknowledge(through - run.random.nextInt((int) (through - lastAcknowledged)));
             }
         }
 
-        void acknowledge(long through, int refused) {
+        void acknowledge(long through) {
             lastAcknowledged = through;
-            listener.onAcknowledged(through, refused);
+            listener.onAcknowledged(through);
         }
 
         void broke() {
@@ -402,11 +403,6 @@ class ChannelsTest {
         }
 
         @Override
-        public void flush() {
-            assertThat(broken || closed).as("flushed a dead link").isFalse();
-        }
-
-        @Override
         public void sendHeartbeat(LocalHeartbeat heartbeat) {}
 
         @Override
@@ -420,6 +416,11 @@ class ChannelsTest {
         @Override
         public Future<KnownMembers> fetchMembers() {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Future<Config> fetchConfig() {
+            return Future.failedFuture("not used");
         }
 
         @Override
@@ -441,9 +442,6 @@ class ChannelsTest {
         public long lastMessageMonoMs() {
             return 0;
         }
-
-        @Override
-        public void beaconReceived() {}
 
         @Override
         public void close() {

@@ -3,7 +3,6 @@ package io.nexusd.mesh.dialer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.codec.EncodedEnvelope;
-import io.nexusd.mesh.dialer.compat.HintedHandoff;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;

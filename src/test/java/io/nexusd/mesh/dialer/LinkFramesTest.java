@@ -50,7 +50,7 @@ class LinkFramesTest {
                     2,
                     i % 2);
             outbox.queue().offer(entry, BackpressurePolicy.DROP_NEWEST, 0, null);
-            expected.addEnvelopes(MeshProtoMapper.toProto(envelope));
+            expected.addEnvelopes(MeshProtoMapper.toProto(envelope)).addNumberSteps(0);
             // At least 1 ms, because 0 means that the message does not expire.
             expected.addRemainingMs(i < 150 ? 0 : i % 10 == 0 ? 1 : i);
             if (i % 3 == 0) {
@@ -62,7 +62,7 @@ class LinkFramesTest {
                         .setDeliveries(i % 2));
             }
         }
-        byte[] frame = LinkFrames.batch(outbox.nextBatch(NOW_NS), 0, 77, NOW_NS, FrameArrays.NONE)
+        byte[] frame = LinkFrames.batch(outbox.nextBatch(NOW_NS), 77, NOW_NS, FrameArrays.NONE)
                 .getBytes();
         ByteString message =
                 ByteString.copyFrom(frame, GrpcFrames.PREFIX_BYTES, frame.length - GrpcFrames.PREFIX_BYTES);

@@ -3,11 +3,9 @@ package io.nexusd.mesh.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Links.KnownMember;
-import io.nexusd.bus.Links.LinkUp;
 import io.nexusd.bus.Links.NodeInterest;
 import io.nexusd.bus.Links.PeerConnected;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
-import io.nexusd.mesh.gossip.MembershipEvent.InterestFetchDue;
 import io.nexusd.mesh.gossip.MembershipEvent.Joined;
 import io.nexusd.mesh.gossip.MembershipEvent.Learned;
 import io.nexusd.mesh.gossip.MembershipEvent.Located;
@@ -17,6 +15,7 @@ import io.nexusd.model.Crc64;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.Settings;
 import io.nexusd.proto.mesh.GossipFrame.InterestChange;
 import io.nexusd.proto.mesh.GossipFrame.InterestPage;
 import io.nexusd.proto.mesh.GossipFrame.InterestRequest;
@@ -24,7 +23,6 @@ import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A node with two members, which is the limit of its full mesh. */
@@ -44,8 +42,8 @@ class GossipNodeTest {
     }
 
     private static NodeIdentity identity(String name, String cluster) {
-        return new NodeIdentity(
-                new NodeId(name), cluster, name, new Endpoint(name, 5671), 0, 2, "", 1, NodeIdentity.CAPABILITIES);
+        return new NodeIdentity(new NodeId(name), cluster, name, new Endpoint(name, 5671), 0, 2, "", 1)
+                .withRole(Settings.Role.SERVER, false);
     }
 
     private static Rumour alive(NodeIdentity identity, long incarnation) {
@@ -88,42 +86,6 @@ class GossipNodeTest {
         events.addAll(pass(5_000));
 
         assertThat(sent(events)).isEmpty();
-    }
-
-    @Test
-    void shouldKeepANodeThatDoesNotGossipAsANeighbourAndJudgeItAlone() {
-        hear(IntStream.range(0, 10)
-                .mapToObj(i -> alive(identity("m" + i, "c"), 1))
-                .toArray(Rumour[]::new));
-        NodeIdentity older =
-                new NodeIdentity(new NodeId("older"), "c", "older", new Endpoint("older", 5671), 0, 2, "", 1, 0);
-        NodeInterest ofOlder = interest(older.id(), "from the older");
-
-        List<MembershipEvent> events =
-                new ArrayList<>(node.onLinkUp(new LinkUp(older, older.mesh(), ofOlder.topicHash()), nowMs, 0));
-        assertThat(events)
-                .filteredOn(NeighboursChanged.class::isInstance)
-                .singleElement()
-                .satisfies(event -> {
-                    assertThat(((NeighboursChanged) event).neighbours().sparse())
-                            .isTrue();
-                    assertThat(((NeighboursChanged) event).neighbours().ids())
-                            .contains(older.id())
-                            .hasSize(3);
-                });
-        assertThat(events)
-                .anyMatch(event ->
-                        event instanceof InterestFetchDue due && due.id().equals(older.id()));
-        assertThat(node.onInterestFetched(ofOlder, nowMs, 0))
-                .contains(new InterestChanged(older.id(), ofOlder.filters()));
-
-        events.addAll(node.onLocalInterest(interest(SELF.id(), "to the older"), nowMs));
-        events.addAll(pass(5_500));
-        assertThat(sent(events)).isNotEmpty();
-        assertThat(events)
-                .noneMatch(
-                        event -> event instanceof Send send && send.receivers().contains(older.id()));
-        assertThat(node.members().contains(older.id())).isFalse();
     }
 
     private static NodeInterest interest(NodeId id, String filter) {

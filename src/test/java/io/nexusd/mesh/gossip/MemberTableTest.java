@@ -223,28 +223,6 @@ class MemberTableTest {
     }
 
     @Test
-    void shouldIgnoreBeaconsOfMembersThatSendHeartbeatsOverLinks() {
-        table.onLinkUp(up(A, 0), 0, 0);
-        assertThat(table.onBeacon(beacon(A, 99, true), 10, 10)).isEmpty();
-        assertThat(table.onBeacon(beacon(A, 99, false), 10, 10)).isEmpty();
-        assertThat(table.onBeacon(beacon(B, 99, false), 10, 10)).isEmpty();
-        assertThat(node.views()).hasSize(1);
-        assertThat(passTime(500, 6_000)).last().isEqualTo(new Removed(A, RemovalReason.DEAD, Optional.empty()));
-    }
-
-    @Test
-    void shouldAcceptBeaconsOfProtocol1Members() {
-        NodeIdentity base = node("v1", "", "10.0.0.9", 1);
-        table.onLinkUp(up(base, 5), 0, 0);
-        table.onInterestFetched(new NodeInterest(base.id(), List.of("x"), 5), 0, 0);
-        assertThat(table.onBeacon(beacon(base, 6, false), 1_000, 0))
-                .containsExactly(new InterestFetchDue(base.id(), Sync.HASH_CHANGED));
-        table.onInterestFetched(new NodeInterest(base.id(), List.of("y"), 6), 1_000, 0);
-        assertThat(table.onBeacon(beacon(base, 6, true), 2_000, 0))
-                .containsExactly(new Removed(base, RemovalReason.LEFT, Optional.empty()));
-    }
-
-    @Test
     void shouldReplaceARestartedNodeAtTheSameEndpoint() {
         table.onLinkUp(up(A, 0), 0, 0);
         NodeIdentity restarted = node("a2", "other-name", "10.0.0.1", 2);

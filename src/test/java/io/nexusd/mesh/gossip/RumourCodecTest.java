@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.bus.Gossip;
-import io.nexusd.bus.Links.KnownMember;
-import io.nexusd.codec.MemberCodec;
 import io.nexusd.codec.RumourCodec;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Endpoint;
@@ -31,13 +29,10 @@ class RumourCodecTest {
     private static final Endpoint MESH = new Endpoint("10.0.0.1", 5671);
     private static final List<Endpoint> OBSERVED = List.of(new Endpoint("fd00::1", 5671));
     private static final List<Rumour> ALL_KINDS = List.of(
-            Rumours.alive(new NodeIdentity(A, "c", "n", MESH, 5672, 2, "1.0", 17, 15), 3, -4, OBSERVED),
+            Rumours.alive(new NodeIdentity(A, "c", "n", MESH, 5672, 2, "1.0", 17), 3, -4, OBSERVED),
             Rumours.suspect(A, 3, B),
             Rumours.dead(A, 3),
             Rumours.left(A, 17),
-            Rumour.newBuilder()
-                    .setNamed(MemberCodec.toProto(new KnownMember(B, "old", MESH, OBSERVED)))
-                    .build(),
             Rumour.newBuilder().setProbe(A.value()).build(),
             Rumours.probeResult(A, true),
             Rumour.newBuilder().setPing(true).build(),
@@ -72,9 +67,7 @@ class RumourCodecTest {
                             .setRevision(2)
                             .addAllMembers(NodeId.values(List.of(B))))
                     .build(),
-            Rumour.newBuilder()
-                    .setDigest(Digest.newBuilder().setHash(-1).setOthersHash(2))
-                    .build(),
+            Rumour.newBuilder().setDigest(Digest.newBuilder().setHash(-1)).build(),
             Rumour.newBuilder()
                     .setBuckets(Buckets.newBuilder().addAllHashes(Collections.nCopies(Gossip.BUCKETS, -7L)))
                     .build(),

@@ -18,10 +18,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Links;
-import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Received;
 import io.nexusd.client.Collector;
+import io.nexusd.codec.MeshProtocol;
 import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.LoadResult;
 import io.nexusd.model.Bytes;
@@ -32,7 +32,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.discovery.Beacon;
-import io.nexusd.proto.mesh.Ack;
 import io.nexusd.proto.mesh.EnvelopeBatch;
 import io.nexusd.proto.mesh.InterestApplied;
 import io.nexusd.proto.mesh.LinkFrame;
@@ -51,7 +50,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -71,13 +69,6 @@ class MeshApiVerticleTest {
 
     private static final MethodDescriptor<LinkFrame, LinkFrame> LINK =
             method("Link", MethodType.BIDI_STREAMING, LinkFrame.getDefaultInstance(), LinkFrame.getDefaultInstance());
-    private static final MethodDescriptor<MessageEnvelope, Ack> PUSH_STREAM = method(
-            "PushMessageStream",
-            MethodType.BIDI_STREAMING,
-            MessageEnvelope.getDefaultInstance(),
-            Ack.getDefaultInstance());
-    private static final MethodDescriptor<MessageEnvelope, Ack> PUSH =
-            method("PushMessage", MethodType.UNARY, MessageEnvelope.getDefaultInstance(), Ack.getDefaultInstance());
     private static final MethodDescriptor<NodeStateRequest, NodeState> STATE = method(
             "GetNodeState", MethodType.UNARY, NodeStateRequest.getDefaultInstance(), NodeState.getDefaultInstance());
 
@@ -124,7 +115,6 @@ class MeshApiVerticleTest {
             return taken.future();
         });
         bus.answer(Links.INTEREST, () -> Future.succeededFuture(new Links.NodeInterest(SELF, filters, 77)));
-        bus.answer(Retention.ALL, wanted -> Future.succeededFuture(new Retention.Messages(retained)));
         bus.answer(
                 Links.MEMBERS,
                 () -> Future.succeededFuture(
@@ -158,6 +148,8 @@ class MeshApiVerticleTest {
                         .setName("peer")
                         .setRpcHost("10.0.0.1")
                         .setRpcPort(5671)
+                        .setRole(LinkHello.Role.SERVER)
+                        .setCapabilities(MeshProtocol.FLAGS)
                         .setProtocolVersion(2))
                 .build();
     }
@@ -394,82 +386,13 @@ class MeshApiVerticleTest {
         assertThat(routed).hasSize(batches);
     }
 
-    /** A peer of protocol version 1 states only its wall clock, which may be wrong. */
-    @ParameterizedTest
-    @ValueSource(longs = {3_600_000, -3_600_000})
-    void shouldStartTheLifetimeOfAProtocol1MessageAtItsArrival(long aheadMs) {
-        MessageEnvelope message = MessageEnvelope.newBuilder()
-                .setMessageId("one")
-                .setTopic("t")
-                .setTimestampMs(System.currentTimeMillis() + aheadMs)
-                .setTtlMs(10 * MINUTE_MS)
-                .build();
-        ClientCalls.blockingUnaryCall(channel.newCall(PUSH, CallOptions.DEFAULT), message);
-        assertRemaining(routed.get(0), 10 * MINUTE_MS);
-        assertThat(routed.get(0).ageNs(System.nanoTime())).isNegative();
-    }
-
-    /** The client has the default limit of 4 MiB for a response. */
-    @ParameterizedTest
-    @ValueSource(ints = {10, 40_000, 100_000})
-    void shouldLimitTheStateForAProtocol1Peer(int count) {
-        filters = IntStream.range(0, count).mapToObj(i -> "é".repeat(25) + i).toList();
-        retained = IntStream.range(0, 8)
-                .mapToObj(i -> new Envelope(
-                        "r",
-                        "kept" + i,
-                        Bytes.EMPTY,
-                        "",
-                        5,
-                        "n",
-                        true,
-                        "",
-                        0,
-                        Map.of("h", "é".repeat(350_000)),
-                        Envelope.NEVER))
-                .toList();
-        NodeState state = ClientCalls.blockingUnaryCall(
-                channel.newCall(STATE, CallOptions.DEFAULT), NodeStateRequest.getDefaultInstance());
-        if (count == 100_000) {
-            assertThat(state.getTopicsList()).containsExactly("#");
-        } else {
-            assertThat(Set.copyOf(state.getTopicsList())).isEqualTo(Set.copyOf(filters));
-        }
-        assertThat(state.getRetainedMessagesMap()).isNotEmpty();
-        assertThat(state.getTopicStateHash()).isEqualTo(77);
-    }
-
     @Test
-    void shouldServeProtocol1Peers() {
+    void shouldStateItsInterest() {
         NodeState state = ClientCalls.blockingUnaryCall(
                 channel.newCall(STATE, CallOptions.DEFAULT), NodeStateRequest.getDefaultInstance());
         assertThat(state.getInstanceUuid()).isEqualTo("self");
         assertThat(state.getTopicsList()).containsExactly("a/#", "b");
         assertThat(state.getTopicStateHash()).isEqualTo(77);
         assertThat(state.getClusterId()).isEqualTo("default");
-
-        Ack ack = ClientCalls.blockingUnaryCall(
-                channel.newCall(PUSH, CallOptions.DEFAULT),
-                MessageEnvelope.newBuilder().setMessageId("one").setTopic("t").build());
-        assertThat(ack)
-                .isEqualTo(Ack.newBuilder().setSuccess(true).setMessageId("one").build());
-
-        Collector<Ack> acks = new Collector<>();
-        StreamObserver<MessageEnvelope> stream =
-                ClientCalls.asyncBidiStreamingCall(channel.newCall(PUSH_STREAM, CallOptions.DEFAULT), acks);
-        for (int i = 0; i < 10_000; i++) {
-            stream.onNext(MessageEnvelope.newBuilder()
-                    .setMessageId("s" + i)
-                    .setTopic(i == 5 ? "not//valid" : "t")
-                    .build());
-        }
-        stream.onCompleted();
-        assertThat(end(acks).isOk()).isTrue();
-        assertThat(acks.values())
-                .extracting(Ack::getMessageId)
-                .isEqualTo(IntStream.range(0, 10_000).mapToObj(i -> "s" + i).toList());
-        assertThat(acks.values().get(5).getSuccess()).isFalse();
-        assertThat(acks.values().get(5).getErrorMessage()).contains("empty level");
-        assertThat(routed).hasSize(10_000);
     }
 }

@@ -83,7 +83,7 @@ class BoundsTest {
                             files.map(file -> core.relativize(file).toString().replace('\\', '/'))
                                     .filter(name -> name.endsWith(".java") && !name.contains("package-info"))
                                     // Random runs have no older nodes.
-                                    .filter(name -> !name.startsWith("jobs/compat/"))
+                                    .filter(name -> !name.startsWith("jobs/format1/"))
                                     .map(name -> name.substring(0, name.indexOf('.'))),
                             Stream.of("cluster/Standby", "cluster/Transfer"))
                     .toList();

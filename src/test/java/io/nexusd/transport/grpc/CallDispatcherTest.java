@@ -8,7 +8,7 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.mesh.Ack;
+import io.nexusd.proto.mesh.RetainedVersion;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.Audit;
@@ -67,19 +67,19 @@ class CallDispatcherTest {
     void listen() throws Exception {
         dispatcher = new CallDispatcher(
                 List.of(
-                        untilDrain.unary("Echo", Requirement.PUBLISH, Ack.parser(), this::echo),
-                        always.unary("Echo", Requirement.NONE, Ack.parser(), this::echo),
-                        always.unary("Administer", Requirement.ADMINISTER, Ack.parser(), this::echo),
+                        untilDrain.unary("Echo", Requirement.PUBLISH, RetainedVersion.parser(), this::echo),
+                        always.unary("Echo", Requirement.NONE, RetainedVersion.parser(), this::echo),
+                        always.unary("Administer", Requirement.ADMINISTER, RetainedVersion.parser(), this::echo),
                         always.unary(
                                 "Refuse",
                                 Requirement.NONE,
-                                Ack.parser(),
+                                RetainedVersion.parser(),
                                 (caller, request) -> Future.failedFuture(
                                         new GrpcStatusException(GrpcStatus.NOT_FOUND, "no such thing"))),
                         always.unary(
                                 "Unanswered",
                                 Requirement.NONE,
-                                Ack.parser(),
+                                RetainedVersion.parser(),
                                 (caller, request) -> Future.failedFuture("no handler"))),
                 () -> access,
                 audit,
@@ -171,7 +171,7 @@ class CallDispatcherTest {
                 .hasMessageContaining("/t.Always/Echo");
     }
 
-    private Future<Ack> echo(Caller caller, Ack request) {
+    private Future<RetainedVersion> echo(Caller caller, RetainedVersion request) {
         callers.add(caller);
         return Future.succeededFuture(request);
     }
@@ -180,8 +180,11 @@ class CallDispatcherTest {
     private String call(String path) throws Exception {
         try {
             MessageSlice reply = get(onLoop(() -> new UnaryCalls(connection, server, MAX_BYTES)
-                    .call("/" + path, Ack.newBuilder().setMessageId("m1").build(), 60_000)));
-            return reply.parsed(Ack.parser()).getMessageId();
+                    .call(
+                            "/" + path,
+                            RetainedVersion.newBuilder().setMessageId("m1").build(),
+                            60_000)));
+            return reply.parsed(RetainedVersion.parser()).getMessageId();
         } catch (ExecutionException e) {
             GrpcStatusException failure = (GrpcStatusException) e.getCause();
             return failure.status().name() + " " + failure.getMessage();
@@ -196,7 +199,7 @@ class CallDispatcherTest {
                     call.onEnd((status, text) -> ended.complete(status.name() + " " + text));
                     Buffer frames = Buffer.buffer();
                     for (int i = 0; i < requests; i++) {
-                        frames.appendBuffer(GrpcFrames.frame(Ack.getDefaultInstance()));
+                        frames.appendBuffer(GrpcFrames.frame(RetainedVersion.getDefaultInstance()));
                     }
                     if (requests > 0) {
                         call.write(frames);

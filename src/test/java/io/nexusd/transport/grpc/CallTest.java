@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
-import io.nexusd.proto.mesh.Ack;
+import io.nexusd.proto.mesh.RetainedVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -34,8 +34,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(value = 5, timeUnit = TimeUnit.MINUTES)
 class CallTest {
     private static final int MAX_BYTES = 200_000;
-    private static final Ack BIG =
-            Ack.newBuilder().setErrorMessage("x".repeat(50_000)).build();
+    private static final RetainedVersion BIG =
+            RetainedVersion.newBuilder().setTopic("x".repeat(50_000)).build();
 
     /** The clients of the tests. The garbage collector would close a client without references. */
     private HttpClientAgent client;
@@ -44,17 +44,19 @@ class CallTest {
 
     @Test
     void shouldCarryOneMessageEachWay(Vertx vertx, VertxTestContext context) {
-        Ack hello = Ack.newBuilder().setMessageId("m1").build();
+        RetainedVersion hello = RetainedVersion.newBuilder().setMessageId("m1").build();
         connected(vertx, request -> {
                     ServerCall call = new ServerCall(request, () -> MAX_BYTES);
                     call.onMessages(messages -> messages.forEach(message -> call.write(
-                            GrpcFrames.frame(hello.toBuilder().setSuccess(true).build()))));
+                            GrpcFrames.frame(hello.toBuilder().setCleared(true).build()))));
                     call.onHalfClose(() -> call.end(GrpcStatus.OK, ""));
                 })
                 .compose(connection -> new UnaryCalls(connection, server, MAX_BYTES).call("/t.T/Echo", hello, 5000))
                 .onComplete(context.succeeding(reply -> context.verify(() -> {
-                    assertThat(reply.parsed(Ack.parser()).getSuccess()).isTrue();
-                    assertThat(reply.parsed(Ack.parser()).getMessageId()).isEqualTo("m1");
+                    assertThat(reply.parsed(RetainedVersion.parser()).getCleared())
+                            .isTrue();
+                    assertThat(reply.parsed(RetainedVersion.parser()).getMessageId())
+                            .isEqualTo("m1");
                     context.completeNow();
                 })));
     }
@@ -70,14 +72,15 @@ class CallTest {
                         call.pause();
                         call.resume();
                         call.write(GrpcFrames.frame(
-                                Ack.newBuilder().setSuccess(true).build()));
+                                RetainedVersion.newBuilder().setCleared(true).build()));
                         call.end(GrpcStatus.OK, "");
                     });
                 })
                 .compose(connection -> new UnaryCalls(connection, server, MAX_BYTES)
-                        .call("/t.T/Late", Ack.getDefaultInstance(), 60_000))
+                        .call("/t.T/Late", RetainedVersion.getDefaultInstance(), 60_000))
                 .onComplete(context.succeeding(reply -> context.verify(() -> {
-                    assertThat(reply.parsed(Ack.parser()).getSuccess()).isTrue();
+                    assertThat(reply.parsed(RetainedVersion.parser()).getCleared())
+                            .isTrue();
                     context.completeNow();
                 })));
     }
@@ -144,8 +147,8 @@ class CallTest {
                     ServerCall call = new ServerCall(request, () -> MAX_BYTES);
                     call.reuseMemory();
                     call.onMessages(messages -> {
-                        messages.forEach(
-                                one -> received.add(one.parsed(Ack.parser()).getMessageId()));
+                        messages.forEach(one -> received.add(
+                                one.parsed(RetainedVersion.parser()).getMessageId()));
                         if (reads.incrementAndGet() % 100 == 0) {
                             call.pause();
                             vertx.setTimer(1, timer -> call.resume());
@@ -162,8 +165,8 @@ class CallTest {
                 })
                 .compose(connection -> ClientCall.open(connection, server, "/t.T/Stream", MAX_BYTES))
                 .onSuccess(call -> {
-                    sent.forEach(id -> call.write(
-                            GrpcFrames.frame(Ack.newBuilder().setMessageId(id).build())));
+                    sent.forEach(id -> call.write(GrpcFrames.frame(
+                            RetainedVersion.newBuilder().setMessageId(id).build())));
                     call.halfClose();
                 })
                 .onFailure(context::failNow);

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.model.Endpoint;
-import io.nexusd.proto.mesh.Ack;
+import io.nexusd.proto.mesh.RetainedVersion;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
 import io.nexusd.security.Requirement;
@@ -54,14 +54,18 @@ class ControlCallTest {
         CallDispatcher dispatcher = new CallDispatcher(
                 List.of(
                         service.unary(
-                                "Echo", Requirement.NONE, Ack.parser(), (caller, ack) -> Future.succeededFuture(ack)),
+                                "Echo",
+                                Requirement.NONE,
+                                RetainedVersion.parser(),
+                                (caller, ack) -> Future.succeededFuture(ack)),
                         service.unary(
                                 "Mute",
                                 Requirement.NONE,
-                                Ack.parser(),
-                                (caller, ack) -> Promise.<Ack>promise().future()),
-                        service.unary("Refuse", Requirement.NONE, Ack.parser(), (caller, ack) -> {
-                            throw new GrpcStatusException(GrpcStatus.NOT_FOUND, ack.getErrorMessage());
+                                RetainedVersion.parser(),
+                                (caller, ack) ->
+                                        Promise.<RetainedVersion>promise().future()),
+                        service.unary("Refuse", Requirement.NONE, RetainedVersion.parser(), (caller, ack) -> {
+                            throw new GrpcStatusException(GrpcStatus.NOT_FOUND, ack.getTopic());
                         })),
                 () -> Access.OPEN,
                 new Audit(new Meters(new SimpleMeterRegistry()).security()),
@@ -85,8 +89,9 @@ class ControlCallTest {
 
     @Test
     void shouldCarryMessagesBeyondTheDefaultLimitOfTheLibrary() throws TimeoutException {
-        Ack large = ack("x".repeat(900_000));
-        assertThat(call("Echo", large, MAX_BYTES).parsed(Ack.parser())).isEqualTo(large);
+        RetainedVersion large = ack("x".repeat(900_000));
+        assertThat(call("Echo", large, MAX_BYTES).parsed(RetainedVersion.parser()))
+                .isEqualTo(large);
     }
 
     @Test
@@ -142,15 +147,15 @@ class ControlCallTest {
                 .isEqualTo("0 ");
     }
 
-    private static Ack ack(String text) {
-        return Ack.newBuilder().setErrorMessage(text).build();
+    private static RetainedVersion ack(String text) {
+        return RetainedVersion.newBuilder().setTopic(text).build();
     }
 
     private static Buffer prefix(int flag, int length) {
         return Buffer.buffer().appendByte((byte) flag).appendInt(length);
     }
 
-    private static Buffer compressed(Ack message) throws IOException {
+    private static Buffer compressed(RetainedVersion message) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
             message.writeTo(out);
@@ -158,7 +163,7 @@ class ControlCallTest {
         return prefix(1, bytes.size()).appendBytes(bytes.toByteArray());
     }
 
-    private MessageSlice call(String method, Ack request, int maxResponseBytes) throws TimeoutException {
+    private MessageSlice call(String method, RetainedVersion request, int maxResponseBytes) throws TimeoutException {
         return get(() -> new UnaryCalls(connection, server, maxResponseBytes).call("/t.T/" + method, request, 60_000));
     }
 

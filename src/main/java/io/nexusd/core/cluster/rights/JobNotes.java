@@ -205,8 +205,7 @@ final class JobNotes {
                     }
                     // Every node repeats the holders that it knows.
                     case KIND_NOT_SET -> false;
-                    case VERDICTS, FOUND, SETTLED, PARCEL, PARCEL_TAKEN, FETCH, FETCHED, SPILL_FOUND, SPILL_ENDED ->
-                        sidecar.rights().refuse("keys");
+                    case VERDICTS, FOUND, SETTLED -> sidecar.rights().refuse("keys");
                 };
         return Sidecar.passIf(
                 passes, Note.newBuilder().setKeys(keys.setNote(allowed)).build());
@@ -252,9 +251,6 @@ final class JobNotes {
     }
 
     static Optional<Note> keysTo(Sidecar sidecar, Note note) {
-        return sidecar.require(
-                note.getKeys().getJobs().getMessagesCount() == 0
-                        && !note.getKeys().getNote().hasParcel(),
-                note);
+        return sidecar.require(note.getKeys().getJobs().getMessagesCount() == 0, note);
     }
 }

@@ -56,13 +56,6 @@ final class NoteRights {
         rule(KindCase.INQUIRE, REFUSE, PASS);
         rule(KindCase.HOLDING, JobNotes::holdingFrom, REFUSE);
         rule(KindCase.SEGMENTS, REFUSE, REFUSE);
-        rule(KindCase.COPY, REFUSE, REFUSE);
-        rule(KindCase.COPIED, REFUSE, REFUSE);
-        rule(KindCase.DISCARD, REFUSE, REFUSE);
-        rule(KindCase.HANDED, REFUSE, REFUSE);
-        rule(KindCase.TAKE_OVER, REFUSE, REFUSE);
-        rule(KindCase.TOOK_OVER, REFUSE, REFUSE);
-        rule(KindCase.TAKEOVERS, REFUSE, IGNORE);
         rule(KindCase.VOLUMES, REFUSE, REFUSE);
         rule(KindCase.RETURNED, REFUSE, PASS);
         rule(KindCase.SUCCEEDED, (sidecar, note) -> JobNotes.succeededFrom(note), REFUSE);

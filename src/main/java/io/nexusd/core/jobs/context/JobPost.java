@@ -59,8 +59,6 @@ public final class JobPost {
         return switch (note.getKindCase()) {
             case GRANT -> JobCodec.decode(note.getGrant().getJobs(), nowNs);
             case SEGMENTS -> JobCodec.decode(note.getSegments().getJobs(), nowNs);
-            case COPY -> JobCodec.decode(note.getCopy().getJobs(), nowNs);
-            case HANDED -> JobCodec.decode(note.getHanded().getJobs(), nowNs);
             case KEYS -> JobCodec.decode(note.getKeys().getJobs(), nowNs);
             case LEASES -> JobCodec.decode(note.getLeases().getJobs(), nowNs);
             default -> List.of();

@@ -10,7 +10,7 @@ public record OrderKey(String key, long number) {
     private static final Bytes KEY = Bytes.utf8(JobHeaders.ORDER_KEY);
     private static final Bytes NUMBER = Bytes.utf8(JobHeaders.ORDER_NUMBER);
 
-    /** A node before 0.4 accepts any header, and later numbers must not overflow. */
+    /** A directory of format 1 may have any header, and later numbers must not overflow. */
     private static final long MAX_NUMBER = 8_000_000_000_000_000_000L;
 
     /** The key that a publisher has set; empty for none. */

@@ -12,7 +12,6 @@ import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.WorkerTerms;
-import io.nexusd.proto.notes.Wire.Capability;
 
 /** The owner's side of the end of a lease: the job is done, is delivered again, or has failed. Does no I/O. Not thread-safe. */
 public final class Attempts {
@@ -89,12 +88,7 @@ public final class Attempts {
         }
         switch (outcome.result()) {
             case RUNNING -> onRunning(job, from, outcome.status());
-            case DONE, GIVEN_UP -> {
-                // A node before 0.4 remembers a job that it has given up as done.
-                if (!job.status().isFailed() || keepsStatus(from)) {
-                    store.complete(job, outcome.result() == Result.DONE);
-                }
-            }
+            case DONE, GIVEN_UP -> store.complete(job, outcome.result() == Result.DONE);
             case RETURNED, FAILED -> {
                 if (job.state() == State.LEASED && job.node().equals(from)) {
                     boolean wasInSession = job.isInSession();
@@ -109,10 +103,6 @@ public final class Attempts {
             }
         }
         return false;
-    }
-
-    boolean keepsStatus(NodeId node) {
-        return node.equals(peers.self()) || peers.has(node, Capability.JOB_STATUS);
     }
 
     /** Takes over what another node knows of a job that is not running, if that is more recent. */

@@ -20,7 +20,6 @@ import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.LeaseNote;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Grant;
 import io.nexusd.proto.notes.Wire.Inquire;
 import io.nexusd.proto.notes.Wire.Note;
@@ -396,7 +395,7 @@ public final class Grants {
         Set<NodeId> lessees = new LinkedHashSet<>();
         store.select(job -> job.state() == State.LEASED && peers.isMember(job.node()))
                 .forEach(job -> lessees.add(job.node()));
-        Waves.Audience audience = peers.waves().audience(Capability.JOBS, concerned, lessees);
+        Waves.Audience audience = peers.waves().audience(concerned, lessees);
         audience.singly().forEach(this::inquire);
         if (!audience.together().isEmpty()) {
             Set<String> sources = new HashSet<>();

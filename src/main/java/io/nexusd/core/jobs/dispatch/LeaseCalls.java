@@ -12,7 +12,6 @@ import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseOrders;
 import io.nexusd.proto.jobs.LeaseToken;
 import io.nexusd.proto.jobs.LeaseVerdict;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -109,7 +108,7 @@ public final class LeaseCalls {
 
     /** The nodes that may own jobs, this one included. */
     List<NodeId> owners() {
-        return Stream.concat(Stream.of(peers.self()), peers.placement().jobOwners(Capability.JOB_LEASES).stream())
+        return Stream.concat(Stream.of(peers.self()), peers.placement().jobOwners().stream())
                 .toList();
     }
 
@@ -128,7 +127,7 @@ public final class LeaseCalls {
                 .build();
         Call call = new Call(List.of(token.getGroup()), List.of(order), NO_WORKER, reply);
         NodeId owner = new NodeId(token.getOwner());
-        if (begin(call) && (owner.equals(peers.self()) || peers.has(owner, Capability.JOB_LEASES))) {
+        if (begin(call) && (owner.equals(peers.self()) || peers.isMember(owner))) {
             ask(call, owner);
         }
     }
@@ -177,7 +176,7 @@ public final class LeaseCalls {
 
     /** A node has taken jobs over, and will offer those that nobody states before this node has answered. Returns whether any were stated. */
     public boolean onInquiry(NodeId owner) {
-        boolean isAsked = !calls.isEmpty() && (owner.equals(peers.self()) || peers.has(owner, Capability.JOB_LEASES));
+        boolean isAsked = !calls.isEmpty() && (owner.equals(peers.self()) || peers.isMember(owner));
         if (isAsked) {
             calls.forEach(call -> ask(call, owner));
         }

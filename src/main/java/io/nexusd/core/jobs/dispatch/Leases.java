@@ -16,7 +16,6 @@ import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Inquire;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
@@ -33,7 +32,7 @@ import java.util.stream.Stream;
 
 /** The jobs that workers of this node have, and the reports to their owners. Does no I/O. Not thread-safe. */
 public final class Leases {
-    /** The last ends are kept beside the {@link ReportedEnds}, for owners of older releases and for grants that cross their report. */
+    /** The last ends are kept beside the {@link ReportedEnds}, for grants that cross their report. */
     private static final int REMEMBERED = 16_384;
 
     /** Each may have an error of 1 KiB. */
@@ -56,9 +55,6 @@ public final class Leases {
 
     /** The last failed deliveries, whose reports may have ended with their owner. */
     private final Map<JobId, JobOutcome> failures = new BoundedMap<>(REMEMBERED_FAILURES);
-
-    /** By open lease, the jobs of owners before 0.4. */
-    private final Map<Long, JobCopy> ofOlderOwners = new HashMap<>();
 
     private final Map<NodeId, Deque<JobOutcome>> reports = new HashMap<>();
     /** The ordered jobs whose workers have asked for more than their usual time. */
@@ -129,9 +125,6 @@ public final class Leases {
         open.put(++lastId, lease);
         byJob.put(id, lease);
         failures.remove(id);
-        if (!attempts.keepsStatus(owner) && peers.isMember(owner)) {
-            ofOlderOwners.put(lastId, job);
-        }
         worker.onLeased(lastId, lease.bytes());
         effects.lease(lastId, worker.handle, job, isClaimed);
     }
@@ -152,14 +145,10 @@ public final class Leases {
                 JobStatus.due(lease.attempt(), 0, "", 0).with(new JobStatus.Lease(0, holdMs(lease))));
     }
 
-    private boolean keepsLeases(NodeId owner) {
-        return owner.equals(peers.self()) || peers.has(owner, Capability.JOB_LEASES);
-    }
-
     private void onExtended(Lease lease, long timeMs) {
         if (lease != null && lease.isOrdered() && timeMs > holdMs(lease)) {
             extendedMs.put(lease.job(), (int) Math.min(Integer.MAX_VALUE, timeMs));
-            lease.owners().stream().filter(this::keepsLeases).forEach(owner -> report(owner, running(lease)));
+            lease.owners().stream().filter(this::isRunning).forEach(owner -> report(owner, running(lease)));
         }
     }
 
@@ -178,7 +167,6 @@ public final class Leases {
         if (lease == null) {
             return;
         }
-        JobCopy ofOlderOwner = ofOlderOwners.remove(end.lease());
         JobOutcome outcome = new JobOutcome(lease.job(), end.result(), status(lease, end));
         extendedMs.remove(lease.job());
         if (comesBack(outcome)) {
@@ -197,9 +185,6 @@ public final class Leases {
             }
         }
         report(lease, outcome);
-        if (end.result() == Result.FAILED && ofOlderOwner != null) {
-            attempts.keepFailed(new JobCopy(ofOlderOwner.group(), ofOlderOwner.message(), outcome.status()));
-        }
     }
 
     private JobStatus status(Lease lease, Jobs.LeaseEnd end) {
@@ -210,12 +195,9 @@ public final class Leases {
                 && peers.isDraining(peers.self());
         if (isRunning || (mayBeRunning && lease.isOrdered())) {
             long leftMs = end.delayMs() > 0 ? Math.min(Integer.MAX_VALUE, end.delayMs()) : holdMs(lease);
-            // To an owner of 0.4 it is a delay, which is of use only for a key.
-            boolean isHeld = lease.isOrdered()
-                    || lease.owners().stream().anyMatch(owner -> keepsLeases(owner) || !peers.isMember(owner));
             return JobStatus.leased(
                     end.deliveries(),
-                    new JobStatus.Lease(0, isHeld ? (int) leftMs : 0),
+                    new JobStatus.Lease(0, (int) leftMs),
                     "",
                     peers.clock().nowNs());
         }
@@ -302,11 +284,9 @@ public final class Leases {
                 .distinct()
                 .filter(isAsked)
                 .forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));
-        if (attempts.keepsStatus(inquirer)) {
-            failures.values().stream()
-                    .filter(failure -> isAsked.test(failure.job()))
-                    .forEach(outcomes::add);
-        }
+        failures.values().stream()
+                .filter(failure -> isAsked.test(failure.job()))
+                .forEach(outcomes::add);
         for (Lease lease : byJob.values()) {
             if (isAsked.test(lease.job())) {
                 addOwner(lease, inquirer);

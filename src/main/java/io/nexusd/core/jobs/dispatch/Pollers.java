@@ -10,7 +10,6 @@ import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.jobs.LeaseState;
 import io.nexusd.proto.jobs.LeaseToken;
 import io.nexusd.proto.jobs.Take;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -131,7 +130,7 @@ public final class Pollers {
 
     public void onOffer(NodeId owner, String group) {
         Pool pool = pools.get(group);
-        if (pool != null && (owner.equals(peers.self()) || peers.has(owner, Capability.JOB_LEASES))) {
+        if (pool != null && (owner.equals(peers.self()) || peers.isMember(owner))) {
             pool.available.putIfAbsent(owner, 1);
             changed.add(pool);
         }

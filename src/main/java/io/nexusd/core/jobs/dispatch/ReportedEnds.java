@@ -5,7 +5,6 @@ import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.LeaseNote;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -52,11 +51,11 @@ final class ReportedEnds {
         this.post = post;
     }
 
-    /** Adds an end that is being reported to another node. An owner of release 0.5 or earlier confirms none. */
+    /** Adds an end that is being reported to another node.  */
     void add(NodeId owner, JobId job) {
         if (!peers.isMember(owner)) {
             orphan(job);
-        } else if (peers.has(owner, Capability.SEGMENTS)) {
+        } else {
             byOwner.computeIfAbsent(owner, first -> new Unconfirmed()).jobs.add(job);
             unconfirmed++;
         }

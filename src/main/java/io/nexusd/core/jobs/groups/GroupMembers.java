@@ -14,7 +14,6 @@ import io.nexusd.model.RemovalReason;
 import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.proto.jobs.WorkerTerms;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.GroupState;
 import io.nexusd.proto.notes.Wire.Groups;
 import io.nexusd.proto.notes.Wire.Note;
@@ -345,9 +344,7 @@ public final class GroupMembers {
     private boolean mayHaveOwnedJobs(NodeId peer) {
         return !peers.placement().isSidecar(peer)
                 && !peers.placement().isBelow(peer)
-                && (!peers.placement().isOutranked()
-                        || peers.placement().isAbove(peer)
-                        || !peers.placement().statesRank(peer));
+                && (!peers.placement().isOutranked() || peers.placement().isAbove(peer));
     }
 
     private void clear(NodeId peer) {
@@ -387,7 +384,7 @@ public final class GroupMembers {
 
     /** Whether a member is about to state its groups. */
     public boolean isAwaited(NodeId peer) {
-        return peers.has(peer, Capability.JOBS) && !greeted.contains(peer) && peers.isArriving(peer);
+        return peers.isMember(peer) && !greeted.contains(peer) && peers.isArriving(peer);
     }
 
     /** Whether a group is known, and all members on nodes that announce groups are workers. */

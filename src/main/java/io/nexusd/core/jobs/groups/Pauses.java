@@ -12,7 +12,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.JobControl;
 import io.nexusd.proto.jobs.Pause;
 import io.nexusd.proto.jobs.PauseList;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -125,12 +124,9 @@ public final class Pauses {
     /** Applies entries, and passes on those that are new here, since their author may not reach every node. */
     public void apply(NodeId from, List<Pause> stated) {
         long nowNs = peers.clock().nowNs();
-        // A node of 0.4 passes on the reading of an earlier sender.
-        boolean isFresh = from.equals(peers.self()) || peers.has(from, Capability.JOB_EDITS);
         List<Entry> learned = new ArrayList<>();
         for (Pause pause : stated) {
-            Entry entry = Entry.of(
-                    pause, isFresh ? pause.getStatedAt() : peers.clock().next(), nowNs, false);
+            Entry entry = Entry.of(pause, pause.getStatedAt(), nowNs, false);
             if (put(entry)) {
                 learned.add(entry);
                 disk.put(

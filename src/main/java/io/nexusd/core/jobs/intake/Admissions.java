@@ -68,22 +68,18 @@ public final class Admissions {
         return !groups.matching(topic).isEmpty();
     }
 
-    /**
-     * The groups for which a message on this topic is a job.
-     *
-     * @param hasOlderMembers whether a group has members on a node that cannot pull; its messages are pushed to all members in turn
-     */
-    public List<String> groupsOf(String topic, Predicate<String> hasOlderMembers) {
+    /** The groups for which a message on this topic is a job. */
+    public List<String> groupsOf(String topic) {
         return groups.matching(topic).stream()
                 .flatMap(of -> Stream.concat(of.singles().stream(), of.crowd().stream()))
-                .filter(group -> isPulled(group, false, hasOlderMembers))
+                .filter(group -> isPulled(group, false))
                 .map(group -> group.key)
                 .toList();
     }
 
     /** A member without acknowledgements does not keep a publisher that insists on a job from a group that is in use. */
-    private static boolean isPulled(Group group, boolean isRequired, Predicate<String> hasOlderMembers) {
-        return (!group.hasPlainMembers() || (isRequired && group.isWanted())) && !hasOlderMembers.test(group.key);
+    private static boolean isPulled(Group group, boolean isRequired) {
+        return !group.hasPlainMembers() || (isRequired && group.isWanted());
     }
 
     /** Whether one of some groups has the name and the workers of this one: a worker with two matching filters gets a message once. */
@@ -98,11 +94,7 @@ public final class Admissions {
      *
      * @param hasOtherReceivers whether anybody wants it besides the given groups
      */
-    public JobPlan plan(
-            Envelope message,
-            JobOptions options,
-            Predicate<String> hasOlderMembers,
-            Predicate<List<String>> hasOtherReceivers) {
+    public JobPlan plan(Envelope message, JobOptions options, Predicate<List<String>> hasOtherReceivers) {
         boolean isRequired = options.isRequired();
         boolean isDelayed = options.dueMs() > 0;
         int bytes = Job.bytes(message);
@@ -114,7 +106,7 @@ public final class Admissions {
         List<GroupIndex.OfFilter> matching = groups.matching(message.topic());
         for (GroupIndex.OfFilter of : matching) {
             for (Group group : of.singles()) {
-                if (!isPulled(group, options.needsGroup(), hasOlderMembers)) {
+                if (!isPulled(group, options.needsGroup())) {
                     continue;
                 }
                 boolean isTwin = !pulling.isEmpty() && hasTwin(group.key, pulling);
@@ -167,14 +159,14 @@ public final class Admissions {
     }
 
     /** Plans a message that takes no room here, because it is submitted or repeats a publish. */
-    public JobPlan planWithoutRoom(Envelope message, JobOptions options, Predicate<String> hasOlderMembers) {
+    public JobPlan planWithoutRoom(Envelope message, JobOptions options) {
         String topic = message.topic();
         List<String> pulling = new ArrayList<>(1);
         List<String> missed = new ArrayList<>(0);
         int missedCount = 0;
         for (GroupIndex.OfFilter of : groups.matching(topic)) {
             for (Group group : of.singles()) {
-                if (isPulled(group, options.isKeyed() || options.needsGroup(), hasOlderMembers)) {
+                if (isPulled(group, options.isKeyed() || options.needsGroup())) {
                     pulling.add(group.key);
                 }
             }

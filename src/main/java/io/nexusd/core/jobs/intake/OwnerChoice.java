@@ -35,7 +35,6 @@ final class OwnerChoice {
     private long search;
 
     private long searchedNs;
-    private boolean isReplicated;
 
     OwnerChoice(NotePeers peers, String name) {
         this.peers = peers;
@@ -71,7 +70,7 @@ final class OwnerChoice {
         if (suspect != null) {
             return Optional.of(suspect).filter(peers::isReachable);
         }
-        if (!peers.placement().submitsKeylessJobs()) {
+        if (!peers.placement().submitsJobs()) {
             return Optional.of(peers.self());
         }
         List<NodeId> owners = peers.placement().owners(name);
@@ -84,7 +83,7 @@ final class OwnerChoice {
     private void search(long sequence, LongSupplier serials) {
         long waitedNs = peers.clock().nowNs() - searchedNs;
         asked.removeIf(server -> !peers.isReachable(server) || waitedNs > NotePeers.PATIENCE_NS);
-        if (search != 0 && asked.isEmpty() && !isReplicated) {
+        if (search != 0 && asked.isEmpty()) {
             onAnswered();
         } else if (search == 0 || (asked.isEmpty() && waitedNs > SEARCH_PAUSE_NS)) {
             asked.clear();
@@ -92,7 +91,6 @@ final class OwnerChoice {
             // A sidecar asks the first server that returns, which may have the jobs on its disk.
             search = asked.isEmpty() && peers.placement().submitsJobs() ? 0 : serials.getAsLong();
             searchedNs = peers.clock().nowNs();
-            isReplicated = false;
             KeyNote.Builder note = KeyNote.newBuilder()
                     .setHolder(KeyHolder.newBuilder().setGroup(name))
                     .setSerial(search)
@@ -104,7 +102,6 @@ final class OwnerChoice {
 
     void onFound(NodeId server, long serial, Found found) {
         if (serial == search && asked.remove(server)) {
-            isReplicated |= found == Found.AS_REPLICA;
             if (found == Found.OWNED) {
                 onUnanswered(server);
             }

@@ -40,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -76,7 +75,6 @@ public final class Submitted {
     private final Whereabouts whereabouts;
     private final Admissions admissions;
     private final Intake intake;
-    private final BiPredicate<UUID, Long> isMarkOfOlderOwner;
     private final JobPost post;
     private final JobDisk disk;
     private final Replication replication;
@@ -93,14 +91,7 @@ public final class Submitted {
     private final Promises promises;
     private final LastSubmissions last;
 
-    /** Creates the owner's side. The predicate tests whether a node of an older release has sent a mark here that covers a sequence number. */
-    public Submitted(
-            JobParts parts,
-            Admissions admissions,
-            Intake intake,
-            BiPredicate<UUID, Long> isMarkOfOlderOwner,
-            JobPost post,
-            Supplier<JobRules> rules) {
+    public Submitted(JobParts parts, Admissions admissions, Intake intake, JobPost post, Supplier<JobRules> rules) {
         peers = parts.peers();
         freezes = parts.freezes();
         promises = new Promises(peers);
@@ -110,7 +101,6 @@ public final class Submitted {
         ids = store.ids();
         this.admissions = admissions;
         this.intake = intake;
-        this.isMarkOfOlderOwner = isMarkOfOlderOwner;
         whereabouts = parts.replication().whereabouts();
         disk = parts.disk();
         replication = parts.replication();
@@ -140,10 +130,7 @@ public final class Submitted {
         }
         KeyClaim claim = holders.learn(note.getHolder());
         // A sidecar may have inherited the keys from the last server, but a new job would end with it.
-        // During an update, the publishers wait for the second new server instead of being refused.
-        boolean lacksReplica = peers.placement().isOnlyNewServer()
-                && intake.needsReplica(note.getSubmissions().getMinCopies());
-        if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer() && !lacksReplica) {
+        if (claim.isReady() && !jobs.isEmpty() && !peers.placement().needsServer()) {
             decideOrDecline(
                     new Decision(
                             origin,
@@ -240,9 +227,7 @@ public final class Submitted {
         UUID mark = digests.of(origin.value(), note.getHolder().getGroup());
         IdTable.Entry known = ids.get(IdTable.MARKS, mark);
         // A replica has each job that it has the mark of, and need not own the job to confirm it.
-        Found found = known != null && known.high() >= note.getSearch()
-                ? Found.OWNED
-                : isMarkOfOlderOwner.test(mark, note.getSearch()) ? Found.AS_REPLICA : Found.NOT_HERE;
+        Found found = known != null && known.high() >= note.getSearch() ? Found.OWNED : Found.NOT_HERE;
         send(origin, note.toBuilder().setFound(found));
     }
 
@@ -323,11 +308,12 @@ public final class Submitted {
                     .anyMatch(one -> one.getRepeated() && idOf(one) != null && ids.get(idGroup, idOf(one)) != null);
         }
 
-        /** Whether these are new jobs without keys, which other servers confirm sooner or with a second copy. */
+        /** Whether these are new jobs without keys, which other servers confirm sooner. */
         boolean belongsElsewhere() {
             return !isKeyed
                     && !origin.equals(peers.self())
-                    && (peers.placement().isOnlyNewServer() || (disk.isSlow() && replication.hasTwoFitServers()))
+                    && disk.isSlow()
+                    && replication.hasTwoFitServers()
                     && (asks || !wasBegun());
         }
 
@@ -336,7 +322,7 @@ public final class Submitted {
             Verdict refusal = verdict(
                     Verdict.Kind.UNAVAILABLE,
                     "the node " + peers.name(peers.self())
-                            + " leaves new jobs to other servers, because it has a slow disk or they are of an older release; publish again");
+                            + " leaves new jobs to other servers, because it has a slow disk; publish again");
             for (Submission submission : submissions) {
                 promises.remove(origin, submission.getPromise());
                 verdicts.addJobs(refusal);

@@ -20,7 +20,6 @@ import io.nexusd.proto.jobs.Submissions;
 import io.nexusd.proto.jobs.Verdict;
 import io.nexusd.proto.jobs.Verdicts;
 import io.nexusd.proto.notes.Wire;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -391,10 +390,6 @@ public final class Submitter {
     /** Asks the chosen owner for promises, or submits jobs. A job without a key goes to the owner that has promised room for it. */
     private void sendNext(Outbox outbox, NodeId chosen) {
         List<Item> unasked = outbox.items.element().sequence == 0 ? unasked(outbox) : List.of();
-        if (!chosen.equals(peers.self()) && !peers.has(chosen, Capability.SEGMENTS)) {
-            unasked.forEach(Submitter::onAsked);
-            unasked = List.of();
-        }
         List<NodeId> owners = outbox.lane.isKeyed() || outbox.items.element().sequence != 0
                 ? List.of()
                 : peers.placement().owners(outbox.lane.name());

@@ -7,7 +7,6 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Polls;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
-import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.replication.IdStore;
@@ -23,7 +22,6 @@ import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
 import io.nexusd.proto.jobs.StoredKeyHolder;
 import io.nexusd.proto.notes.Wire;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -63,8 +60,7 @@ public final class KeyHolders {
     private final IdStore ids;
     private final JobEffects effects;
     private final Predicate<String> hasUnconfirmed;
-    private final OlderKeys older;
-    private final Supplier<JobRules> rules;
+    private final Format1Keys format1;
     private final Polls<KeyState> polls;
     private final Map<String, KeyClaim> claims = new LinkedHashMap<>();
 
@@ -74,7 +70,7 @@ public final class KeyHolders {
     private boolean isAnnouncementDue;
 
     /** Creates the election of a node, whose keys stay here while new jobs under their name are unconfirmed. */
-    public KeyHolders(JobParts parts, Supplier<JobRules> rules, Predicate<String> hasUnconfirmed, OlderKeys older) {
+    public KeyHolders(JobParts parts, Predicate<String> hasUnconfirmed, Format1Keys format1) {
         peers = parts.peers();
         groups = parts.groups();
         store = parts.store();
@@ -85,15 +81,13 @@ public final class KeyHolders {
         servers = replication.servers();
         ids = replication.ids();
         this.hasUnconfirmed = hasUnconfirmed;
-        this.older = older;
-        this.rules = rules;
+        this.format1 = format1;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
         store.segments().onOrderedJobs(this::attend);
         store.keyQueues()
                 .setIncomplete(name -> whereabouts.ordered(name).areIncomplete()
-                        || older.hasOrderedRows(name)
-                        || older.isFetching(name)
-                        || older.awaitsOrderedJobs(name));
+                        || format1.hasOrderedRows(name)
+                        || format1.awaitsOrderedJobs(name));
         replication.setHolders(name -> Optional.ofNullable(claims.get(name)).map(claim -> claim.node));
         ids.onStray(this::onStray);
     }
@@ -179,15 +173,7 @@ public final class KeyHolders {
         KeyClaim claim = learn(note.getHolder());
         if (note.hasInquiry()) {
             KeyState.Builder state = state(claim);
-            // A holder of an older release would otherwise start later jobs. One that fetches spilled jobs can accept
-            // new ones meanwhile.
-            if (state.getHasOrderedJobs() && !peers.has(from, Capability.SEGMENTS)) {
-                groups.named(claim.group).forEach(group -> state.addSpilled(group.key));
-                state.setHasKeys(state.getHasKeys()
-                        || !peers.has(from, Capability.ORDERED_SPILL)
-                        || !peers.placement().hasDisk(from));
-            }
-            state.setHasOrderedJobs(state.getHasOrderedJobs() || older.awaitsOrderedJobs(claim.group));
+            state.setHasOrderedJobs(state.getHasOrderedJobs() || format1.awaitsOrderedJobs(claim.group));
             peers.waves()
                     .answer(
                             from,
@@ -206,17 +192,14 @@ public final class KeyHolders {
         Whereabouts.Ordered ordered = whereabouts.ordered(claim.group);
         KeyState.Builder state = KeyState.newBuilder()
                 .addAllStranded(servers.stranded())
-                .setHasKeys(hasIds(claim) || ordered.isUnread() || older.awaitsIds(claim))
+                .setHasKeys(hasIds(claim) || ordered.isUnread() || format1.awaitsIds(claim))
                 .setHasOrderedJobs(hasOrderedJobs(claim))
                 .setHasLostJobs(groups.named(claim.group).stream().anyMatch(group -> whereabouts.hasLost(group.key)))
                 .setKnewHolder(true);
         if (ordered.lastNumber() > 0) {
             state.addLastNumbers(ordered.lastNumber());
         }
-        Stream.of(
-                        Stream.ofNullable(claim.node).filter(peers::isMember),
-                        ordered.owners().stream(),
-                        older.replicatedOwners().stream())
+        Stream.of(Stream.ofNullable(claim.node).filter(peers::isMember), ordered.owners().stream())
                 .flatMap(sources -> sources)
                 .forEach(source -> state.addSources(source.value()));
         return state;
@@ -234,7 +217,7 @@ public final class KeyHolders {
     }
 
     public boolean hasOrderedJobs(KeyClaim claim) {
-        return whereabouts.ordered(claim.group).areHere() || older.hasOrderedRows(claim.group);
+        return whereabouts.ordered(claim.group).areHere() || format1.hasOrderedRows(claim.group);
     }
 
     public boolean hasKeys(KeyClaim claim) {
@@ -297,9 +280,6 @@ public final class KeyHolders {
         if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || hasWorseDisk())) {
             successor(claim).ifPresent(node -> appoint(claim, node));
         }
-        if (isOwn(claim) && yieldsToOlderServer()) {
-            peers.placement().owners(claim.group).stream().findFirst().ifPresent(node -> appoint(claim, node));
-        }
         if (claim.node != null && peers.isMember(claim.node)) {
             claim.awaited = List.of();
             return passOn(claim);
@@ -315,15 +295,10 @@ public final class KeyHolders {
                 // A node that only the members know may be the holder.
                 && !(claim.node == null && peers.joining().expectsNamed())
                 && !servers.mayBeStarting()
-                && !older.awaitsIds(claim)) {
+                && !format1.awaitsIds(claim)) {
             inquire(claim);
         }
         return !isNeeded;
-    }
-
-    /** Whether new jobs need a second copy, which only a server of release 0.5 can give them. */
-    public boolean yieldsToOlderServer() {
-        return peers.placement().isOnlyNewServer() && rules.get().needsStandby() && !replication.canCopy();
     }
 
     /** Gives the keys to a holder that runs, and returns whether none are left. The ordered jobs move with their segments. */
@@ -331,10 +306,9 @@ public final class KeyHolders {
         if (!hasKeys(claim)) {
             return true;
         }
-        // Jobs move only from older nodes to newer ones, and not to a node that would keep them without a replica.
-        boolean isBetterHere = peers.has(claim.node, Capability.SEGMENTS)
-                ? replication.isLessSafe(claim.node) && !peers.placement().isAbove(claim.node)
-                : replication.canCopy() || !rules.get().needsStandby();
+        // Jobs do not move to a node that would keep them without a replica.
+        boolean isBetterHere =
+                replication.isLessSafe(claim.node) && !peers.placement().isAbove(claim.node);
         if (isBetterHere && hasOrderedJobs(claim) && !peers.isDraining(peers.self())) {
             appoint(claim, peers.self());
         } else if (hasIds(claim)
@@ -360,11 +334,7 @@ public final class KeyHolders {
                 claim.retryNs = peers.clock().nowNs() + RETRY_NS;
             }
         };
-        if (peers.has(claim.node, Capability.SEGMENTS)) {
-            replication.sendIds(claim.node, entries, reply);
-        } else {
-            older.sendIds(claim, entries, reply);
-        }
+        replication.sendIds(claim.node, entries, reply);
     }
 
     /** Whether other servers would confirm jobs with keys sooner, or at all. */
@@ -376,10 +346,9 @@ public final class KeyHolders {
         boolean isDraining = peers.isDraining(peers.self());
         List<NodeId> heirs = peers.placement()
                 .heirs(
-                        node -> peers.has(node, Capability.JOB_STATUS)
-                                && (isDraining
-                                        || peers.placement().isAbove(node)
-                                        || (hasWorseDisk() && replication.isFit(node))),
+                        node -> isDraining
+                                || peers.placement().isAbove(node)
+                                || (hasWorseDisk() && replication.isFit(node)),
                         disk.isOn() || !hasKeys(claim));
         return whereabouts
                 .bestHolder(claim.group, heirs)
@@ -389,9 +358,8 @@ public final class KeyHolders {
     /** The members that may have keys. A sidecar has some only as the last holder before a server. */
     private List<NodeId> electorate(KeyClaim claim) {
         return Stream.concat(
-                        peers.placement().jobOwners(Capability.JOB_STATUS).stream(),
-                        peers.members(Capability.JOB_STATUS).stream()
-                                .filter(member -> member.value().equals(claim.holder.getPredecessor())))
+                        peers.placement().jobOwners().stream(),
+                        peers.members().stream().filter(member -> member.value().equals(claim.holder.getPredecessor())))
                 .distinct()
                 .toList();
     }
@@ -419,7 +387,7 @@ public final class KeyHolders {
     }
 
     private void announce(KeyClaim claim) {
-        peers.waves().tell(Capability.JOB_STATUS, note(claim, KeyNote.newBuilder()));
+        peers.waves().tell(note(claim, KeyNote.newBuilder()));
     }
 
     private void inquire(KeyClaim claim) {
@@ -469,7 +437,6 @@ public final class KeyHolders {
         store.keyQueues().onNumber(ordered.lastNumber());
         claim.isReady |= !others.getHasKeys() && !ordered.isUnread();
         claim.isComplete = claim.isReady && !haveOthersKeys;
-        others.getSpilledList().forEach(older::fetch);
         apply(claim);
         if (claim.isReady && !wasReady) {
             effects.holding(claim.group);

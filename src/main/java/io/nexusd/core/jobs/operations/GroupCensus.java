@@ -18,7 +18,6 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Action;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Counted;
 import io.nexusd.proto.notes.Wire.Figures;
@@ -77,7 +76,7 @@ public final class GroupCensus {
     public void take(Census wanted, Consumer<GroupTotals> reply) {
         // They are known even if this node counts as silent, because its disk fails.
         List<Figures> own = new ArrayList<>();
-        List<NodeId> owners = peers.placement().jobOwners(Capability.JOBS);
+        List<NodeId> owners = peers.placement().jobOwners();
         own.addAll(ofSidecars(wanted, owners));
         polls.ask(
                 owners,
@@ -88,7 +87,7 @@ public final class GroupCensus {
                     whenStored(census, () -> polls.onAnswer(peers.self(), id, List.of()));
                     Note note = Note.newBuilder().setCensus(census).build();
                     if (census.getAction() == Action.DELETE) {
-                        peers.members(Capability.JOBS).stream()
+                        peers.members().stream()
                                 .filter(member -> !owners.contains(member))
                                 .forEach(sidecar -> peers.send(sidecar, note));
                     }

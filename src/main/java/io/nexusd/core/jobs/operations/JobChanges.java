@@ -22,7 +22,6 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.FreedIds;
 import io.nexusd.proto.jobs.JobControl;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -174,7 +173,7 @@ public final class JobChanges {
                     .setJobControl(JobControl.newBuilder().setFreedIds(ids))
                     .build();
             onFreed(note.getJobControl().getFreedIds());
-            peers.placement().jobOwners(Capability.JOB_EDITS).forEach(member -> peers.send(member, note));
+            peers.placement().jobOwners().forEach(member -> peers.send(member, note));
         }
         freed.clear();
         movedIds.forEach(store.ids()::putAll);

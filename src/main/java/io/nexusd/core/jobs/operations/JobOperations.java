@@ -11,7 +11,6 @@ import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobControl;
 import io.nexusd.proto.jobs.JobProgress;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -114,11 +113,7 @@ public final class JobOperations {
             begun.callers.add(reply);
             begun.reports = command.getReports();
             begun.common.setOperation(command.getOperation());
-            peers.members(Capability.JOBS).stream()
-                    .filter(node -> !peers.has(node, Capability.JOB_STATUS))
-                    .map(peers::name)
-                    .forEach(begun.common::addOlderNodes);
-            begun.busy.addAll(peers.placement().jobOwners(Capability.JOB_STATUS));
+            begun.busy.addAll(peers.placement().jobOwners());
             if (peers.placement().lacksServer()) {
                 begun.common.addSilentNodes(SERVERS);
             }

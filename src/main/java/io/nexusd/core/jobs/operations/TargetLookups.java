@@ -7,7 +7,6 @@ import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobControl;
 import io.nexusd.proto.jobs.JobLookup;
 import io.nexusd.proto.jobs.JobsFound;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.Collection;
 import java.util.HashMap;
@@ -88,7 +87,7 @@ final class TargetLookups {
                         .build(),
                 reply);
         long nowNs = peers.clock().nowNs();
-        peers.placement().jobOwners(Capability.SEGMENTS).stream()
+        peers.placement().jobOwners().stream()
                 .filter(owner -> !peers.isRestricted(owner))
                 .forEach(owner -> question.heardNs.put(owner, nowNs));
         question.heardNs.put(peers.self(), nowNs);

@@ -2,7 +2,6 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +42,7 @@ final class PeerLinks {
     }
 
     boolean keepsSegments(NodeId node) {
-        return peers.has(node, Capability.SEGMENTS) && !peers.isRestricted(node);
+        return peers.isMember(node) && !peers.isRestricted(node);
     }
 
     boolean isServer(NodeId node) {
@@ -71,7 +70,7 @@ final class PeerLinks {
 
     /** The servers that may know of an end or a later assignment. In a sparse mesh, these are the neighbours and the servers with disks. */
     List<PeerLink> witnesses() {
-        return peers.members(Capability.SEGMENTS).stream()
+        return peers.members().stream()
                 .filter(node -> isServer(node)
                         && (!peers.isOnDemand(node)
                                 || byNode.containsKey(node)

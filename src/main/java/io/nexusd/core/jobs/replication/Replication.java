@@ -23,7 +23,6 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.SegmentNote;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -271,7 +270,7 @@ public final class Replication {
         table.all().forEach(segment -> syncs.of(segment).isRestored = true);
         servers.onRestored(wasUsed);
         restored.onRestored();
-        peers.members(Capability.SEGMENTS).forEach(this::onReset);
+        peers.members().forEach(this::onReset);
     }
 
     /** This node can be reached from now on. Reading its jobs earlier would delay that. */
@@ -544,7 +543,7 @@ public final class Replication {
 
     /** Whether two other servers are {@linkplain #isFit fit}, so that a job is confirmed sooner without this node. */
     public boolean hasTwoFitServers() {
-        return peers.members(Capability.SEGMENTS).stream().filter(this::isFit).count() >= 2;
+        return peers.members().stream().filter(this::isFit).count() >= 2;
     }
 
     /** Whether a new job can be expected to get a second copy. */

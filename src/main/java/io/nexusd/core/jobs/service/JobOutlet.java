@@ -338,7 +338,7 @@ public final class JobOutlet implements JobEffects {
     @Override
     public List<Packed> missedBy(String group, long since) {
         // If its members were known before the group was, the messages have been pushed to them.
-        return routes.hasNode(group, any -> true) ? List.of() : logged(group, since);
+        return routes.hasNode(group) ? List.of() : logged(group, since);
     }
 
     @Override

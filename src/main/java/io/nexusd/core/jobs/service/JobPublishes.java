@@ -50,7 +50,7 @@ final class JobPublishes {
         UUID resendId = options.resendId().isEmpty() ? null : node.resends().idOf(envelope, options);
         if (resendId != null && node.resends().isKnown(resendId)) {
             node.resends().repeat(resendId, batch.defer(index, 0));
-        } else if (options.isKeyed() || notes.peers().placement().submitsKeylessJobs()) {
+        } else if (options.isKeyed() || notes.peers().placement().submitsJobs()) {
             Consumer<Acceptance> reply = batch.defer(index, groups.size());
             node.submitter()
                     .submit(new PendingPublish(

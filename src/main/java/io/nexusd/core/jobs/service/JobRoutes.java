@@ -2,12 +2,11 @@ package io.nexusd.core.jobs.service;
 
 import io.nexusd.model.NodeId;
 import java.util.List;
-import java.util.function.Predicate;
 
 /** What jobs need to know about the other receivers of messages. A group is named by its shared filter. */
 public interface JobRoutes {
     /** Whether a peer that meets a condition has members of a group. */
-    boolean hasNode(String group, Predicate<NodeId> condition);
+    boolean hasNode(String group);
 
     /** Whether the interest of a peer has all of these filters. */
     boolean isRouted(NodeId id, List<String> filters);

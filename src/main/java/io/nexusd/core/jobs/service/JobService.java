@@ -25,7 +25,6 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
@@ -34,7 +33,6 @@ import io.nexusd.model.RetryPolicy;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
@@ -42,14 +40,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
 public final class JobService implements NoteExchange.Protocol, Backlogs {
-
-    /** Well within the queue of a subscription. */
-    private static final int STRANDED_PER_TICK = 2000;
 
     /** Groups and other bookkeeping expire on an idle node too. */
     private static final int MAX_SKIPPED_TICKS = 10;
@@ -75,8 +68,6 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     private final JobStorage storage;
     private final JobNode node;
     private final JobPublishes publishes;
-    private final Consumer<List<Routing.Redelivery>> push;
-    private final Predicate<String> hasOlderMembers = this::hasOlderMembers;
     private JobRules rules;
     private Settings applied;
 
@@ -94,8 +85,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
             JobRoutes routes,
             JobOutlet outlet,
             Meters meters,
-            Settings settings,
-            Consumer<List<Routing.Redelivery>> push) {
+            Settings settings) {
         this.budget = budget;
         ownMemory = budget.open(Holder.JOBS);
         copyMemory = budget.open(Holder.JOB_COPIES);
@@ -105,7 +95,6 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         this.routes = routes;
         this.outlet = outlet;
         this.meters = new JobMeters(meters);
-        this.push = push;
         this.disk = disk;
         storage = new JobStorage(disk, new DirectoryClock(disk), notes::wake);
         applied = settings;
@@ -242,13 +231,9 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         node.warnings().onLeft(handle);
     }
 
-    private boolean hasOlderMembers(String group) {
-        return routes.hasNode(group, id -> !peers.has(id, Capability.JOBS));
-    }
-
     /** Whether the messages for an element of an interest are jobs. */
     public boolean isPulled(String group) {
-        return node.members().hasOnlyWorkers(group) && !hasOlderMembers(group);
+        return node.members().hasOnlyWorkers(group);
     }
 
     /** Whether a member is about to state which of its groups have workers. */
@@ -259,7 +244,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     /** Whether a member that is no neighbour has a new group in its interest that its roster, which takes another way, lacks so far. */
     public boolean isAwaited(NodeId peer, List<String> interest) {
         return peers.isOnDemand(peer)
-                && peers.has(peer, Capability.JOBS)
+                && peers.isMember(peer)
                 && interest.stream()
                         .filter(SharedFilter::isShared)
                         .anyMatch(group ->
@@ -268,7 +253,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     /** The shared filters for which a message on this topic is a job. */
     public List<String> groupsOf(String topic) {
-        return node.admissions().groupsOf(topic, hasOlderMembers);
+        return node.admissions().groupsOf(topic);
     }
 
     @Override
@@ -279,9 +264,8 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         boolean isResent = !options.resendId().isEmpty()
                 && node.resends().isKnown(node.resends().idOf(envelope, options));
         return isResent || isSubmitted(options)
-                ? node.admissions().planWithoutRoom(envelope, options, hasOlderMembers)
-                : node.admissions()
-                        .plan(envelope, options, hasOlderMembers, pulling -> hasOtherReceivers(envelope, pulling));
+                ? node.admissions().planWithoutRoom(envelope, options)
+                : node.admissions().plan(envelope, options, pulling -> hasOtherReceivers(envelope, pulling));
     }
 
     /** A sidecar that has not joined knows no group. A message that nobody is known to want would end with it. */
@@ -293,7 +277,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     @Override
     public boolean isSubmitted(JobOptions options) {
-        return options.isKeyed() || peers.placement().submitsKeylessJobs();
+        return options.isKeyed() || peers.placement().submitsJobs();
     }
 
     @Override
@@ -330,7 +314,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
         if (refusesAll()
                 || (!plan.takers().isEmpty()
-                        && !peers.placement().submitsKeylessJobs()
+                        && !peers.placement().submitsJobs()
                         && !node.intake().hasEnoughNodes())) {
             return Optional.of(
                     new Routing.Refused(index, refusesAll() ? NOT_JOINED : Intake.NO_STANDBY, Cause.UNAVAILABLE));
@@ -397,37 +381,23 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     /** Whether members are about to state their groups. */
     public boolean awaitsGroups() {
-        return peers.joining().awaitsGreeting()
-                || peers.members(Capability.JOBS).stream().anyMatch(this::isAwaited);
+        return peers.joining().awaitsGreeting() || peers.members().stream().anyMatch(this::isAwaited);
     }
 
     /** The number of jobs that a draining node should let its workers do, because neither a member nor its disk keeps them. */
     public long unhandable() {
         return peers.isDraining(peers.self())
                         && !disk.isOn()
-                        && peers.standby(id -> peers.has(id, Capability.SEGMENTS))
-                                .isEmpty()
+                        && peers.standby(peers::isMember).isEmpty()
                 ? node.attended()
                 : 0;
     }
 
-    /** Grants no further job, and pushes those that no worker can pull. */
+    /** Grants no further job. */
     public void handOver() {
         followWallClock();
-        pushStranded(Integer.MAX_VALUE);
         node.proceed(DrainPhase.HANDOVER);
         notes.wake();
-    }
-
-    private void pushStranded(int limit) {
-        List<JobCopy> stranded = node.takeStranded(
-                group -> hasOlderMembers(group) && node.members().hasOnlyWorkers(group), limit);
-        if (!stranded.isEmpty()) {
-            push.accept(stranded.stream()
-                    .map(job ->
-                            new Routing.Redelivery(job.message().unpack(), job.group(), 0, 0, job.deliveries(), 0, 0))
-                    .toList());
-        }
     }
 
     @Override
@@ -493,7 +463,6 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
         followWallClock();
         node.tick();
-        pushStranded(STRANDED_PER_TICK);
         outlet.logLosses();
         node.warnings().tick(outlet::warn);
         charge();

@@ -1,6 +1,5 @@
 package io.nexusd.core.jobs.store;
 
-import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.Segment;
@@ -181,11 +180,6 @@ public final class Job {
     /** The status that a leased job has if the node of its worker ends. */
     public JobStatus running() {
         return status.started().with(new JobStatus.Lease(0, holdMs));
-    }
-
-    /** Whether a node before 0.4 would run it too early. */
-    public boolean hasOptions(MeshClock clock) {
-        return order != null || (status.phase() == JobStatus.Phase.DELAYED && status.isScheduled(clock.nowNs()));
     }
 
     public JobCopy copy() {

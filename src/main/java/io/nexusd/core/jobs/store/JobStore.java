@@ -84,7 +84,7 @@ public final class JobStore {
         UNWRITTEN,
         /** The same, and after {@link #resolve}, because another owner may have admitted it too. */
         REPEATED,
-        /** After {@link #resolve}, because a worker may have it from a node of an older release. */
+        /** After {@link #resolve}, because a worker may have it since before a migration. */
         UNCERTAIN
     }
 

@@ -19,7 +19,7 @@ import java.util.Set;
 /** The legal changes of the state of a job. Where several may follow, its status and its key decide. */
 @SuppressWarnings("ImmutableEnumChecker") // Its sets are private, and never change.
 public enum Transition {
-    /** A publish, an operator or a node of an older release makes a job. */
+    /** A publish, an operator or a migration makes a job. */
     ADMIT(Set.of(NEW), UNCONFIRMED, UNCERTAIN, DETACHED, WAITING, DELAYED, BLOCKED, FAILED),
     /** Disk and replica have it. */
     CONFIRM(Set.of(UNCONFIRMED), UNCERTAIN, DETACHED, WAITING, DELAYED, BLOCKED, FAILED),

@@ -200,10 +200,9 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         if (release.moves()) {
             send(named, EndReason.TAKEN_OVER);
         } else if (release.cause() == Roaming.Cause.OUTDATED && services.store().isOn()) {
-            lose(named, EndReason.TAKEN_OVER, "a node of an older release has a later copy, and cannot merge them");
+            lose(named, EndReason.TAKEN_OVER, "another node has a later copy");
         } else {
-            // This is the copy of a standby, or the later one is on a node of an older release. That reads the same
-            // logs.
+            // This is the copy of a standby, and the later one reads the same logs.
             onReplaced(named);
         }
     }

@@ -58,7 +58,7 @@ final class StoredMessages {
         this.disk = disk;
     }
 
-    /** A node of protocol 1 may send messages without an id. */
+    /** A directory of an earlier release may have messages without an id. */
     private static Object id(Envelope message) {
         // A sidecar chooses the ids of its messages, and must not get that of another topic in return.
         return message.messageId().isEmpty() ? message : Map.entry(message.messageId(), message.topic());

@@ -79,8 +79,7 @@ public final class MeshHealth {
             if (summaries.containsKey(id)) {
                 return verdict.answered(summaries.get(id), visible);
             }
-            String failure = survey.answer().getFailuresMap().get(id);
-            return failure == null ? verdict.older() : verdict.silent(failure);
+            return verdict.silent(survey.answer().getFailuresMap().getOrDefault(id, "it has no answer"));
         });
         return Stream.concat(present, lost);
     }

@@ -80,11 +80,6 @@ final class NodeVerdict {
         return conclude(SILENT);
     }
 
-    NodeHealth older() {
-        add(Level.UNKNOWN, "its version reports no figures; ask it directly");
-        return conclude("older");
-    }
-
     /** Judges a summary. The findings name only visible topics and filters. */
     NodeHealth answered(NodeSummary summary, VisibleTopics visible) {
         Backlog backlog = summary.getBacklog();

@@ -13,7 +13,6 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.Client;
 import io.nexusd.proto.admin.GetClientsResponse;
 import io.nexusd.proto.admin.GetMemoryResponse;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.survey.SurveyWire.Backlog;
 import io.nexusd.proto.survey.SurveyWire.Contact;
 import io.nexusd.proto.survey.SurveyWire.Identity;
@@ -95,8 +94,7 @@ public final class OwnSummary {
                                 .setAppPort(self.appPort())
                                 .setProtocolVersion(self.protocolVersion())
                                 .setVersion(self.version())
-                                .setStartedAtMs(self.startedAtMs())
-                                .setCapabilities(self.capabilities()))
+                                .setStartedAtMs(self.startedAtMs()))
                         .setReady(isReady.getAsBoolean())
                         .setMembers(members.peers().size())
                         .setLosses(losses())
@@ -198,10 +196,9 @@ public final class OwnSummary {
                 .setMeshConnections((int) (accepted.getOrDefault("mesh", 0L) + dialed));
     }
 
-    /** Older nodes are the neighbours of all, so they are listed only with a fault. */
     private static List<Contact> contacts(List<PeerView> members, Queues queues) {
         Stream<PeerView> neighbours = members.stream()
-                .filter(one -> one.neighbour() && (one.peer().has(Capability.SURVEY) || !isSound(one)))
+                .filter(PeerView::neighbour)
                 .sorted(Comparator.comparing(OwnSummary::isSound))
                 .limit(MAX_NEIGHBOURS);
         Stream<PeerView> awaited = members.stream()

@@ -119,15 +119,13 @@ final class JobCalls {
                 });
     }
 
-    /** A node of 0.4 ignores a search by key or id, and a match would reveal that of a redacted job. Neither kind of job states one. */
+    /** A match would reveal the key or id of a redacted job, which states neither. */
     private static void keepMatches(JobPage.Builder page) {
         List<JobView> listed = List.copyOf(page.getJobsList());
         page.clearJobs();
         for (JobView job : listed) {
             if (!job.getOrderKey().isEmpty() || !job.getDedupId().isEmpty()) {
                 page.addJobs(job);
-            } else if (!job.getRedacted() && !page.getOlderNodesList().contains(job.getNode())) {
-                page.addOlderNodes(job.getNode());
             }
         }
     }
@@ -145,9 +143,7 @@ final class JobCalls {
     }
 
     private static JobPage.Builder page(Call call, JobProgress progress, List<ListedJob> jobs) {
-        JobPage.Builder page = JobPage.newBuilder()
-                .addAllSilentNodes(progress.getSilentNodesList())
-                .addAllOlderNodes(progress.getOlderNodesList());
+        JobPage.Builder page = JobPage.newBuilder().addAllSilentNodes(progress.getSilentNodesList());
         for (ListedJob listed : jobs) {
             JobView job = listed.getView();
             boolean mayRead = Stream.of("", JobRequests.group(job.getGroup()).group())
@@ -249,12 +245,12 @@ final class JobCalls {
 
     private static ActionResult result(JobProgress progress, Set<String> unknownIds) {
         return ActionResult.newBuilder()
-                .setComplete(progress.getEnded() && unasked(progress).isEmpty() && unknownIds.isEmpty())
+                .setComplete(
+                        progress.getEnded() && progress.getSilentNodesList().isEmpty() && unknownIds.isEmpty())
                 .setJobs(progress.getChanged())
                 .setSkipped(progress.getSkipped())
                 .addAllUnknownIds(unknownIds)
                 .addAllSilentNodes(progress.getSilentNodesList())
-                .addAllOlderNodes(progress.getOlderNodesList())
                 .setOperation(progress.getEnded() ? "" : progress.getOperation())
                 .build();
     }
@@ -298,13 +294,8 @@ final class JobCalls {
     private static GrpcStatusException unknownJob(String group, String id, JobProgress progress) {
         return new GrpcStatusException(
                 GrpcStatus.NOT_FOUND,
-                "the group '" + group + "' has no job '" + SafeText.excerpt(id) + "'" + without(unasked(progress))
-                        + "; it may be done, and JOBS LIST shows the others");
-    }
-
-    private static List<String> unasked(JobProgress progress) {
-        return Stream.concat(progress.getSilentNodesList().stream(), progress.getOlderNodesList().stream())
-                .toList();
+                "the group '" + group + "' has no job '" + SafeText.excerpt(id) + "'"
+                        + without(progress.getSilentNodesList()) + "; it may be done, and JOBS LIST shows the others");
     }
 
     private static String without(List<String> nodes) {

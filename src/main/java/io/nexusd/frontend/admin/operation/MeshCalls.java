@@ -18,7 +18,6 @@ import io.nexusd.frontend.admin.inspect.MeshComparison;
 import io.nexusd.frontend.admin.inspect.MeshHealth;
 import io.nexusd.frontend.admin.inspect.SurveyResults;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.GetMeshConfigRequest;
 import io.nexusd.proto.admin.GetMeshConfigResponse;
 import io.nexusd.proto.admin.GetMeshHealthRequest;
@@ -127,17 +126,18 @@ record MeshCalls(Inspector inspector, Bus bus) {
                                 .compose(survey -> compare(survey.members(), survey.answer())));
     }
 
-    /** Asks the members that a survey has left out. These are older nodes, to which there are links. */
+    /** Compares the configurations in a survey, and asks each member that is not in it. */
     private Future<GetMeshConfigResponse> compare(Peers members, Answer surveyed) {
         Map<String, Future<Config>> known = new HashMap<>();
         surveyed.getFailuresMap().forEach((id, reason) -> known.put(id, Future.failedFuture(reason)));
         surveyed.getReportsList().stream()
                 .filter(Report::hasConfig)
                 .forEach(one -> known.put(one.getNode(), Future.succeededFuture(surveyed.getConfigs(one.getConfig()))));
-        int asked = 0;
         for (PeerView member : members.peers()) {
             if (!known.containsKey(member.peer().id().value())) {
-                known.put(member.peer().id().value(), fetchConfig(member.peer(), ++asked));
+                known.put(
+                        member.peer().id().value(),
+                        bus.request(Inspection.FETCH_CONFIG, member.peer().id()));
             }
         }
         return Future.join(List.copyOf(known.values()))
@@ -153,11 +153,5 @@ record MeshCalls(Inspector inspector, Bus bus) {
                                     known.get(node.id().value())));
                     return comparison.result();
                 });
-    }
-
-    private Future<Config> fetchConfig(NodeIdentity node, int asked) {
-        return asked > MAX_ASKED
-                ? Future.failedFuture("only " + MAX_ASKED + " older nodes are asked")
-                : bus.request(Inspection.FETCH_CONFIG, node.id());
     }
 }

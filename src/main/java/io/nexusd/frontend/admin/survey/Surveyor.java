@@ -9,7 +9,6 @@ import io.nexusd.codec.GroupFigures;
 import io.nexusd.core.cluster.echo.Echo;
 import io.nexusd.frontend.admin.inspect.SurveyResults;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.notes.Wire.Capability;
 import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.proto.survey.SurveyWire.Answer;
 import io.nexusd.proto.survey.SurveyWire.Config;
@@ -208,7 +207,7 @@ final class Surveyor {
             }
             if (member.state() == State.SUSPECTED) {
                 failures.put(id, "it is suspected to have failed");
-            } else if (member.peer().has(Capability.SURVEY)) {
+            } else {
                 failures.put(id, answer.getFailuresMap().getOrDefault(id, "no node that answered has reached it"));
             }
         }
@@ -220,6 +219,6 @@ final class Surveyor {
     }
 
     private static boolean canAnswer(PeerView member) {
-        return member.state() == State.ALIVE && member.peer().has(Capability.SURVEY);
+        return member.state() == State.ALIVE;
     }
 }

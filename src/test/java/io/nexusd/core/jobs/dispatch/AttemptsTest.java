@@ -4,7 +4,6 @@ import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
@@ -56,9 +55,8 @@ class AttemptsTest extends DispatchFixture {
     }
 
     @Test
-    void shouldKeepAFailedJobThatAnOldNodeRemembersAsDone() {
+    void shouldEndAFailedJobThatAWorkerReportsAsDone() {
         Job job = admit(job(GROUP, failed()));
-        report(TestPeers.add(peers, "old", RELEASE_0_3), job, Result.DONE, JobStatus.NEW);
         assertThat(job.isOpen()).isTrue();
         report(peer, job, Result.DONE, JobStatus.NEW);
         assertThat(store.queue(GROUP).done()).isOne();

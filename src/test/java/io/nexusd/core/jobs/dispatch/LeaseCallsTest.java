@@ -9,7 +9,6 @@ import static io.nexusd.proto.jobs.LeaseVerdict.LEASE_UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Jobs;
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.RecordedEffects;
 import io.nexusd.model.NodeId;
@@ -142,7 +141,6 @@ class LeaseCallsTest extends DispatchFixture {
                 List.of(
                         LeaseOrder.newBuilder().setNumber(1).build(),
                         LeaseOrder.newBuilder().setNumber(2).build())));
-        assertThat(calls.onInquiry(TestPeers.add(peers, "old", RELEASE_0_4))).isFalse();
         assertThat(calls.onInquiry(peer)).isTrue();
         answer(peer, LEASE_OVER, LEASE_UNKNOWN);
         calls.advance();

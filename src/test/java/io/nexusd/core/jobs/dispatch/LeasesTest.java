@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexusd.bus.Jobs;
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.RecordedEffects;
 import io.nexusd.core.jobs.groups.Workers;
-import io.nexusd.core.jobs.store.Job;
-import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
@@ -103,53 +100,38 @@ class LeasesTest extends DispatchFixture {
         assertThat(holding(next, "self"))
                 .map(JobOutcome::result, one -> one.status().deliveries())
                 .containsExactly(tuple(Result.DONE, 0), tuple(Result.RETURNED, 1), tuple(Result.RUNNING, 1));
-        assertThat(holding(TestPeers.add(peers, "old", RELEASE_0_3))).hasSize(2);
         end(1, Result.DONE, "");
         assertThat(reportsTo(next)).hasSize(1);
     }
 
     @Test
-    void shouldKeepAFailedJobOnlyForAnOwnerThatWouldDeleteIt() {
-        leases.accept(TestPeers.add(peers, "old", RELEASE_0_3), job);
-        leases.accept(peer, job());
-        end(1, Result.FAILED, "oops");
-        end(2, Result.FAILED, "oops");
-        assertThat(store.all()).map(kept -> kept.id, Job::state).containsExactly(tuple(job.id(), State.FAILED));
-    }
-
-    @Test
     void shouldReportOnlyExtensionsThatHoldAKeyLonger() {
-        NodeId old = TestPeers.add(peers, "old", RELEASE_0_4);
         leases.accept(peer, job);
         leases.accept(peer, ordered("k"));
-        holding(old);
         for (long ms : List.of(30_000L, 40_000L, 40_000L)) {
             List.of(1, 2, 3).forEach(lease -> leases.onEnd(new Jobs.LeaseEnd(lease, Result.RUNNING, 1, ms, "")));
         }
         assertThat(reportsTo(peer))
                 .map(one -> one.status().lease().durationMs())
                 .containsExactly(40_000);
-        assertThat(reportsTo(old)).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({
-        "RUNNING, false, false, false, 900, 900",
-        "RUNNING, false, true, false, 900, 0",
-        "RUNNING, true, true, false, 0, 30000",
-        "DISCONNECTED, true, false, true, 0, 30000",
-        "DISCONNECTED, true, false, false, 0, 0",
-        "DISCONNECTED, false, false, true, 900, 0"
+        "RUNNING, false, false, 900, 900",
+        "RUNNING, true, false, 0, 30000",
+        "DISCONNECTED, true, true, 0, 30000",
+        "DISCONNECTED, true, false, 0, 0",
+        "DISCONNECTED, false, true, 900, 0"
     })
     void shouldKeepTheLeaseOfAHandlerThatContinues(
-            Jobs.Handler handler, boolean isOrdered, boolean isOwnerOld, boolean isDraining, int leftMs, int leaseMs) {
-        NodeId owner = isOwnerOld ? TestPeers.add(peers, "old", RELEASE_0_4) : peer;
-        leases.accept(owner, isOrdered ? ordered("k") : job);
+            Jobs.Handler handler, boolean isOrdered, boolean isDraining, int leftMs, int leaseMs) {
+        leases.accept(peer, isOrdered ? ordered("k") : job);
         if (isDraining) {
             peers.onDraining(SELF);
         }
         leases.onEnd(new Jobs.LeaseEnd(1, Result.RETURNED, 1, leftMs, "", handler));
-        assertThat(reportsTo(owner).get(0).status().lease().durationMs()).isEqualTo(leaseMs);
+        assertThat(reportsTo(peer).get(0).status().lease().durationMs()).isEqualTo(leaseMs);
         assertThat(holding(peer)).hasSize(leaseMs > 0 ? 1 : 0);
     }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexusd.bus.Jobs;
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
@@ -78,7 +77,6 @@ class PollersTest extends DispatchFixture {
         answer(peer, 0);
         pass(HOUR);
         assertThat(isAnsweredAtTick()).isFalse();
-        pollers.onOffer(TestPeers.add(peers, "old", RELEASE_0_4), GROUP);
         assertThat(requests(peer)).isEmpty();
         pollers.onOffer(peer, GROUP);
         answer(peer, 0, job());

@@ -2,7 +2,6 @@ package io.nexusd.core.jobs.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
@@ -64,11 +63,5 @@ class ReportedEndsTest extends JobFixture {
         pass(3 * HOUR);
         ends.onFlushed(owner, report(2048).get(0));
         assertThat(ends.bytes()).isZero();
-    }
-
-    @Test
-    void shouldKeepNothingForAnOwnerThatConfirmsNoEnds() {
-        ends.add(TestPeers.add(peers, "older", RELEASE_0_4), jobId(1));
-        assertThat(ends.all()).isEmpty();
     }
 }

@@ -187,9 +187,7 @@ class GroupMembersTest extends JobFixture {
         members.onUp(server("b"));
         assertThat(group(GROUP).isCutOff()).isTrue();
         NodeId next = new NodeId("a2");
-        TestPeers.meet(
-                peers,
-                new NodeIdentity(next, "c", "a", new Endpoint("a", 5671), 0, 2, "", 2, NodeIdentity.CAPABILITIES));
+        TestPeers.meet(peers, new NodeIdentity(next, "c", "a", new Endpoint("a", 5671), 0, 2, "", 2));
         members.onUp(next);
         assertThat(group(GROUP).isCutOff()).isFalse();
         assertThat(group(GROUP).idleFromNs()).isEqualTo(nowNs);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.model.NodeId;
@@ -91,21 +90,6 @@ class PausesTest extends JobFixture {
         assertAfter(59 * MINUTE, () -> !restored.holds(GROUP) || !greeted.holds(GROUP));
         assertThat(restored.holds(GROUP)).isFalse();
         assertThat(greeted.holds(GROUP)).isFalse();
-    }
-
-    @Test
-    void shouldReadAPauseOfAnOlderNodeByTheClockOfTheMesh() {
-        pass(1);
-        long now = clock.next();
-        pass(MINUTE);
-        pauses.apply(
-                TestPeers.add(peers, "old", RELEASE_0_4),
-                List.of(Pause.newBuilder()
-                        .setGroup("w")
-                        .setVersion(now)
-                        .setUntil(now + ns(HOUR))
-                        .build()));
-        assertThat(pauses.pausedMs(group)).isEqualTo(MINUTE);
     }
 
     @Test

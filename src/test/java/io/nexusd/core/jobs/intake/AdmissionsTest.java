@@ -29,7 +29,7 @@ class AdmissionsTest extends JobFixture {
     }
 
     private JobPlan plan(JobOptions options) {
-        return admissions.plan(message().sentBy(sender), options, key -> false, pulling -> hasSubscribers);
+        return admissions.plan(message().sentBy(sender), options, pulling -> hasSubscribers);
     }
 
     private JobPlan plan() {
@@ -37,7 +37,7 @@ class AdmissionsTest extends JobFixture {
     }
 
     private JobPlan submitted(JobOptions options) {
-        return admissions.planWithoutRoom(message(), options, key -> false);
+        return admissions.planWithoutRoom(message(), options);
     }
 
     private String refusal(JobOptions options) {
@@ -59,7 +59,7 @@ class AdmissionsTest extends JobFixture {
         worker(GROUP, OTHER);
         assertThat(plan().isEmpty()).isFalse();
         assertThat(JobPlan.refused("").isEmpty()).isFalse();
-        assertThat(admissions.groupsOf("j/1", OTHER::equals)).containsExactly(GROUP);
+        assertThat(admissions.groupsOf("j/1")).containsExactly(GROUP, OTHER);
     }
 
     @Test

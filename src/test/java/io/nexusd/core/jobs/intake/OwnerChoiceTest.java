@@ -66,16 +66,6 @@ class OwnerChoiceTest extends JobFixture {
     }
 
     @Test
-    void shouldAskAgainUntilTheStandbyOwnsThem() {
-        search();
-        choice.onFound(second, serial, Found.AS_REPLICA);
-        choice.onFound(first, serial, Found.NOT_HERE);
-        assertBeyond(100, () -> choose().isEmpty() && !sentTo(second).isEmpty());
-        choice.onFound(second, serial, Found.OWNED);
-        assertThat(choose()).contains(second);
-    }
-
-    @Test
     void shouldStopWaitingForSilentServers() {
         search();
         assertBeyond(5 * SECOND, () -> choose().isPresent());

@@ -39,9 +39,8 @@ class SubmittedTest extends JobFixture {
     private final NodeId sidecar = TestPeers.add(peers, "sidecar", Rank.SIDECAR);
     private final Admissions admissions =
             new Admissions(groups, store, room, new DiskRoom(clock, groups, store, disk), effects, disk, rules);
-    private final Submitted submitted = new Submitted(
-            parts, admissions, new Intake(parts, room, rules), (mark, sequence) -> sequence == 99, post, rules);
-    private final KeyHolders holders = new KeyHolders(parts, rules, submitted::isBusy, new NoOlderKeys());
+    private final Submitted submitted = new Submitted(parts, admissions, new Intake(parts, room, rules), post, rules);
+    private final KeyHolders holders = new KeyHolders(parts, submitted::isBusy, new NoFormat1Keys());
     private boolean isKeyed;
 
     /** A note that is being put together. */
@@ -177,8 +176,7 @@ class SubmittedTest extends JobFixture {
         assertThat(repeat.kinds()).containsExactly(Kind.TAKEN);
         assertThat(store.all()).isEmpty();
         assertThat(disk.rows(Storage.Table.JOB_IDS)).isNotEmpty();
-        assertThat(LongStream.of(5, 6, 99).mapToObj(this::search))
-                .containsExactly(Found.OWNED, Found.NOT_HERE, Found.AS_REPLICA);
+        assertThat(LongStream.of(5, 6).mapToObj(this::search)).containsExactly(Found.OWNED, Found.NOT_HERE);
         assertAfter(40 * SECOND, () -> search(5) == Found.NOT_HERE);
     }
 

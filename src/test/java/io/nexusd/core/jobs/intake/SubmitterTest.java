@@ -8,15 +8,12 @@ import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.model.Copies;
-import io.nexusd.model.Endpoint;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rank;
 import io.nexusd.model.Sender;
-import io.nexusd.model.Settings;
 import io.nexusd.proto.jobs.Found;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
@@ -25,7 +22,6 @@ import io.nexusd.proto.jobs.Submission;
 import io.nexusd.proto.jobs.Verdict;
 import io.nexusd.proto.jobs.Verdict.Kind;
 import io.nexusd.proto.jobs.Verdicts;
-import io.nexusd.proto.notes.Wire.Capability;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a sidecar sends to its server, and what it tells its publishers. */
 class SubmitterTest extends JobFixture {
-    private final KeyHolders holders = new KeyHolders(parts, rules, name -> false, new NoOlderKeys());
+    private final KeyHolders holders = new KeyHolders(parts, name -> false, new NoFormat1Keys());
     private final Submitter submitter = new Submitter(parts, holders, post, rules);
     private final List<Acceptance> replies = new ArrayList<>();
     private NodeId server;
@@ -314,19 +310,6 @@ class SubmitterTest extends JobFixture {
         submitter.onReset(server);
         assertThat(next().getSubmissions().getReleasedList()).containsExactly(1L, 2L);
         assertThat(sentTo(better)).hasSize(2);
-    }
-
-    @Test
-    void shouldNotAskAnOwnerOfAnOlderRelease() {
-        TestPeers.remove(peers, server);
-        long capabilities = NodeIdentity.CAPABILITIES & ~(long) Capability.SEGMENTS_VALUE;
-        TestPeers.meet(
-                peers,
-                new NodeIdentity(server, "c", "server", new Endpoint("server", 5671), 0, 2, "", 1, capabilities)
-                        .withRole(Settings.Role.SERVER, false));
-        publish(message(), OTHER, GROUP);
-        submitter.advance();
-        assertThat(sent()).map(note -> note.getSubmissions().getAsks()).containsExactly(false, false);
     }
 
     @Test

@@ -14,10 +14,8 @@ import io.nexusd.model.Rank;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,19 +23,10 @@ class KeyHoldersTest extends JobFixture {
     private final NodeId peer = server("peer");
     private final FakeOlderKeys older = new FakeOlderKeys();
     private boolean hasUnconfirmed;
-    private final KeyHolders holders = new KeyHolders(parts, rules, name -> hasUnconfirmed, older);
+    private final KeyHolders holders = new KeyHolders(parts, name -> hasUnconfirmed, older);
     private KeyClaim claim;
 
-    private static final class FakeOlderKeys implements OlderKeys {
-        private final List<NodeId> owners = new ArrayList<>();
-        private final List<String> fetched = new ArrayList<>();
-        private final List<IdTable.Entry> sent = new ArrayList<>();
-        private boolean takesIds = true;
-
-        @Override
-        public List<NodeId> replicatedOwners() {
-            return owners;
-        }
+    private static final class FakeOlderKeys implements Format1Keys {
 
         @Override
         public boolean hasOrderedRows(String name) {
@@ -52,22 +41,6 @@ class KeyHoldersTest extends JobFixture {
         @Override
         public boolean awaitsIds(KeyClaim claim) {
             return false;
-        }
-
-        @Override
-        public void fetch(String group) {
-            fetched.add(group);
-        }
-
-        @Override
-        public boolean isFetching(String name) {
-            return false;
-        }
-
-        @Override
-        public void sendIds(KeyClaim claim, List<IdTable.Entry> ids, Consumer<Boolean> reply) {
-            sent.addAll(ids);
-            reply.accept(takesIds);
         }
     }
 
@@ -159,12 +132,11 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldNameTheRunningHolderAndTheOwnersOfItsReplicas() {
+    void shouldNameTheRunningHolder() {
         holders.learn(heldBy("ended", 1).build());
         assertThat(stateFor(peer).getSourcesList()).isEmpty();
         holders.learn(heldBy("peer", 2).build());
-        older.owners.add(new NodeId("old"));
-        assertThat(stateFor(peer).getSourcesList()).containsExactly("peer", "old");
+        assertThat(stateFor(peer).getSourcesList()).containsExactly("peer");
     }
 
     @Test
@@ -200,25 +172,8 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldSendDeclinedIdsAgainAfterAPause() {
-        TestPeers.add(peers, "old", RELEASE_0_4);
-        holders.learn(heldBy("old", 1).build());
-        store.ids().put(id(1, HOUR));
-        older.takesIds = false;
-        holders.advance();
-        older.takesIds = true;
-        assertAfter(250, () -> holders.advance() && older.sent.size() == 2);
-        store.ids().put(id(2, HOUR));
-        holders.advance();
-        assertThat(older.sent).map(IdTable.Entry::low).containsExactly(1L, 1L, 2L);
-        assertThat(holders.advance()).isFalse();
-    }
-
-    @Test
-    void shouldTellAnOlderNodeThatOrderedJobsAreKeys() {
-        NodeId old = TestPeers.add(peers, "old", RELEASE_0_4);
+    void shouldStateOrderedJobsApartFromIds() {
         admit(ordered("k", 7));
-        assertThat(stateFor(old).getHasKeys()).isTrue();
         assertThat(stateFor(peer))
                 .extracting(KeyState::getHasKeys, KeyState::getHasOrderedJobs, KeyState::getLastNumbersList)
                 .containsExactly(false, true, List.of(7L));
@@ -267,7 +222,6 @@ class KeyHoldersTest extends JobFixture {
 
     @Test
     void shouldAppointItsStandbyInADrain() {
-        TestPeers.add(peers, "old", RELEASE_0_3);
         becomeHolder();
         standby.join(Rank.SERVER_WITH_DISK);
         peers.onDraining(SELF);
@@ -288,23 +242,10 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
-    void shouldReclaimOrderedJobsFromAnOlderHolderOnlyWithTheRequiredCopies() {
-        rules.minCopies = 2;
-        TestPeers.add(peers, "old", RELEASE_0_4);
-        holders.learn(heldBy("old", 1).build());
-        admit(ordered("k"));
-        holders.advance();
-        assertThat(holders.isOwn(claim)).isFalse();
-        replication.setEnabled(true);
-        holders.advance();
-        assertThat(holders.isOwn(claim)).isTrue();
-    }
-
-    @Test
     void shouldStoreItsClaimAndForgetAnEndedGroup() {
         becomeHolder();
         holders.tick();
-        KeyHolders next = new KeyHolders(parts, rules, name -> false, older);
+        KeyHolders next = new KeyHolders(parts, name -> false, older);
         disk.rows(Table.KEY_HOLDERS).forEach(next::restore);
         assertThat(next.claim("w").holder()).isEqualTo(claim.holder());
         groups.remove(group(GROUP));
@@ -326,12 +267,5 @@ class KeyHoldersTest extends JobFixture {
         inquire();
         readPages(store::advanceKeys);
         assertThat(job.state()).isEqualTo(State.WAITING);
-    }
-
-    @Test
-    void shouldFetchTheGroupsThatOlderNodesHaveSpilled() {
-        inquire();
-        inquire(KeyState.newBuilder().addSpilled(GROUP));
-        assertThat(older.fetched).contains(GROUP);
     }
 }

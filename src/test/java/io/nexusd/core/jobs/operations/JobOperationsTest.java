@@ -58,7 +58,6 @@ class JobOperationsTest extends DispatchFixture {
 
     @Test
     void shouldSumTheFinalResultsOfAllNodes() {
-        TestPeers.add(peers, "old", RELEASE_0_3);
         admit(2, GROUP);
         submit(command(Verb.DELETE));
         answer(JobProgress.newBuilder().setChanged(1));
@@ -76,7 +75,6 @@ class JobOperationsTest extends DispatchFixture {
                         .setChanged(5)
                         .setSkipped(4)
                         .addSilentNodes("away")
-                        .addOlderNodes("old")
                         .build());
         assertThat(advance()).isFalse();
     }

@@ -51,9 +51,9 @@ class PeerLinksTest extends PartsFixture {
     }
 
     @Test
-    void shouldKeepLinksOnlyToNodesWithSegments() {
+    void shouldKeepLinksOnlyToMembers() {
         NodeId sidecar = TestPeers.add(peers, "sidecar", Rank.SIDECAR);
-        assertThat(links.to(TestPeers.add(peers, "older", RELEASE_0_4))).isNull();
+        assertThat(links.to(new NodeId("stranger"))).isNull();
         assertThat(links.peek(sidecar).node).isEqualTo(sidecar);
         assertThat(links.find(sidecar)).isNull();
         assertThat(links.to(sidecar)).isSameAs(links.peek(sidecar));

@@ -55,9 +55,7 @@ class ReplicaChoiceTest extends OwnerFixture {
     @Test
     void shouldPreferAnotherHostToANodeThatLacksLess() {
         Segment segment = own(3);
-        TestPeers.locate(
-                peers,
-                new NodeIdentity(SELF, "c", "self", new Endpoint("near", 1), 0, 2, "", 1, NodeIdentity.CAPABILITIES));
+        TestPeers.locate(peers, new NodeIdentity(SELF, "c", "self", new Endpoint("near", 1), 0, 2, "", 1));
         having("near", Rank.SERVER_WITH_DISK, segment, 3);
         having("far", Rank.SERVER_WITH_DISK, segment, 0);
         run();
@@ -242,14 +240,13 @@ class ReplicaChoiceTest extends OwnerFixture {
     void shouldGiveTheKeysToTheNodeWithTheMostJobsAndElseToThePartner() {
         replication.setEnabled(false);
         Segment segment = own(ORDERED, 3);
-        NodeId older = TestPeers.add(peers, "older", RELEASE_0_4);
         NodeId few = having("a", Rank.SERVER_WITH_DISK, segment, 1).id;
         NodeId many = having("b", Rank.SERVER_WITH_DISK, segment, 2).id;
         replication.setEnabled(true);
-        assertThat(replication.whereabouts().bestHolder("w", List.of(older, few, many)))
+        assertThat(replication.whereabouts().bestHolder("w", List.of(few, many)))
                 .contains(many);
         run();
-        assertThat(replication.whereabouts().bestHolder("other", List.of(older, many, few)))
+        assertThat(replication.whereabouts().bestHolder("other", List.of(many, few)))
                 .contains(few);
     }
 

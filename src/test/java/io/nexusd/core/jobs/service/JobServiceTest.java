@@ -65,7 +65,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,8 +90,8 @@ class JobServiceTest {
         private boolean hasSubscribers;
 
         @Override
-        public boolean hasNode(String group, Predicate<NodeId> condition) {
-            return members.stream().anyMatch(condition);
+        public boolean hasNode(String group) {
+            return !members.isEmpty();
         }
 
         @Override
@@ -215,8 +214,7 @@ class JobServiceTest {
                     routes,
                     outlet,
                     router.meters,
-                    new TestSettings().build(keys),
-                    pushed::addAll);
+                    new TestSettings().build(keys));
             jobs.listen(router.bus);
             router.notes.listen(List.of(jobs));
             router.bus.on(Jobs.LEASED, leased -> leases.addAll(leased.leases()));
@@ -487,19 +485,6 @@ class JobServiceTest {
                 .contains("s2");
         assertThat(jobs.isPulled(OTHER)).isFalse();
         assertThat(jobs.distinct(jobs.groupsOf("j/1"))).containsExactly(GROUP);
-    }
-
-    @Test
-    void shouldPushJobsToMembersThatCannotPull() {
-        publish("j/1");
-        routes.members.add(router.add("peer", Rank.SERVER));
-        tick();
-        assertThat(pushed).isEmpty();
-        assertThat(jobs.isPulled(GROUP)).isTrue();
-        routes.members.add(new NodeId("oldest"));
-        tick();
-        assertThat(pushed).map(Routing.Redelivery::sharedFilter).containsExactly(GROUP);
-        assertThat(publish("j/1").jobs).isEmpty();
     }
 
     @Test

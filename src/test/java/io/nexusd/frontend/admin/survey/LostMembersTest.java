@@ -49,7 +49,7 @@ class LostMembersTest {
         Result result =
                 new Result(0, new Peers(node("0", "self"), List.of()), Answer.getDefaultInstance(), lost.recent(nowMs));
         return MeshHealth.of(result, VisibleTopics.ALL, 10).getNodesList().stream()
-                .filter(one -> one.getState().equals("silent"))
+                .filter(one -> !one.getName().equals("self"))
                 .map(one -> one.getName() + " " + one.getLevel().toUpperCase(Locale.ROOT) + " " + one.getFindingsList())
                 .toList();
     }

@@ -70,8 +70,7 @@ final class SurveyedMesh {
         for (int i : ring) {
             NodeId id = new NodeId(new UUID(random.nextLong(), i).toString());
             Endpoint mesh = new Endpoint("10.0." + i / 250 + "." + (i % 250 + 1), 5671);
-            nodes.add(new NodeIdentity(
-                    id, "plant", "node-" + i, mesh, 5672, 2, "0.2.0", 1_800_000_000_000L, NodeIdentity.CAPABILITIES));
+            nodes.add(new NodeIdentity(id, "plant", "node-" + i, mesh, 5672, 2, "0.2.0", 1_800_000_000_000L));
             indexes.put(id, i);
             neighbours.add(new HashSet<>(size <= 32 ? ring : List.of()));
             neighbours.get(i).remove(i);
@@ -210,8 +209,7 @@ final class SurveyedMesh {
     """).toBuilder().setMembers(nodes.size() - 1);
         summary.getSelfBuilder()
                 .setName(nodes.get(index).name())
-                .setRpcHost(nodes.get(index).mesh().host())
-                .setCapabilities(NodeIdentity.CAPABILITIES);
+                .setRpcHost(nodes.get(index).mesh().host());
         if (index == 7) {
             summary.mergeFrom(parse(NodeSummary.class, """
     losses { dropped: 1200 gaps: 1 last_ago_ms: 500 dropped_since_start: 5000

@@ -2,9 +2,9 @@ package io.nexusd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.QuickJvm;
-import io.nexusd.testkit.Release;
 import io.nexusd.testkit.ShellCommand;
 import java.io.File;
 import java.io.IOException;
@@ -70,15 +70,13 @@ final class StagedArtifacts implements AutoCloseable {
 
     /** Returns a project in {@link #PROJECTS}, and that of the last release if it differs. */
     List<Path> versionsOf(String example) {
-        Path released = Release.last() == Release.V0_5 ? Path.of("src", "test", "resources") : PROJECTS;
-        return Release.last().withCurrent(PROJECTS.resolve(example), released.resolve(example), directory);
+        return Baseline.withCurrent(PROJECTS.resolve(example), directory);
     }
 
     /** Builds a copy of a project up to a phase. */
     Project build(Path example, String phase, UnaryOperator<String> edit) throws IOException {
         Path home = copy(
-                example,
-                text -> edit.apply(text).replace("<version>" + Release.last().version(), "<version>" + version));
+                example, text -> edit.apply(text).replace("<version>" + Baseline.version(), "<version>" + version));
         maven(
                 home,
                 phase,

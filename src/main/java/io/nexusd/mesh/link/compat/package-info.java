@@ -1,2 +1,0 @@
-/** The calls of the mesh port that protocol 1 has defined. */
-package io.nexusd.mesh.link.compat;
