@@ -112,6 +112,8 @@ type RetainedMap struct {
 	cleared map[string]retainedVersion
 	// The topics that the present watch has not named yet.
 	unconfirmed map[string]retainedValue
+	// changedMs is when the last load ended, or the last change arrived.
+	changedMs int64
 
 	// Only the goroutine of the call changes the values, so it reads them without the mutex.
 	mu               sync.RWMutex
@@ -131,9 +133,13 @@ func (c *Client) WatchRetained(ctx context.Context, filter string, onChange func
 			c.config.Logger.Error("nexusd: the listener of a map has failed", "filter", filter, "error", err)
 		}
 	}
+	request := &pb.WatchRetainedRequest{Filter: filter}
 	m.call = &standingCall{
-		connector: c.connector, method: "WatchRetained", request: &pb.WatchRetainedRequest{Filter: filter},
-		onResponse: m.apply, onBreak: func() { m.setLive(false) },
+		connector: c.connector, method: "WatchRetained", request: request, onResponse: m.apply,
+		onBreak: func() {
+			m.setLive(false)
+			m.call.request = &pb.WatchRetainedRequest{Filter: filter, ExpectsPresence: m.hasPresentValues()}
+		},
 	}
 	if err := m.call.start(ctx, c.connector.life); err != nil {
 		return nil, err
@@ -212,6 +218,15 @@ func (m *RetainedMap) wasClosed() bool {
 	return m.isClosed
 }
 
+func (m *RetainedMap) hasPresentValues() bool {
+	for _, value := range m.values {
+		if value.delivery.Holder() != "" {
+			return true
+		}
+	}
+	return false
+}
+
 func (m *RetainedMap) setLive(isLive bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -239,7 +254,7 @@ func (m *RetainedMap) apply(data encoded, isFirst bool) error {
 			m.remove(Left, topic)
 		}
 	}
-	m.unconfirmed = nil
+	m.unconfirmed, m.changedMs = nil, time.Now().UnixMilli()
 	m.setLive(true)
 	m.onChange(Change{Kind: CaughtUp})
 	if !isClosed(m.loaded) {
@@ -258,7 +273,15 @@ func (m *RetainedMap) applyChange(kind pb.ChangeKind, message *pb.Message) {
 	if isKnown && known.delivery.Holder() == "" {
 		floor = known.version
 	}
-	switch order := version.compare(floor); {
+	order, isCurrent := version.compare(floor), kind == pb.ChangeKind_CHANGE_CURRENT
+	// Timestamps of a hot topic run ahead of the clock, so only a value from before the last change is outdated.
+	if order < 0 && (!isCurrent || message.GetTimestampMs() > m.changedMs) {
+		order = 1
+	}
+	if !isCurrent {
+		m.changedMs = time.Now().UnixMilli()
+	}
+	switch {
 	case len(message.GetPayload()) == 0 && order >= 0:
 		m.end(kind, topic, version)
 	case order > 0:
@@ -268,7 +291,7 @@ func (m *RetainedMap) applyChange(kind pb.ChangeKind, message *pb.Message) {
 		m.values[topic] = retainedValue{value, version}
 		m.mu.Unlock()
 		change := Change{Kind: Set, Topic: topic, Value: value, Previous: known.delivery}
-		if kind == pb.ChangeKind_CHANGE_CURRENT && !isClosed(m.loaded) {
+		if isCurrent && !isClosed(m.loaded) {
 			change.Kind = Current
 		}
 		if !isKnown || !repeatsPresent(value, known.delivery) {

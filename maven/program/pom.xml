@@ -174,7 +174,7 @@
                   <Implementation-Version>${project.version}</Implementation-Version>
                   <Multi-Release>true</Multi-Release>
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                  <Add-Opens>java.base/java.nio java.base/jdk.internal.misc</Add-Opens>
+                  <Add-Opens>java.base/java.nio java.base/jdk.internal.misc java.base/sun.nio.ch</Add-Opens>
                 </manifestEntries>
               </transformer>
             </transformers>

@@ -55,6 +55,8 @@ export class RetainedValues {
   readonly #cleared = new Map<string, Version>();
   /** The topics that the present watch has not named yet. */
   #unconfirmed = new Set<string>();
+  /** When the last load ended, or the last change arrived. */
+  #changedMs = 0;
 
   constructor(private readonly listener: (change: Change) => void) {}
 
@@ -67,6 +69,7 @@ export class RetainedValues {
       this.#unconfirmed.forEach((topic) => this.#remove(topic, this.byTopic.get(topic)?.holder ? 'left' : 'cleared'));
       this.#unconfirmed.clear();
       this.isLive = this.wasLoaded = true;
+      this.#changedMs = Date.now();
       this.listener({ kind: 'caught-up', topic: '', value: undefined, previous: undefined });
     }
   }
@@ -76,7 +79,15 @@ export class RetainedValues {
     const version = { timeMs: toNumber(raw.timestampMs as Int64), sourceNode: raw.sourceNodeId as string, id: raw.messageId as string };
     const known = this.byTopic.get(topic);
     const floor = this.#floor(topic, known);
-    const order = floor === undefined ? 1 : compare(version, floor);
+    const isLoaded = kind === sidecar.ChangeKind.CHANGE_CURRENT;
+    let order = floor === undefined ? 1 : compare(version, floor);
+    // Timestamps of a hot topic run ahead of the clock, so only a value from before the last change is outdated.
+    if (order < 0 && (!isLoaded || version.timeMs > this.#changedMs)) {
+      order = 1;
+    }
+    if (!isLoaded) {
+      this.#changedMs = Date.now();
+    }
     this.#unconfirmed.delete(topic);
     if (!raw.payload?.length) {
       if (order >= 0) {
@@ -89,7 +100,7 @@ export class RetainedValues {
       this.#cleared.delete(topic);
       this.byTopic.set(topic, value);
       if (known === undefined || !repeats(value, known)) {
-        const isCurrent = kind === sidecar.ChangeKind.CHANGE_CURRENT && !this.wasLoaded;
+        const isCurrent = isLoaded && !this.wasLoaded;
         this.listener({ kind: isCurrent ? 'current' : 'set', topic, value, previous: known });
       }
     }

@@ -70,7 +70,11 @@ export class RetainedMap extends EventEmitter<RetainedMapEvents> {
           onLoaded();
         }
       },
-      onBreak: () => (this.#values.isLive = false),
+      onBreak: () => {
+        this.#values.isLive = false;
+        const expectsPresence = [...this.values()].some((value) => value.holder !== '');
+        this.#call.request = sidecar.WatchRetainedRequest.encode({ filter, expectsPresence }).finish();
+      },
     });
     this.#call = call;
     this.loaded = new Promise((resolve, reject) => {

@@ -43,7 +43,7 @@ export class StandingCall {
   constructor(
     private readonly connector: Connector,
     readonly method: string,
-    private readonly request: Uint8Array,
+    public request: Uint8Array,
     timeoutMs: number,
     private readonly receiver: StandingReceiver,
   ) {

@@ -455,8 +455,7 @@ type PublishRequest struct {
 	// Extension: the publish fails, and reaches nobody, unless it becomes a job of every group of workers for its topic. The status is
 	// FAILED_PRECONDITION if there is no such group, and RESOURCE_EXHAUSTED if one is full.
 	RequireJob bool `protobuf:"varint,10,opt,name=require_job,json=requireJob,proto3" json:"require_job,omitempty"`
-	// Extension: replaces topic, unless it is empty. Daemons before version 0.4 ignore the job options in headers. To have them refuse
-	// such a message, put its topic here, and the invalid name `$needs-daemon-0.4` in topic. Their error quotes that name.
+	// Extension: replaces topic, unless it is empty. Clients of version 0.6 set it for a message with job options.
 	JobTopic string `protobuf:"bytes,11,opt,name=job_topic,json=jobTopic,proto3" json:"job_topic,omitempty"`
 	// Extension: at most 64 characters that are unique to this publish, and equal in each attempt to send it. A node that gets several
 	// attempts makes one job of them.
@@ -677,7 +676,7 @@ type PublishResponse struct {
 	SubscribersWaiting int32 `protobuf:"varint,8,opt,name=subscribers_waiting,json=subscribersWaiting,proto3" json:"subscribers_waiting,omitempty"`
 	// Extension, without success: the gRPC status with which Publish would have ended, such as 7 for PERMISSION_DENIED. 0: not stated.
 	ErrorCode int32 `protobuf:"varint,9,opt,name=error_code,json=errorCode,proto3" json:"error_code,omitempty"`
-	// Extension: the number of nodes that had the job when it was confirmed, 1 or 2. 0: the message is no job, or the daemon does not say.
+	// Extension: the number of nodes that had the job when it was confirmed, 1 or 2. 0: the message is no job.
 	// A job with fewer than jobs.min-copies is refused with UNAVAILABLE and a text that names this key.
 	Copies int32 `protobuf:"varint,10,opt,name=copies,proto3" json:"copies,omitempty"`
 	// Extension: the groups, as name/filter, that did not get the message because their backlogs are full. Other receivers have it.
@@ -685,7 +684,7 @@ type PublishResponse struct {
 	MissedGroups []string `protobuf:"bytes,11,rep,name=missed_groups,json=missedGroups,proto3" json:"missed_groups,omitempty"`
 	// Extension: an earlier publish has made this job already, and message_id is the id of that one.
 	Duplicate bool `protobuf:"varint,12,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
-	// Extension: the number of data directories that had the job when it was confirmed, from 0 to 2. A daemon before 0.5 does not say.
+	// Extension: the number of data directories that had the job when it was confirmed, from 0 to 2.
 	Disks         int32 `protobuf:"varint,13,opt,name=disks,proto3" json:"disks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1345,11 +1344,11 @@ type SubscriptionInfo struct {
 	Position string `protobuf:"bytes,9,opt,name=position,proto3" json:"position,omitempty"`
 	// Extension: the instance_uuid of the node. Values of sequence_number from another node are not valid here.
 	NodeId string `protobuf:"bytes,10,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
-	// Extension: the daemon supports concurrency, and the fields prefetch, released and extended of AckRequest.
+	// Extension: always true. Clients of version 0.6 test it before they use the fields of AckRequest for workers.
 	Leases bool `protobuf:"varint,11,opt,name=leases,proto3" json:"leases,omitempty"`
 	// Extension, with gap_detected: what is known about the missed messages. No gap events follow for these.
 	Gaps []*Gap `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`
-	// Extension: the name of the subscription. Empty if it has none, and from a daemon that does not support names and has ignored it.
+	// Extension: the name of the subscription. Empty if it has none.
 	Durable       string `protobuf:"bytes,13,opt,name=durable,proto3" json:"durable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1809,7 +1808,7 @@ type AckRequest struct {
 	Rejected []int64 `protobuf:"varint,4,rep,packed,name=rejected,proto3" json:"rejected,omitempty"`
 	// The delay before rejected messages are delivered again.
 	RedeliveryDelayMs int64 `protobuf:"varint,5,opt,name=redelivery_delay_ms,json=redeliveryDelayMs,proto3" json:"redelivery_delay_ms,omitempty"`
-	// Returns these deliveries, which were not started. They do not count as deliveries, and in a group other members get them.
+	// Returns these deliveries, which were not started, or were stopped with their worker. They do not count as deliveries, and in a group other members get them.
 	Released []int64 `protobuf:"varint,6,rep,packed,name=released,proto3" json:"released,omitempty"`
 	// Restarts the time limit of these deliveries.
 	Extended []int64 `protobuf:"varint,7,rep,packed,name=extended,proto3" json:"extended,omitempty"`
@@ -3133,10 +3132,12 @@ func (x *ListRetainedResponse) GetMore() bool {
 
 // Extension.
 type WatchRetainedRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Filter        string                 `protobuf:"bytes,1,opt,name=filter,proto3" json:"filter,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Filter string                 `protobuf:"bytes,1,opt,name=filter,proto3" json:"filter,omitempty"`
+	// The caller has present values from an earlier watch. A node that has just started first gives their holders 3 s to return.
+	ExpectsPresence bool `protobuf:"varint,2,opt,name=expects_presence,json=expectsPresence,proto3" json:"expects_presence,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *WatchRetainedRequest) Reset() {
@@ -3174,6 +3175,13 @@ func (x *WatchRetainedRequest) GetFilter() string {
 		return x.Filter
 	}
 	return ""
+}
+
+func (x *WatchRetainedRequest) GetExpectsPresence() bool {
+	if x != nil {
+		return x.ExpectsPresence
+	}
+	return false
 }
 
 // Extension.
@@ -3662,9 +3670,10 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\x05R\x05limit\"^\n" +
 	"\x14ListRetainedResponse\x122\n" +
 	"\bmessages\x18\x01 \x03(\v2\x16.nexusd.client.MessageR\bmessages\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\".\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"Y\n" +
 	"\x14WatchRetainedRequest\x12\x16\n" +
-	"\x06filter\x18\x01 \x01(\tR\x06filter\"m\n" +
+	"\x06filter\x18\x01 \x01(\tR\x06filter\x12)\n" +
+	"\x10expects_presence\x18\x02 \x01(\bR\x0fexpectsPresence\"m\n" +
 	"\x15WatchRetainedResponse\x127\n" +
 	"\achanges\x18\x01 \x03(\v2\x1d.nexusd.client.RetainedChangeR\achanges\x12\x1b\n" +
 	"\tcaught_up\x18\x02 \x01(\bR\bcaughtUp\"q\n" +

@@ -673,11 +673,13 @@ export namespace nexusd {
 
         interface IWatchRetainedRequest {
             filter?: (string|null);
+            expectsPresence?: (boolean|null);
         }
 
         class WatchRetainedRequest implements IWatchRetainedRequest {
             constructor(properties?: nexusd.sidecar.IWatchRetainedRequest);
             public filter: string;
+            public expectsPresence: boolean;
             public static encode(message: nexusd.sidecar.IWatchRetainedRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchRetainedRequest;
         }

@@ -3540,6 +3540,7 @@ $root.nexusd = (function() {
             }
 
             WatchRetainedRequest.prototype.filter = "";
+            WatchRetainedRequest.prototype.expectsPresence = false;
 
             WatchRetainedRequest.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -3550,6 +3551,8 @@ $root.nexusd = (function() {
                     throw Error("max depth exceeded");
                 if (message.filter != null && Object.hasOwnProperty.call(message, "filter"))
                     writer.uint32(10).string(message.filter);
+                if (message.expectsPresence != null && Object.hasOwnProperty.call(message, "expectsPresence"))
+                    writer.uint32(16).bool(message.expectsPresence);
                 return writer;
             };
 
@@ -3578,6 +3581,10 @@ $root.nexusd = (function() {
                     switch (tag >>> 3) {
                     case 1: {
                             message.filter = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.expectsPresence = reader.bool();
                             break;
                         }
                     default:

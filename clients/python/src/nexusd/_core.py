@@ -159,6 +159,7 @@ class Core:
         if self._connector.is_used or self.outbox.has_waiting:
             self.outbox.lock = threading.RLock()
             self.outbox.refusal = ClosedError("the client was in use before a fork; create one in each process")
+            self.standing.after_fork(self.outbox.refusal)
             self._closing.is_set = self._closed.is_set = True
             _open.discard(self)
 

@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import inspect
 import logging
+import time
 from collections.abc import Callable, ItemsView, Iterator, Mapping, ValuesView
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal
@@ -83,6 +84,8 @@ class Values:
         self.by_topic: dict[str, Message] = {}
         self.is_live = False
         self._was_loaded = False
+        # When the last load ended, or the last change arrived.
+        self._changed_ms = 0.0
         # The last removals, which a node that lags may not know yet.
         self._cleared: dict[str, _Version] = {}
         # The topics that the present watch has not named yet.
@@ -101,6 +104,7 @@ class Values:
                 yield Change("left" if previous.holder else "cleared", topic, None, previous)
             self._unconfirmed = set()
             self._was_loaded = self.is_live = True
+            self._changed_ms = time.time() * 1000
             yield Change("caught_up")
 
     def _apply(self, change: pb.RetainedChange) -> Change | None:
@@ -110,8 +114,14 @@ class Values:
         known = self.by_topic.get(topic)
         # A present value can end with its node, and no newer version follows then.
         floor = self._cleared.get(topic) if known is None else None if known.holder else _version(known._raw)
+        is_current = change.kind == pb.CHANGE_CURRENT
+        # Timestamps of a hot topic run ahead of the clock, so only a value from before the last change is outdated.
+        if floor and _version(raw) < floor and (not is_current or raw.timestamp_ms > self._changed_ms):
+            floor = None
+        if not is_current:
+            self._changed_ms = time.time() * 1000
         if not raw.payload:
-            return None if floor and _version(raw) < floor else self._remove(_REMOVALS.get(change.kind, "cleared"), raw)
+            return self._remove(_REMOVALS.get(change.kind, "cleared"), raw)
         if floor and _version(raw) <= floor:
             return None
         self._cleared.pop(topic, None)
@@ -148,25 +158,34 @@ class _Map(Mapping[str, Message]):
         """Whether the map follows the changes at this moment. Otherwise it has the values from before."""
         return self._values.is_live and not self._call.is_cancelled
 
+    @property
+    def _by_topic(self) -> dict[str, Message]:
+        if self._call.is_forked:
+            raise ClosedError(
+                f"the map of {self._filter} was opened before a fork, and follows no changes in this process; "
+                "create the client and the map in each process"
+            )
+        return self._values.by_topic
+
     def __getitem__(self, topic: str) -> Message:
-        return self._values.by_topic[topic]
+        return self._by_topic[topic]
 
     def __len__(self) -> int:
-        return len(self._values.by_topic)
+        return len(self._by_topic)
 
     def __iter__(self) -> Iterator[str]:
-        return iter(self._values.by_topic.copy())
+        return iter(self._by_topic.copy())
 
     def items(self) -> ItemsView[str, Message]:
         """The items of this moment."""
-        return self._values.by_topic.copy().items()
+        return self._by_topic.copy().items()
 
     def values(self) -> ValuesView[Message]:
         """The values of this moment."""
-        return self._values.by_topic.copy().values()
+        return self._by_topic.copy().values()
 
     def __repr__(self) -> str:
-        return f"<{type(self).__name__} of {self._filter!r}, {len(self)} values>"
+        return f"<{type(self).__name__} of {self._filter!r}, {len(self._values.by_topic)} values>"
 
     def _load(self) -> Steps[None]:
         is_loaded = False
@@ -196,11 +215,14 @@ class _Map(Mapping[str, Message]):
             if self._on_change is not None and not self._call.is_cancelled:
                 try:
                     self._on_change(change)
-                except Exception:
+                except (Exception, asyncio.CancelledError):
                     log.exception("the listener of the map of %s has failed", self._filter)
 
     def _on_break(self) -> None:
         self._values.is_live = False
+        has_presence = any(value.holder for value in self._values.by_topic.copy().values())
+        request = pb.WatchRetainedRequest(filter=self._filter, expects_presence=has_presence)
+        self._call.request = request.SerializeToString()
 
     def _on_end(self) -> None:
         if not self._loaded.set() and self._call.failure is not None:
@@ -223,6 +245,18 @@ class RetainedMap(_Map):
 
     def __exit__(self, *exception: object) -> None:
         self.close()
+
+
+async def _listen(listener: Callable[[Change], object], change: Change) -> None:
+    """A listener that awaits a cancelled task has failed, whereas the cancellation of this task ends the map."""
+    try:
+        result = listener(change)
+    except asyncio.CancelledError as error:
+        raise RuntimeError("the listener was cancelled") from error
+    if inspect.isawaitable(result):
+        (outcome,) = await asyncio.gather(result, return_exceptions=True)
+        if isinstance(outcome, BaseException):
+            raise outcome if isinstance(outcome, Exception) else RuntimeError("the listener was cancelled")
 
 
 class AsyncRetainedMap(_Map):
@@ -264,7 +298,6 @@ class AsyncRetainedMap(_Map):
         for change in changes:
             if self._on_change is not None and not self._call.is_cancelled:
                 try:
-                    if inspect.isawaitable(result := self._on_change(change)):
-                        await result
+                    await _listen(self._on_change, change)
                 except Exception:
                     log.exception("the listener of the map of %s has failed", self._filter)

@@ -33,10 +33,11 @@ class StandingCall:
         self.ended = Latch()
         self.on_break: Callable[[], object] = lambda: None
         self.on_end: Callable[[], object] = lambda: None
+        self.is_forked = False
         self.is_single = False
         """Whether the call has one response, and ends with it."""
         self._connector = connector
-        self._request = request
+        self.request = request
         self._receiver = receiver
         self._is_answered = False
         self._settled = Latch()
@@ -50,7 +51,7 @@ class StandingCall:
 
     @property
     def is_cancelled(self) -> bool:
-        return self._closing.is_set
+        return self._closing.is_set or self.is_forked
 
     def start(self, timeout_s: float) -> Steps[None]:
         """Waits for the first response. The call ends without one, also if the wait is interrupted."""
@@ -74,6 +75,8 @@ class StandingCall:
             self._resumed.wake_all()
 
     def cancel(self) -> None:
+        if self.is_forked:
+            return
         self._closing.set()
         self.suspend(False)
         if (stream := self._stream) is not None:
@@ -118,7 +121,7 @@ class StandingCall:
         is_first = True
         try:
             carrier = link.acquire_for_slow_reader() if self.method == "WatchRetained" else link.acquire()
-            self._stream = stream = carrier.read(self.method, self._request)
+            self._stream = stream = carrier.read(self.method, self.request)
             if self._closing.is_set:
                 stream.cancel()
             for response in stream:
@@ -155,6 +158,12 @@ class StandingCalls:
         self._timeout_s = timeout_s
         self._check_open = check_open
         self._open: set[StandingCall] = set()
+
+    def after_fork(self, reason: NexusdError) -> None:
+        """The threads of the calls are gone, and may have held their locks."""
+        for call in self._open:
+            call.failure = reason
+            call.is_forked = call.ended.is_set = True
 
     def start(self, call: StandingCall) -> Steps[None]:
         self._check_open()

@@ -566,10 +566,12 @@ class UnsubscribeResponse(_message.Message):
     def __init__(self, success: bool = ..., error_message: _Optional[str] = ..., pause_ttl_ms: _Optional[int] = ...) -> None: ...
 
 class WatchRetainedRequest(_message.Message):
-    __slots__ = ["filter"]
+    __slots__ = ["expects_presence", "filter"]
+    EXPECTS_PRESENCE_FIELD_NUMBER: _ClassVar[int]
     FILTER_FIELD_NUMBER: _ClassVar[int]
+    expects_presence: bool
     filter: str
-    def __init__(self, filter: _Optional[str] = ...) -> None: ...
+    def __init__(self, filter: _Optional[str] = ..., expects_presence: bool = ...) -> None: ...
 
 class WatchRetainedResponse(_message.Message):
     __slots__ = ["caught_up", "changes"]

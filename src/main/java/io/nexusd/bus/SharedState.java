@@ -50,8 +50,13 @@ public final class SharedState {
      * Retained messages in the order of their topics.
      *
      * @param lag the reason why this node cannot answer; the page is empty then
+     * @param isOverdue whether the read was given up, because other lists kept this node busy
      */
-    public record Page(List<Envelope> messages, boolean more, Optional<String> lag) {
+    public record Page(List<Envelope> messages, boolean more, Optional<String> lag, boolean isOverdue) {
+        public Page(List<Envelope> messages, boolean more, Optional<String> lag) {
+            this(messages, more, lag, false);
+        }
+
         public Page {
             messages = List.copyOf(messages);
         }
@@ -61,8 +66,13 @@ public final class SharedState {
      * A request to watch a valid filter.
      *
      * @param maxOfPrincipal the number of watches that the principal may have on this node
+     * @param expectsPresence whether the watcher has present values from an earlier watch
      */
-    public record Watch(String filter, String principal, long maxOfPrincipal) {}
+    public record Watch(String filter, String principal, long maxOfPrincipal, boolean expectsPresence) {
+        public Watch(String filter, String principal, long maxOfPrincipal) {
+            this(filter, principal, maxOfPrincipal, false);
+        }
+    }
 
     /** Identifies a watch or a present value on this node. */
     public record Handle(long value) {}

@@ -3,6 +3,7 @@ package io.nexusd.client;
 import io.nexusd.client.NexusdException.Reason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -259,6 +260,16 @@ public final class NexusdClient implements AutoCloseable {
     /** As {@link #announce(Message)}. */
     public CompletionStage<Presence> announceAsync(Message value) {
         return loop.stages().relay(retained.announce(value));
+    }
+
+    /** Ends all present values of this client, as a service does before it stops taking requests. Does not wait. */
+    public void withdrawAll() {
+        loop.run(retained::withdrawAll);
+    }
+
+    /** The maps that are not live, and the maps and present values that have ended for good, with the reasons. Empty if all is well. */
+    public Map<String, String> sharedStateProblems() {
+        return retained.problems();
     }
 
     /**

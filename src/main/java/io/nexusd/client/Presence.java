@@ -107,6 +107,7 @@ public final class Presence implements AutoCloseable {
             if (failure == null) {
                 held = next;
                 calls.onStanding();
+                calls.track("present value " + topic, next.ended());
                 next.ended().whenComplete((closed, reason) -> onEnded(next, reason));
             }
             if (earlier != null && failure == null) {

@@ -3,6 +3,7 @@ package io.nexusd.client;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.proto.sidecar.GetRetainedRequest;
 import io.nexusd.proto.sidecar.GetRetainedResponse;
 import io.nexusd.proto.sidecar.ListRetainedRequest;
@@ -11,20 +12,34 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The calls of a client that read or watch retained messages, or hold a present value. Lives on the event loop of the client. */
 final class RetainedCalls {
+    private static final int MAX_FAILURES = 100;
+
     private final ClientLoop loop;
     private final Connections connections;
     private final ClientSettings settings;
     private final Set<StandingCall> open = new HashSet<>();
+
+    private record OpenMap(RetainedMap map, String filter) {}
+
+    /** By the end of its call, because the hash of a map changes. Read on any thread. */
+    private final Map<CompletionStage<Void>, OpenMap> maps = new ConcurrentHashMap<>();
+
+    /** Why maps and present values have ended for good, until they are opened again. */
+    private final Map<String, String> failures = Collections.synchronizedMap(new BoundedMap<>(MAX_FAILURES));
 
     /** Null while the client is open. */
     private NexusdException failure;
@@ -129,6 +144,37 @@ final class RetainedCalls {
             call.finish();
             return responses.get(0);
         });
+    }
+
+    /** Follows a loaded map for {@link #problems}. */
+    void track(RetainedMap map, String filter, CompletionStage<Void> ended) {
+        maps.put(ended, new OpenMap(map, filter));
+        track("map " + filter, ended.whenComplete((closed, reason) -> maps.remove(ended)));
+    }
+
+    /** Follows a confirmed call for {@link #problems}. */
+    void track(String subject, CompletionStage<Void> ended) {
+        failures.remove(subject);
+        ended.whenComplete((closed, reason) -> {
+            if (reason != null) {
+                failures.put(
+                        subject, (reason instanceof CompletionException ? reason.getCause() : reason).getMessage());
+            }
+        });
+    }
+
+    /** May be called on any thread. */
+    Map<String, String> problems() {
+        Map<String, String> all;
+        synchronized (failures) {
+            all = new TreeMap<>(failures);
+        }
+        maps.values().forEach(one -> {
+            if (!one.map().isLive()) {
+                all.put("map " + one.filter(), "it is not live");
+            }
+        });
+        return all;
     }
 
     /** A call that lasts has begun. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,11 @@ public final class RetainedMap extends AbstractMap<String, ReceivedMessage> impl
     private final Map<String, ReceivedMessage> view;
     private final StandingCall call;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+    private final WatchRetainedRequest request;
+
+    /** The breaks that wait behind changes for the listener. */
+    private final AtomicInteger breaks = new AtomicInteger();
+
     private volatile boolean isLive;
     private volatile boolean isClosed;
 
@@ -44,8 +50,7 @@ public final class RetainedMap extends AbstractMap<String, ReceivedMessage> impl
         this.executor = executor;
         state = new RetainedValues(change -> tell(listener, change));
         view = Collections.unmodifiableMap(state.values());
-        WatchRetainedRequest request =
-                WatchRetainedRequest.newBuilder().setFilter(filter).build();
+        request = WatchRetainedRequest.newBuilder().setFilter(filter).build();
         call = new StandingCall(calls, "WatchRetained", request, new Responses());
         call.ended().whenComplete((closed, failure) -> {
             isClosed = true;
@@ -63,7 +68,10 @@ public final class RetainedMap extends AbstractMap<String, ReceivedMessage> impl
 
     CompletableFuture<RetainedMap> start() {
         call.start().thenRun(calls::onStanding);
-        return loaded.thenApply(done -> this);
+        return loaded.thenApply(done -> {
+            calls.track(this, request.getFilter(), call.ended());
+            return this;
+        });
     }
 
     private void tell(Consumer<RetainedChange> listener, RetainedChange change) {
@@ -94,7 +102,16 @@ public final class RetainedMap extends AbstractMap<String, ReceivedMessage> impl
 
         @Override
         public void onBreak() {
-            step(() -> isLive = false);
+            // The listener may be far behind, and the map has stopped already.
+            breaks.incrementAndGet();
+            call.setRequest(request.toBuilder()
+                    .setExpectsPresence(view.values().stream()
+                            .anyMatch(value -> !value.holder().isEmpty()))
+                    .build());
+            step(() -> {
+                isLive = false;
+                breaks.decrementAndGet();
+            });
         }
 
         /** Steps run in order, and the listener sees the map as each change has left it. */
@@ -116,7 +133,7 @@ public final class RetainedMap extends AbstractMap<String, ReceivedMessage> impl
 
     /** Whether the map follows the changes at this moment. Otherwise it has the values from before its connection broke. */
     public boolean isLive() {
-        return isLive && !isClosed;
+        return breaks.get() == 0 && isLive && !isClosed;
     }
 
     /** Completes when the map or its client is closed. Fails if the daemon ends the watch for good, as when the right to read is revoked. */

@@ -2,7 +2,9 @@ package io.nexusd.client;
 
 import io.nexusd.client.RetainedChange.Kind;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.proto.sidecar.ChangeKind;
 import io.nexusd.proto.sidecar.WatchRetainedResponse;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -33,6 +35,9 @@ final class RetainedValues {
     private final Consumer<RetainedChange> listener;
     private boolean wasLoaded;
 
+    /** When the last load ended, or the last change arrived. */
+    private Instant changedAt = Instant.EPOCH;
+
     RetainedValues(Consumer<RetainedChange> listener) {
         this.listener = listener;
     }
@@ -47,13 +52,16 @@ final class RetainedValues {
     }
 
     void apply(WatchRetainedResponse response) {
-        response.getChangesList().forEach(change -> apply(kindOf(change), message(change.getMessage())));
+        response.getChangesList()
+                .forEach(change -> apply(
+                        kindOf(change), message(change.getMessage()), change.getKind() == ChangeKind.CHANGE_CURRENT));
         if (response.getCaughtUp()) {
             for (String topic : List.copyOf(unconfirmed)) {
                 remove(topic, values.get(topic).holder().isEmpty() ? Kind.CLEARED : Kind.LEFT);
             }
             unconfirmed = new HashSet<>();
             wasLoaded = true;
+            changedAt = Instant.now();
             listener.accept(new RetainedChange(Kind.CAUGHT_UP, "", Optional.empty(), Optional.empty()));
         }
     }
@@ -68,7 +76,7 @@ final class RetainedValues {
         };
     }
 
-    private void apply(Kind kind, ReceivedMessage message) {
+    private void apply(Kind kind, ReceivedMessage message, boolean isCurrent) {
         String topic = message.topic();
         unconfirmed.remove(topic);
         ReceivedMessage known = values.get(topic);
@@ -76,6 +84,12 @@ final class RetainedValues {
         ReceivedMessage floor =
                 known == null ? cleared.get(topic) : known.holder().isEmpty() ? known : null;
         int order = floor == null ? 1 : BY_VERSION.compare(message, floor);
+        // Timestamps of a hot topic run ahead of the clock, so only a value from before the last change counts as
+        // outdated.
+        if (order < 0 && (!isCurrent || message.publishedAt().isAfter(changedAt))) {
+            order = 1;
+        }
+        changedAt = isCurrent ? changedAt : Instant.now();
         if (message.payload().length == 0) {
             if (order >= 0) {
                 if (kind == Kind.CLEARED || kind == Kind.EXPIRED) {

@@ -30,7 +30,7 @@ final class StandingCall {
 
     private final RetainedCalls owner;
     private final String method;
-    private final MessageLite request;
+    private MessageLite request;
     private final Receiver receiver;
     private final CompletableFuture<Void> answered = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -74,6 +74,11 @@ final class StandingCall {
     /** Completes when the call is cancelled, and fails when it is refused for good. */
     CompletionStage<Void> ended() {
         return ended;
+    }
+
+    /** Sets the request of the further attempts. */
+    void setRequest(MessageLite next) {
+        request = next;
     }
 
     boolean isAnnouncement() {

@@ -1,6 +1,8 @@
 package io.nexusd.codec;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
@@ -10,7 +12,55 @@ import java.io.IOException;
  * is parsed.
  */
 public final class ElementCount {
+    /** The elements of all lists and maps of one request. Parsed, they take up to about 15 MB. */
+    public static final int MAX_IN_REQUEST = 100_000;
+
+    /** So many packed numbers take the memory of one message. */
+    private static final int NUMBERS_PER_ELEMENT = 8;
+
+    /** The parser refuses what is nested more deeply. */
+    private static final int MAX_DEPTH = 100;
+
     private ElementCount() {}
+
+    /** Refuses a message of a type if its lists and maps have more than {@link #MAX_IN_REQUEST} elements at all depths together. */
+    static void requireFew(MessageSlice message, Descriptor type) {
+        int elements;
+        try {
+            elements = countAll(CodedInputStream.newInstance(message.array(), message.from(), message.size()), type, 0);
+        } catch (IOException e) {
+            throw new GrpcStatusException(
+                    GrpcStatus.INVALID_ARGUMENT, "the message is not valid protobuf of its type: " + e.getMessage());
+        }
+        if (elements > MAX_IN_REQUEST) {
+            throw new GrpcStatusException(
+                    GrpcStatus.RESOURCE_EXHAUSTED,
+                    "the lists and maps of this " + type.getName() + " have more than " + MAX_IN_REQUEST
+                            + " elements, the maximum; divide it into several requests");
+        }
+    }
+
+    private static int countAll(CodedInputStream in, Descriptor type, int depth) throws IOException {
+        int elements = 0;
+        for (int tag = in.readTag(); tag != 0; tag = elements > MAX_IN_REQUEST ? 0 : in.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            boolean hasLength = field != null && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            if (hasLength && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && depth < MAX_DEPTH) {
+                int limit = in.pushLimit(in.readRawVarint32());
+                elements += 1 + countAll(in, field.getMessageType(), depth + 1);
+                in.popLimit(limit);
+            } else if (hasLength && field.isPackable()) {
+                int length = in.readRawVarint32();
+                in.skipRawBytes(length);
+                elements += 1 + length / NUMBERS_PER_ELEMENT;
+            } else if (in.skipField(tag)) {
+                elements += field != null && field.isRepeated() ? 1 : 0;
+            } else {
+                break;
+            }
+        }
+        return elements;
+    }
 
     /**
      * The number of elements of the field at the end of a path, summed over all messages along the path.

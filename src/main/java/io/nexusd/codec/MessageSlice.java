@@ -39,4 +39,16 @@ public record MessageSlice(byte[] array, int from, int to) {
                     GrpcStatus.INVALID_ARGUMENT, "the message is not valid protobuf of its type: " + e.getMessage());
         }
     }
+
+    /**
+     * As {@link #parsed}, for a request of a caller who may have filled it with empty elements.
+     *
+     * @throws GrpcStatusException RESOURCE_EXHAUSTED when it has more than {@link ElementCount#MAX_IN_REQUEST} elements
+     */
+    public <T extends Message> T parsedRequest(Parser<T> parser) {
+        if (size() > ElementCount.MAX_IN_REQUEST) {
+            ElementCount.requireFew(this, EMPTY.parsed(parser).getDescriptorForType());
+        }
+        return parsed(parser);
+    }
 }

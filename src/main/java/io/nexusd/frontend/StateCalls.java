@@ -11,7 +11,6 @@ import io.nexusd.bus.SharedState.Opened;
 import io.nexusd.bus.SharedState.Page;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.RefusalStatus;
-import io.nexusd.core.memory.Holder;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.model.AppliedOptions;
@@ -126,6 +125,7 @@ public final class StateCalls {
     private final Supplier<Access> access;
     private final Audit audit;
     private final Set<Open> open = new HashSet<>();
+    private final PageMemory pages;
     private boolean isDraining;
 
     public StateCalls(Bus bus, Publisher publisher, Supplier<Access> access, Audit audit) {
@@ -133,6 +133,7 @@ public final class StateCalls {
         this.publisher = publisher;
         this.access = access;
         this.audit = audit;
+        pages = new PageMemory(bus.memory());
     }
 
     /** Returns the retained message of a topic. A caller may read what a new subscription would get. */
@@ -164,6 +165,10 @@ public final class StateCalls {
                     if (page.lag().isPresent()) {
                         throw behind(page.lag().get());
                     }
+                    if (page.isOverdue()) {
+                        throw GrpcStatusException.overQuota("this node is busy with other lists; try again later, and"
+                                + " begin filters with as many fixed levels as possible");
+                    }
                     return page;
                 });
     }
@@ -176,17 +181,25 @@ public final class StateCalls {
     }
 
     /** Writes the current values of a filter, and then their changes, at the pace of the stream. */
-    public void watch(Caller caller, String filter, StateStream stream, Function<Changes, Buffer> encoder) {
+    public void watch(
+            Caller caller,
+            String filter,
+            boolean expectsPresence,
+            StateStream stream,
+            Function<Changes, Buffer> encoder) {
         require(Topic.problemWithFilter(filter));
         admit(caller, reading(caller, filter));
         Open call = open(caller, stream, current -> reading(current, filter));
         Optional<Quota.Limit> quota = access.get().limit(caller, Quota.SUBSCRIPTIONS);
         long max = quota.map(Quota.Limit::value).orElse(Long.MAX_VALUE);
-        bus.request(SharedState.WATCH, new SharedState.Watch(filter, caller.principal(), max))
+        bus.request(SharedState.WATCH, new SharedState.Watch(filter, caller.principal(), max, expectsPresence))
                 .onFailure(call::fail)
                 .onSuccess(opened -> {
                     if (opened.refusal().isEmpty()) {
-                        call.onClosed(() -> bus.publish(SharedState.UNWATCH, opened.handle()));
+                        call.onClosed(() -> {
+                            bus.publish(SharedState.UNWATCH, opened.handle());
+                            pages.forgetEnded();
+                        });
                         pump(call, opened.handle(), encoder);
                     } else if (opened.refusal().get().isOfPrincipal()) {
                         Refusal refusal = quota.orElseThrow().refusal(caller);
@@ -210,14 +223,16 @@ public final class StateCalls {
             } else if (changes.progress() == SharedState.Progress.BEHIND) {
                 call.fail(behind(changes.lag()));
             } else if (!call.isOver()) {
-                Buffer bytes = encoder.apply(changes);
-                int size = bytes.length();
-                bus.memory().charge(Holder.QUEUES, size);
-                call.stream
-                        .write(bytes)
-                        .onComplete(written -> bus.memory().charge(Holder.QUEUES, -size))
-                        .onFailure(call::fail)
-                        .onSuccess(written -> pump(call, handle, encoder));
+                pages.write(
+                        changes.changes().stream()
+                                .mapToLong(change -> change.message().memoryBytes())
+                                .sum(),
+                        call::isOver,
+                        () -> encoder.apply(changes),
+                        bytes -> call.stream
+                                .write(bytes)
+                                .onFailure(call::fail)
+                                .onSuccess(written -> pump(call, handle, encoder)));
             }
         });
     }

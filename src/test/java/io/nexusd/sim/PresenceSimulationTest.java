@@ -11,6 +11,7 @@ import io.nexusd.client.Presence;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Host;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -252,5 +253,49 @@ class PresenceSimulationTest {
         assertThatThrownBy(() -> app.await(client -> presence.ended())).hasMessageContaining("may not publish");
         sim.run(ofSeconds(2));
         assertThat(atServer.news()).containsExactly("left s/a");
+    }
+
+    @Test
+    void shouldShowNoValueAgainWhoseDepartureIsForgotten() {
+        Simulation sim = new Simulation(20, 3).up();
+        List<Application> apps =
+                IntStream.range(0, 20).mapToObj(i -> sim.application(0)).toList();
+        for (int process = 0; process < apps.size(); process++) {
+            String prefix = "s/" + process + "/";
+            apps.get(process)
+                    .await(client -> CompletableFuture.allOf(IntStream.range(0, 250)
+                            .mapToObj(i -> client.announceAsync(Message.of(prefix + i, "here"))
+                                    .toCompletableFuture())
+                            .toArray(CompletableFuture<?>[]::new)));
+        }
+        List<Watcher> watchers = List.of(watcher(sim, 5000, 0), watcher(sim, 5000, 1));
+        Fault freeze = sim.node(2).pause();
+        sim.run(ofSeconds(20));
+        apps.forEach(app -> app.call(client -> {
+            client.withdrawAll();
+            return CompletableFuture.completedFuture(null);
+        }));
+        sim.await("the departures", () -> watchers.stream().allMatch(watcher -> watcher.map.isEmpty()));
+        watchers.forEach(Watcher::news);
+        freeze.end();
+        sim.run(ofSeconds(30));
+
+        watchers.forEach(watcher -> assertThat(watcher.news()).noneMatch(change -> change.startsWith("set")));
+        assertThat(sim.node(2).metric("nexusd_retained_messages")).isZero();
+    }
+
+    @Test
+    void shouldLoseNoRunningInstanceWhenTheOnlyNodeRestarts() {
+        Simulation sim = new Simulation(21, 1).up();
+        Application instance = sim.application(0);
+        announce(instance, "s/a", "a");
+        Watcher watcher = watcher(sim, 1, 0);
+        Fault late = instance.pause();
+        sim.node(0).kill();
+        sim.up().run(ofSeconds(1));
+        late.end();
+        sim.await("the map", watcher::isLive);
+
+        assertThat(watcher.news()).containsExactly("caught_up");
     }
 }

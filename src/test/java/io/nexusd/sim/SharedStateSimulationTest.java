@@ -86,13 +86,20 @@ class SharedStateSimulationTest {
         sim.node(1).set("node.role", "sidecar");
         sim.up().node(0).client().publish(retained("f/old", "on"));
         sim.run(ofSeconds(1));
+        Watcher watcher = new Watcher(sim, "f/#", 1);
         Fault cut = sim.isolate(1);
         sim.run(ofSeconds(8));
         sim.node(0).client().publish(retained("f/new", "on"));
 
         assertThat(http(sim, 1, "/v1/retained/f/old").status()).isEqualTo(200);
         assertThat(http(sim, 1, "/v1/retained/f/new").body()).contains("no server is in reach");
+        sim.await("the end of the watch", () -> !watcher.isLive());
+        Map<String, String> problems =
+                watcher.application.await(client -> CompletableFuture.completedFuture(client.sharedStateProblems()));
+        assertThat(problems).containsOnlyKeys("map f/#");
         cut.end();
+        sim.await("the map", watcher::isLive);
+        assertThat(watcher.texts()).containsOnlyKeys("f/old", "f/new");
         sim.await("the value", () -> {
             int status = http(sim, 1, "/v1/retained/f/new").status();
             assertThat(status).isIn(200, 503);
@@ -223,5 +230,41 @@ class SharedStateSimulationTest {
         mesh.setRules(SecuredMesh.RULES + SecuredMesh.allow("shop", "shop/b/#"));
         assertThatThrownBy(() -> watcher.application.await(client -> watcher.map.ended()))
                 .hasMessageContaining("may not subscribe");
+    }
+
+    @Test
+    void shouldFollowATopicWhoseTimestampsRanAheadBeforeARestart() {
+        Simulation sim = new Simulation(9, 1).up();
+        Watcher watcher = new Watcher(sim, "f/#", 0);
+        sim.application(0)
+                .await(client -> CompletableFuture.allOf(IntStream.range(0, 20_000)
+                        .mapToObj(i -> client.publishAsync(
+                                        Message.of("f/hot", "old").retained())
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new)));
+        sim.run(ofSeconds(1));
+        Fault pause = watcher.application.pause();
+        sim.node(0).kill();
+        sim.up().node(0).client().publish(retained("f/hot", "new"));
+        watcher.news();
+        pause.end();
+        sim.await("the reload", () -> watcher.news().contains("caught_up"));
+
+        assertThat(watcher.texts()).isEqualTo(Map.of("f/hot", "new"));
+    }
+
+    @Test
+    void shouldServeManyWatchersOfALargeValueWithinTheBudget() {
+        Simulation sim = new Simulation(10, 1).memory(Heap.MIN_LIMIT_BYTES).up();
+        List<Watcher> watchers =
+                IntStream.range(0, 20).mapToObj(i -> new Watcher(sim, "f/#", 0)).toList();
+        List<Fault> stalls =
+                watchers.stream().map(watcher -> watcher.application.pause()).toList();
+        sim.node(0).client().publish(retained("f/a", "x".repeat(2 << 20)));
+        sim.run(ofSeconds(1));
+        stalls.forEach(Fault::end);
+        sim.await("the value", () -> watchers.stream().allMatch(watcher -> watcher.map.size() == 1));
+
+        assertThat(sim.node(0).daemon().overdraft).isNull();
     }
 }

@@ -174,6 +174,13 @@ final class PresenceHolders {
         }
     }
 
+    /** A peer still has a value of this node, which the store no longer has. */
+    void onStray(Envelope value) {
+        if (!byTopic.containsKey(value.topic())) {
+            depart(value);
+        }
+    }
+
     private void unsettle(String topic) {
         unsettled.add(topic);
         notes.wake();

@@ -2,6 +2,7 @@ package io.nexusd.core.retained;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
+import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
@@ -96,6 +97,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     private final RetainedKeeper keeper;
     private final RetainedCatchUp catchUp;
     private final PresenceHosts hosts;
+    private final PresenceChecks checks;
     private final NoteExchange notes;
     private final MessageIds ids = new MessageIds();
     private final Consumer<Envelope> beforeFound;
@@ -165,10 +167,13 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         commits = new RetainedCommits(peers);
         catchUp = new RetainedCatchUp(peers, sync);
         hosts = new PresenceHosts(peers.self().value());
+        checks = new PresenceChecks(bus, peers.self(), store, this::take, sync::clearIgnored);
         store.refuseHosts(hosts::isGone);
         keeper = new RetainedKeeper(peers, store, relay, directory, bus.memory());
         gauges = new RetainedGauges(meters);
 
+        // Gossip is deployed later, and may have missed the hash of the loaded messages.
+        bus.on(Lifecycle.STARTED, () -> bus.publish(Retention.LOCAL_RETAINED, new Retention.LocalRetained(hash)));
         bus.answer(
                 Retention.DIGEST,
                 wanted -> Future.succeededFuture(
@@ -231,6 +236,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     /** The reason why this node may lack retained messages of its mesh; empty if it has caught up. */
     Optional<String> lag() {
+        if (checks.size() > 0) {
+            return Optional.of("it is still checking present values with their nodes");
+        }
         return checked.isComplete() && reloaded.isComplete()
                 ? catchUp.lag()
                 : Optional.of("it is still checking its stored messages");
@@ -400,7 +408,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 + store.shareBytes()
                 + tombstoneBytes
                 + (long) RetainedTombstones.BYTES
-                        * (store.tombstones().departures() + store.missing().size()));
+                        * (store.tombstones().departures() + store.missing().size() + checks.size()));
     }
 
     private RetainedStore.OfferResult offer(Envelope envelope) {
@@ -512,16 +520,15 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     public List<Envelope> matching(List<String> filters) {
         long nowNs = System.nanoTime();
         Map<String, Envelope> found = new LinkedHashMap<>();
+        List<String> wide = new ArrayList<>();
         for (String filter : filters) {
-            if (!Topic.hasWildcard(filter)) {
-                Envelope envelope = store.get(filter, nowNs);
-                if (envelope != null) {
-                    found.put(filter, envelope);
-                }
+            if (Topic.hasWildcard(filter)) {
+                wide.add(filter);
             } else {
-                store.matching(filter, nowNs).forEach(envelope -> found.put(envelope.topic(), envelope));
+                Optional.ofNullable(store.get(filter, nowNs)).ifPresent(envelope -> found.put(filter, envelope));
             }
         }
+        store.matching(wide, nowNs).forEach(envelope -> found.put(envelope.topic(), envelope));
         return List.copyOf(found.values());
     }
 
@@ -577,6 +584,16 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     }
 
     void onFetched(Envelope envelope) {
+        if (!checks.holdsBack(envelope)) {
+            take(envelope);
+        }
+    }
+
+    PresenceChecks checks() {
+        return checks;
+    }
+
+    private void take(Envelope envelope) {
         if (EventSize.of(envelope) > maxEventBytes) {
             meters.refused(Meters.Refused.OVERSIZED);
             sync.ignore(envelope.messageId());

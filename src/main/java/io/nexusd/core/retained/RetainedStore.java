@@ -3,7 +3,6 @@ package io.nexusd.core.retained;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retention.Digest;
 import io.nexusd.bus.Retention.Version;
-import io.nexusd.bus.SharedState;
 import io.nexusd.bus.SharedState.Change;
 import io.nexusd.bus.SharedState.Kind;
 import io.nexusd.model.Crc64;
@@ -40,6 +39,9 @@ public final class RetainedStore {
 
     /** Maximum size of a page for an application, unless its first message alone is larger. */
     static final int MAX_PAGE_BYTES = 512 * 1024;
+
+    /** The topics that one step of a read visits, in about half a millisecond. */
+    static final int MAX_VISITS = 2048;
 
     /** The receiver of the changes of values. It must not change the store. */
     interface Listener {
@@ -182,6 +184,14 @@ public final class RetainedStore {
         return dropped;
     }
 
+    /** Whether a message is a present value whose departure this store may have forgotten. */
+    boolean mayHaveDeparted(Envelope message) {
+        return PresentValues.isValue(message)
+                && known(message.topic()) == null
+                && !isHostGone.test(message.source())
+                && tombstones.mayHaveForgotten(message.timestampMs());
+    }
+
     /** The reason to refuse a present value; empty if it fits. */
     Optional<String> refusalOfPresent(Envelope value) {
         return present.refusal(value, held.get(value.topic()), maxMessages, maxBytes);
@@ -280,47 +290,76 @@ public final class RetainedStore {
 
     /** The retained messages on topics that match a filter with wildcards. */
     public List<Envelope> matching(String filter, long nowNs) {
+        return matching(List.of(filter), nowNs);
+    }
+
+    /** The same for several filters. Each topic is visited at most once, however many filters there are. */
+    List<Envelope> matching(List<String> filters, long nowNs) {
         TopicTrie<Boolean> trie = new TopicTrie<>();
-        trie.add(filter, true);
-        String prefix = Topic.literalPrefix(filter);
+        filters.forEach(filter -> trie.add(filter, true));
         List<Envelope> found = new ArrayList<>();
         Set<Boolean> matched = new HashSet<>();
-        for (Envelope envelope : held.tailMap(prefix, true).values()) {
-            if (!envelope.topic().startsWith(prefix)) {
-                break;
+        String visited = null;
+        for (String prefix : filters.stream().map(Topic::literalPrefix).sorted().toList()) {
+            if (visited != null && prefix.startsWith(visited)) {
+                continue;
             }
-            trie.match(envelope.topic(), matched);
-            if (!matched.isEmpty() && !envelope.expiredAt(nowNs)) {
-                found.add(envelope);
+            visited = prefix;
+            for (Envelope envelope : held.tailMap(prefix, true).values()) {
+                if (!envelope.topic().startsWith(prefix)) {
+                    break;
+                }
+                trie.match(envelope.topic(), matched);
+                if (!matched.isEmpty() && !envelope.expiredAt(nowNs)) {
+                    found.add(envelope);
+                }
+                matched.clear();
             }
-            matched.clear();
         }
         return found;
     }
 
-    /** The retained messages of a topic or a filter that follow a topic, as many as fit into a page. */
-    SharedState.Page page(String filter, String after, int limit, long maxPageBytes, long nowNs) {
+    /**
+     * A part of the messages of a filter.
+     *
+     * @param through the last topic that was visited, if there may be more; otherwise null
+     * @param isFull whether a further message matches that exceeds the limits
+     */
+    record Slice(List<Envelope> messages, String through, boolean isFull, int visits) {}
+
+    /**
+     * The retained messages of a topic or a filter that follow a topic, within both limits and {@link #MAX_VISITS}.
+     *
+     * @param mayExceed whether a first message is returned also if it alone exceeds {@code maxBytes}
+     */
+    Slice slice(String filter, String after, int limit, long maxBytes, boolean mayExceed, long nowNs) {
         if (!Topic.hasWildcard(filter)) {
             Envelope only = Utf8Order.INSTANCE.compare(filter, after) > 0 ? get(filter, nowNs) : null;
-            return new SharedState.Page(only == null ? List.of() : List.of(only), false, Optional.empty());
+            return new Slice(only == null ? List.of() : List.of(only), null, false, 1);
         }
         String prefix = Topic.literalPrefix(filter);
         boolean isFirst = Utf8Order.INSTANCE.compare(after, prefix) < 0;
         List<Envelope> found = new ArrayList<>();
         long size = 0;
+        int visits = 0;
+        String through = after;
         for (Envelope envelope : held.tailMap(isFirst ? prefix : after, isFirst).values()) {
             if (!envelope.topic().startsWith(prefix)) {
                 break;
             }
+            if (visits++ == MAX_VISITS) {
+                return new Slice(found, through, false, visits);
+            }
             if (Topic.matches(filter, envelope.topic()) && !envelope.expiredAt(nowNs)) {
                 size += envelope.memoryBytes();
-                if (found.size() == limit || (size > maxPageBytes && !found.isEmpty())) {
-                    return new SharedState.Page(found, true, Optional.empty());
+                if (found.size() == limit || (size > maxBytes && !(mayExceed && found.isEmpty()))) {
+                    return new Slice(found, through, true, visits);
                 }
                 found.add(envelope);
             }
+            through = envelope.topic();
         }
-        return new SharedState.Page(found, false, Optional.empty());
+        return new Slice(found, null, false, visits);
     }
 
     /** As many of the requested messages as fit into a response. */

@@ -1,7 +1,6 @@
 package io.nexusd.core.retained;
 
 import io.nexusd.bus.Retention.Version;
-import io.nexusd.model.BoundedMap;
 import io.nexusd.model.PresentValues;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +24,7 @@ final class RetainedTombstones {
     /** The approximate memory of a tombstone. */
     static final int BYTES = 300;
 
-    /** The host of a value repeats a departure that a node has missed, so few are enough. */
+    /** {@link PresenceChecks} stands in for those that are forgotten, so few are enough. */
     static final int MAX_DEPARTURES = 4096;
 
     private record Tombstone(Version version, long createdNs) {}
@@ -33,7 +32,10 @@ final class RetainedTombstones {
     private final LinkedHashMap<String, Tombstone> byTopic = new LinkedHashMap<>();
 
     /** The ends of present values. They are not stored, and clients that come and go must not displace the other tombstones. */
-    private final Map<String, Tombstone> departures = new BoundedMap<>(MAX_DEPARTURES);
+    private final Map<String, Tombstone> departures = new LinkedHashMap<>();
+
+    /** The latest timestamp of a departure that is forgotten. */
+    private long forgottenMs = Long.MIN_VALUE;
 
     private Consumer<String> watcher = topic -> {};
     private int keptLong;
@@ -62,6 +64,9 @@ final class RetainedTombstones {
         remove(version.topic());
         if (PresentValues.isMarked(version.messageId())) {
             departures.put(version.topic(), new Tombstone(clearing, nowNs));
+            if (departures.size() > MAX_DEPARTURES) {
+                forgetOldestDeparture();
+            }
             return;
         }
         byTopic.put(version.topic(), new Tombstone(clearing, nowNs));
@@ -69,6 +74,16 @@ final class RetainedTombstones {
         if (byTopic.size() > MAX_TOMBSTONES) {
             remove(byTopic.keySet().iterator().next());
         }
+    }
+
+    private void forgetOldestDeparture() {
+        Tombstone oldest = departures.remove(departures.keySet().iterator().next());
+        forgottenMs = Math.max(forgottenMs, oldest.version().timestampMs());
+    }
+
+    /** Whether the departure of a value of this time may be forgotten. */
+    boolean mayHaveForgotten(long timestampMs) {
+        return timestampMs <= forgottenMs;
     }
 
     /** Removes the tombstone of a topic that has a message again. */
@@ -96,7 +111,7 @@ final class RetainedTombstones {
     void reap(long nowNs) {
         while (!departures.isEmpty()
                 && nowNs - departures.values().iterator().next().createdNs() > KEEP_NS) {
-            departures.remove(departures.keySet().iterator().next());
+            forgetOldestDeparture();
         }
         while (!byTopic.isEmpty()) {
             Tombstone oldest = byTopic.values().iterator().next();

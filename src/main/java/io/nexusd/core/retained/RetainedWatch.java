@@ -88,15 +88,13 @@ final class RetainedWatch {
             return end;
         }
         if (cursor != null) {
-            SharedState.Page page = store.page(request.filter(), cursor, Integer.MAX_VALUE, maxBytes, nowNs);
-            cursor = page.more()
-                    ? page.messages().get(page.messages().size() - 1).topic()
-                    : null;
+            RetainedStore.Slice page = store.slice(request.filter(), cursor, Integer.MAX_VALUE, maxBytes, true, nowNs);
+            cursor = page.through();
             return new Changes(
                     page.messages().stream()
                             .map(message -> new Change(Kind.CURRENT, message))
                             .toList(),
-                    page.more() ? Progress.CONTINUES : Progress.CAUGHT_UP);
+                    cursor != null ? Progress.CONTINUES : Progress.CAUGHT_UP);
         }
         List<Change> taken = new ArrayList<>();
         long bytes = 0;

@@ -107,11 +107,28 @@ final class RetainedWatches {
         return !starting.isEmpty();
     }
 
-    /** This node has caught up. */
-    void start() {
-        List<Handle> due = List.copyOf(starting);
-        starting.clear();
+    boolean isEmpty() {
+        return watches.isEmpty();
+    }
+
+    /** This node may lack changes, so the watches that have begun end. */
+    void fallBehind(String lag) {
+        List.copyOf(watches.keySet()).stream()
+                .filter(handle -> watches.get(handle).hasBegun())
+                .forEach(handle -> fallBehind(handle, lag));
+    }
+
+    /**
+     * This node has caught up.
+     *
+     * @param hasPresence false while the holders of present values may still be returning to this node
+     */
+    void start(boolean hasPresence) {
+        List<Handle> due = starting.stream()
+                .filter(handle -> hasPresence || !watches.get(handle).request().expectsPresence())
+                .toList();
         for (Handle handle : due) {
+            starting.remove(handle);
             if (store.missing().mayMatch(watches.get(handle).request().filter())) {
                 fallBehind(handle, MissingValues.LAG);
             } else {

@@ -1,6 +1,7 @@
 package io.nexusd.core.retained;
 
 import io.nexusd.bus.Bus;
+import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.SharedState;
 import io.nexusd.bus.SharedState.Page;
@@ -22,6 +23,12 @@ public final class SharedStateService implements NoteExchange.Protocol {
     /** The longest time for which a read waits until this node has caught up. */
     private static final long READ_WAIT_NS = 3_000_000_000L;
 
+    /** A watch ends when this node has lagged for so many ticks. A comparison after a short break of a link takes less. */
+    private static final int MAX_LAGGING_TICKS = 3;
+
+    /** The time after the start in which clients announce their values again. They pause for up to 2 s between attempts. */
+    private static final long RETURN_NS = 3_000_000_000L;
+
     /** The way of a publish through the router. */
     public interface Publishing {
         /** Runs an action when this node routes publishes. */
@@ -38,6 +45,9 @@ public final class SharedStateService implements NoteExchange.Protocol {
     private final RetainedStore store;
     private final RetainedWatches watches;
     private final PresenceHolders holders;
+    private final RetainedReads pages;
+    private long startedNs = System.nanoTime();
+    private int laggingTicks;
 
     /** The oldest first. The open calls bound them. */
     private final ArrayDeque<WaitingRead> reads = new ArrayDeque<>();
@@ -55,6 +65,9 @@ public final class SharedStateService implements NoteExchange.Protocol {
         this.store = store;
         watches = new RetainedWatches(store, bus.memory(), action -> vertx.runOnContext(v -> action.run()));
         holders = new PresenceHolders(vertx, bus, notes, store, publishing);
+        pages = new RetainedReads(store, action -> vertx.setTimer(1, timer -> action.run()));
+        retained.checks().onOwnValue(holders::onStray);
+        bus.on(Lifecycle.STARTED, () -> startedNs = System.nanoTime());
         store.onChange(new RetainedStore.Listener() {
             @Override
             public void onChange(SharedState.Change change, boolean isRepeat) {
@@ -85,7 +98,7 @@ public final class SharedStateService implements NoteExchange.Protocol {
 
     private Future<Page> read(SharedState.Read request) {
         if (isFound(request) || retained.lag().isEmpty()) {
-            return Future.succeededFuture(page(request));
+            return page(request);
         }
         WaitingRead read = new WaitingRead(request, System.nanoTime() + READ_WAIT_NS, Promise.promise());
         reads.add(read);
@@ -100,12 +113,10 @@ public final class SharedStateService implements NoteExchange.Protocol {
                 && store.get(request.filter(), System.nanoTime()) != null;
     }
 
-    private Page page(SharedState.Read request) {
-        if (!isFound(request) && store.missing().mayMatch(request.filter())) {
-            return new Page(List.of(), false, Optional.of(MissingValues.LAG));
-        }
-        return store.page(
-                request.filter(), request.after(), request.limit(), RetainedStore.MAX_PAGE_BYTES, System.nanoTime());
+    private Future<Page> page(SharedState.Read request) {
+        return !isFound(request) && store.missing().mayMatch(request.filter())
+                ? Future.succeededFuture(new Page(List.of(), false, Optional.of(MissingValues.LAG)))
+                : pages.page(request);
     }
 
     private Future<SharedState.Changes> nextChanges(SharedState.Handle handle) {
@@ -119,22 +130,23 @@ public final class SharedStateService implements NoteExchange.Protocol {
     @Override
     public boolean advance() {
         holders.advance();
-        if (reads.isEmpty() && !watches.areStarting()) {
+        if (reads.isEmpty() && !watches.areStarting() && laggingTicks == 0) {
             return false;
         }
         Optional<String> lag = retained.lag();
         long nowNs = System.nanoTime();
         while (!reads.isEmpty() && (lag.isEmpty() || reads.element().untilNs() - nowNs <= 0)) {
             WaitingRead read = reads.remove();
-            read.reply()
-                    .complete(
-                            lag.isEmpty() || isFound(read.request())
-                                    ? page(read.request())
-                                    : new Page(List.of(), false, lag));
+            if (lag.isEmpty() || isFound(read.request())) {
+                page(read.request()).onComplete(read.reply());
+            } else {
+                read.reply().complete(new Page(List.of(), false, lag));
+            }
         }
         if (lag.isEmpty()) {
-            watches.start();
-            return false;
+            laggingTicks = 0;
+            watches.start(nowNs - startedNs >= RETURN_NS);
+            return watches.areStarting();
         }
         // A watch may wait for a server for hours, during which the tick is enough.
         return retained.catchUp() || !reads.isEmpty();
@@ -142,6 +154,11 @@ public final class SharedStateService implements NoteExchange.Protocol {
 
     @Override
     public void tick() {
+        Optional<String> lag = watches.isEmpty() ? Optional.empty() : retained.lag();
+        laggingTicks = lag.isEmpty() ? 0 : laggingTicks + 1;
+        if (laggingTicks > MAX_LAGGING_TICKS) {
+            watches.fallBehind(lag.orElseThrow());
+        }
         holders.tick();
     }
 

@@ -4,6 +4,7 @@ import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.bus.Interests.Subscribe;
 import io.nexusd.bus.Interests.Subscribed;
+import io.nexusd.bus.Lifecycle;
 import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.model.Position;
@@ -60,6 +61,12 @@ final class LocalSubscriptions {
 
     /** Registers the handlers of the requests. */
     void listen() {
+        // Gossip is deployed later, and may have missed the interest that was restored from the disk.
+        bus.on(Lifecycle.STARTED, () -> {
+            if (interest.size() > 0) {
+                onInterestChanged();
+            }
+        });
         bus.answer(Interests.SUBSCRIBE, this::onSubscribe);
         bus.answer(Interests.REFILTER, this::onRefilter);
         bus.on(Interests.UNSUBSCRIBE, unsubscribe -> onUnsubscribe(unsubscribe.handle()));

@@ -54,7 +54,7 @@ final class AcknowledgeStream {
         try {
             for (int bytes = 0;
                     !waiting.isEmpty() && forwarded.size() < MAX_FORWARDED && bytes < MAX_FORWARDED_BYTES; ) {
-                AckRequest request = waiting.remove().parsed(AckRequest.parser());
+                AckRequest request = waiting.remove().parsedRequest(AckRequest.parser());
                 if (forwarded.isEmpty() && calls.isLocal(caller, request.getSubscriptionId(), binding)) {
                     append(marked(calls.acknowledgeHere(caller, request, binding), request), responses);
                 } else {

@@ -266,7 +266,7 @@ final class NamedCalls {
     }
 
     private static <T extends Message> T parsed(ByteString bytes, Parser<T> parser) {
-        return MessageSlice.of(bytes.toByteArray()).parsed(parser);
+        return MessageSlice.of(bytes.toByteArray()).parsedRequest(parser);
     }
 
     private static <T> Future<T> attempt(Supplier<T> operation) {

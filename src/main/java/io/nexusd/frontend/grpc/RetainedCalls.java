@@ -96,7 +96,7 @@ public final class RetainedCalls {
                 Shape.UNARY,
                 SUBSCRIBE,
                 (caller, call) -> call.onMessages(requests -> handler.apply(
-                                caller, requests.get(0).parsed(parser))
+                                caller, requests.get(0).parsedRequest(parser))
                         .onSuccess(response -> call.endWith(GrpcFrames.frame(response)))
                         .onFailure(e -> call.refuse(
                                 e instanceof GrpcStatusException refusal
@@ -122,7 +122,7 @@ public final class RetainedCalls {
     }
 
     private void watch(Caller caller, WatchRetainedRequest request, ServerCall call) {
-        state.watch(caller, request.getFilter(), new Stream(call), RetainedCalls::frame);
+        state.watch(caller, request.getFilter(), request.getExpectsPresence(), new Stream(call), RetainedCalls::frame);
     }
 
     private static Buffer frame(SharedState.Changes changes) {

@@ -103,6 +103,7 @@ final class StateRoutes {
         state.watch(
                 exchange.caller(),
                 filter(parameters),
+                false,
                 new StateEvents(exchange, admission, Requirement.SUBSCRIBE, encoder),
                 changes -> events(changes, form));
     }

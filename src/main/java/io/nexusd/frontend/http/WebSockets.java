@@ -7,6 +7,7 @@ import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.http.Problem;
 import io.nexusd.transport.http2.GuardedConnections;
 import io.nexusd.transport.http2.UnfinishedRequests;
+import io.nexusd.transport.listen.GuardedTransport;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
@@ -63,6 +64,7 @@ final class WebSockets {
             admission.remember(exchange.caller(), Requirement.IDENTITY, session);
             Vertx vertx = Vertx.currentContext().owner();
             long pings = vertx.setPeriodic(PING_MS, timer -> session.keepAlive());
+            GuardedTransport.of(vertx).probeWhileWriting(NettyChannels.of(connection));
             session.onClosed(() -> {
                 vertx.cancelTimer(pings);
                 open.remove(session);

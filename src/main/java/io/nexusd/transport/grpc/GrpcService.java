@@ -69,7 +69,7 @@ public record GrpcService(String name, Loop loop, ToIntFunction<Settings> maxReq
     /** Declares a method that carries no stream of application messages. A call with a stream of requests ends after the last one. */
     public <Q extends Message> GrpcMethod control(
             String method, Shape shape, Requirement requirement, Parser<Q> parser, RequestHandler<Q> handler) {
-        ControlHandler parsing = (caller, request, call) -> handler.serve(caller, request.parsed(parser), call);
+        ControlHandler parsing = (caller, request, call) -> handler.serve(caller, request.parsedRequest(parser), call);
         return new GrpcMethod(this, method, shape, requirement, parsing);
     }
 
@@ -81,7 +81,7 @@ public record GrpcService(String name, Loop loop, ToIntFunction<Settings> maxReq
                 Shape.SERVER_STREAM,
                 requirement,
                 (caller, call) -> call.onMessages(
-                        messages -> handler.serve(caller, messages.get(0).parsed(parser), call)));
+                        messages -> handler.serve(caller, messages.get(0).parsedRequest(parser), call)));
     }
 
     /** Declares a method whose handler reads and writes the messages itself. */

@@ -1,5 +1,8 @@
 package io.nexusd.transport.http;
 
+import io.nexusd.transport.NettyChannels;
+import io.nexusd.transport.listen.GuardedTransport;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -18,6 +21,10 @@ public final class ServerSentEvents {
 
     /** Sets the headers of the response, before its first event. */
     public static void begin(HttpServerRequest request) {
+        if (request.version() != HttpVersion.HTTP_2) {
+            GuardedTransport.of(Vertx.currentContext().owner())
+                    .probeWhileWriting(NettyChannels.of(request.connection()));
+        }
         request.response()
                 .putHeader("content-type", MEDIA_TYPE)
                 .putHeader("cache-control", "no-store")

@@ -229,6 +229,14 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         return new Guarded(other.implementation());
     }
 
+    /** Lets the kernel detect a lost host within the same time while an HTTP/1 stream writes to it. */
+    public void probeWhileWriting(Channel accepted) {
+        long timeoutMs = (limits.keepaliveIntervalNs() + limits.keepaliveTimeoutNs()) / 1_000_000;
+        if (accepted instanceof NioSocketChannel) {
+            UserTimeout.set(accepted, (int) Math.min(Integer.MAX_VALUE, timeoutMs));
+        }
+    }
+
     /** Lets the kernel detect a lost host on an idle HTTP/1 connection, where no ping can be sent. */
     void probeWhenIdle(Channel accepted) {
         if (accepted instanceof NioSocketChannel) {

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.SharedState;
 import io.nexusd.model.Envelope;
+import io.vertx.core.Future;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,9 +25,9 @@ class RetainedPagesTest {
     }
 
     private String page(String filter, String after, int limit, long maxBytes) {
-        SharedState.Page page = store.page(filter, after, limit, maxBytes, 0);
+        RetainedStore.Slice page = store.slice(filter, after, limit, maxBytes, true, 0);
         return page.messages().stream().map(Envelope::topic).collect(Collectors.joining(" "))
-                + (page.more() ? " ..." : "");
+                + (page.isFull() ? " ..." : "");
     }
 
     @ParameterizedTest
@@ -63,5 +67,26 @@ class RetainedPagesTest {
         assertThat(store.wants(value)).isFalse();
         assertThat(store.wants(RetainedStore.version(TestValues.present("host", "client", "t", "", 2))))
                 .isTrue();
+    }
+
+    @Test
+    void shouldVisitManyTopicsInSeveralTurnsAndLetAShortListPass() {
+        RetainedStore large = new RetainedStore(100_000, 1 << 30);
+        IntStream.range(0, 3 * RetainedReads.VISITS_PER_TURN)
+                .forEach(i -> large.offer(
+                        TestValues.withPayload("d/" + i + (i % 20_000 == 9 ? "/alarm" : "/state"), 1, 1), 0));
+        Queue<Runnable> turns = new ArrayDeque<>();
+        RetainedReads reads = new RetainedReads(large, turns::add);
+        Future<SharedState.Page> wide = reads.page(new SharedState.Read("d/+/alarm", "", 1000));
+        Future<SharedState.Page> narrow = reads.page(new SharedState.Read("d/5/+", "", 1000));
+        turns.remove().run();
+        assertThat(List.of(wide.isComplete(), narrow.isComplete())).containsExactly(false, true);
+        while (!turns.isEmpty()) {
+            turns.remove().run();
+        }
+        assertThat(wide.result().messages())
+                .map(Envelope::topic)
+                .containsExactly("d/20009/alarm", "d/40009/alarm", "d/9/alarm");
+        assertThat(wide.result().more()).isFalse();
     }
 }

@@ -37,7 +37,7 @@ class RetainedWatchesTest {
     private Handle caughtUp(String filter) {
         Handle handle = watches.open(new SharedState.Watch(filter, "", 100)).handle();
         Future<Changes> first = watches.next(handle);
-        watches.start();
+        watches.start(true);
         assertThat(first.result().progress()).isEqualTo(Progress.CAUGHT_UP);
         return handle;
     }
@@ -87,7 +87,7 @@ class RetainedWatchesTest {
         change("a/1", 1, SIZE);
         assertThat(endOfTurn).isEmpty();
         assertThat(List.of(watches.areStarting(), first.isComplete())).containsExactly(true, false);
-        watches.start();
+        watches.start(true);
         assertThat(List.of(watches.areStarting(), first.isComplete())).containsExactly(false, true);
     }
 

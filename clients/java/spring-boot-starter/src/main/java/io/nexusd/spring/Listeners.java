@@ -17,14 +17,16 @@ import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** The subscriptions of all {@link NexusdListener}s. They begin after all other beans have started, and end before those stop. */
-final class Listeners implements SmartLifecycle {
+final class Listeners implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
     static final String BEAN_NAME = "nexusdListeners";
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
@@ -110,6 +112,14 @@ final class Listeners implements SmartLifecycle {
     /** The listeners whose subscriptions cannot continue, with the reasons. */
     Map<String, String> failures() {
         return Map.copyOf(failureByListener);
+    }
+
+    /** The service leaves the directory before its web server refuses requests. */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext().equals(context)) {
+            client.withdrawAll();
+        }
     }
 
     /** Blocks for up to {@code nexusd.close-timeout}: Spring would stop other beans during an asynchronous stop. */

@@ -1,0 +1,59 @@
+package io.nexusd.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import io.nexusd.proto.admin.GetRetainedRequest;
+import io.nexusd.proto.sidecar.Message;
+import io.nexusd.proto.sidecar.RestoreRequest;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Requests that are filled with empty elements. */
+class RequestElementsTest {
+    private static MessageSlice filled(FieldDescriptor field, int elements) {
+        Object element = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                ? DynamicMessage.getDefaultInstance(field.getMessageType())
+                : "";
+        return MessageSlice.of(DynamicMessage.newBuilder(field.getContainingType())
+                .setField(field, Collections.nCopies(elements, element))
+                .build()
+                .toByteArray());
+    }
+
+    @Test
+    void shouldBoundEachListAndMapOfEachCall() {
+        List<FieldDescriptor> lists = Stream.of(RestoreRequest.getDescriptor(), GetRetainedRequest.getDescriptor())
+                .flatMap(type -> type.getFile().getServices().stream())
+                .flatMap(service -> service.getMethods().stream())
+                .flatMap(method -> method.getInputType().getFields().stream())
+                .filter(field ->
+                        field.isRepeated() && !field.isPackable() && field.getType() != FieldDescriptor.Type.BYTES)
+                .distinct()
+                .toList();
+        assertThat(lists).isNotEmpty();
+        for (FieldDescriptor field : lists) {
+            Descriptor type = field.getContainingType();
+            ElementCount.requireFew(filled(field, ElementCount.MAX_IN_REQUEST), type);
+            assertThatThrownBy(() -> ElementCount.requireFew(filled(field, ElementCount.MAX_IN_REQUEST + 1), type))
+                    .hasMessageContaining(type.getName());
+        }
+    }
+
+    @Test
+    void shouldCountNestedElementsBeforeItParses() {
+        Message message =
+                Message.newBuilder().putHeaders("a", "").putHeaders("b", "").build();
+        MessageSlice request = MessageSlice.of(RestoreRequest.newBuilder()
+                .addAllMessages(Collections.nCopies(40_000, message))
+                .build()
+                .toByteArray());
+        assertThatThrownBy(() -> request.parsedRequest(RestoreRequest.parser()))
+                .hasMessageContaining("more than 100000");
+    }
+}
