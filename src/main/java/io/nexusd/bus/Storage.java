@@ -47,6 +47,10 @@ public final class Storage {
     @Flow(from = STORAGE, to = CORE_ROUTING)
     public static final Address<Repaired> REPAIRED = new Address<>("storage.repaired");
 
+    /** All rows of jobs were checked after a repair or the start, and this node lacks no job. Damaged files are kept until then. */
+    @Flow(from = CORE_ROUTING, to = STORAGE)
+    public static final Address<Repaired> JOBS_COMPLETE = new Address<>("storage.jobs-complete");
+
     /** Counts the committed rows of each key that begins with a prefix. It reads their index. */
     @Flow(from = CORE_ROUTING, to = STORAGE)
     public static final Query<Keys, Extents> COUNT = Query.patient("storage.count");

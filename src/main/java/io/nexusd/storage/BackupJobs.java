@@ -38,6 +38,7 @@ public final class BackupJobs implements JobBackup {
     private final Path directory;
     private final Connection connection;
     private final Statements statements;
+    private final LogWatch watch;
     private long aheadMs;
     private long damagedRows;
 
@@ -45,6 +46,7 @@ public final class BackupJobs implements JobBackup {
         this.directory = directory;
         this.connection = connection;
         statements = new Statements(connection);
+        watch = LogWatch.of(directory, connection);
     }
 
     public static JobBackup open(Path directory) throws IOException {
@@ -83,8 +85,10 @@ public final class BackupJobs implements JobBackup {
                     scanFormat1(table, key, isWanted, consumer);
                 }
             }
+            requireIntact();
             return damagedRows;
         } catch (SQLException | IllegalArgumentException e) {
+            requireIntact();
             throw failure(directory, e);
         }
     }
@@ -174,10 +178,20 @@ public final class BackupJobs implements JobBackup {
                 if (!found.next()) {
                     throw new SQLException("it has changed meanwhile");
                 }
+                requireIntact();
                 return decode(Format.entry(found));
             }
         } catch (SQLException e) {
+            requireIntact();
             throw failure(directory, e);
+        }
+    }
+
+    private void requireIntact() throws IOException {
+        try {
+            watch.requireIntact();
+        } catch (StorageException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -187,6 +201,7 @@ public final class BackupJobs implements JobBackup {
 
     @Override
     public void close() throws IOException {
+        watch.close();
         try {
             connection.close();
         } catch (SQLException e) {

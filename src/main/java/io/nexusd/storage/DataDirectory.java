@@ -38,12 +38,14 @@ final class DataDirectory {
     private final Path path;
     private final FileChannel lock;
     private final DamageLog damageLog;
+    private final ReadCheck readCheck;
     private final AtomicInteger repairs = new AtomicInteger();
 
     private DataDirectory(Path path, FileChannel lock) {
         this.path = path;
         this.lock = lock;
         damageLog = new DamageLog(path.resolve(DATABASE));
+        readCheck = new ReadCheck(path);
     }
 
     /** Creates a directory if it is missing, and keeps other processes out until {@link #release}. */
@@ -101,23 +103,28 @@ final class DataDirectory {
                 throw new StorageException(
                         "a restore into " + path + " (data.dir) was interrupted; run 'nexusd restore' again");
             }
-            Rebuild.install(path);
+            install();
             if (!Files.exists(file())) {
                 create(cluster);
             }
             LogPairing.check(path);
-            try {
-                return checkAndOpen(cluster);
-            } catch (SQLException | StorageException e) {
-                Throwable cause = e instanceof StorageException ? e.getCause() : e;
-                if (!Format.isCorruption(cause)) {
-                    throw e;
+            for (boolean isRepeated = false; ; isRepeated = true) {
+                try {
+                    return checkAndOpen(cluster);
+                } catch (SQLException | StorageException e) {
+                    Throwable cause = e instanceof StorageException ? e.getCause() : e;
+                    if (!Format.isCorruption(cause)) {
+                        throw e;
+                    }
+                    requireReadable();
+                    if (isRepeated) {
+                        try (Connection reader = Format.connect(file(), true)) {
+                            rebuild(reader, Format.content(reader), cause.getMessage());
+                        }
+                        install();
+                        return checkAndOpen(cluster);
+                    }
                 }
-                try (Connection reader = Format.connect(file(), true)) {
-                    rebuild(reader, Format.content(reader), cause.getMessage());
-                }
-                Rebuild.install(path);
-                return checkAndOpen(cluster);
             }
         } catch (Format.NewerException e) {
             throw new StorageException(
@@ -127,6 +134,16 @@ final class DataDirectory {
         } catch (IOException e) {
             throw unusable(path, e);
         }
+    }
+
+    private void install() throws IOException {
+        readCheck.close();
+        Rebuild.install(path);
+    }
+
+    /** Fails if what looks like damage is a disk whose reads fail. */
+    void requireReadable() throws StorageException {
+        readCheck.requireReadable();
     }
 
     private SqliteDatabase checkAndOpen(String cluster) throws SQLException, IOException, StorageException {
@@ -159,9 +176,10 @@ final class DataDirectory {
     /** Writes the file that replaces a damaged database when that is opened next. */
     void rebuild(Connection damaged, Format.Content content, String damage) throws StorageException {
         try {
-            Rebuild.write(path, damaged, content, damage);
+            Rebuild.write(path, damaged, content, damage, readCheck);
             repairs.incrementAndGet();
         } catch (SQLException | IOException | StorageException e) {
+            requireReadable();
             throw damaged(damage + "; it is not rebuilt: " + e.getMessage(), e);
         }
     }
@@ -241,8 +259,8 @@ final class DataDirectory {
     }
 
     void release() {
-        try {
-            lock.close();
+        try (lock) {
+            readCheck.close();
         } catch (IOException e) {
             LOG.warn("the lock of the data directory was not released path={} error={}", path, e.toString());
         }

@@ -76,6 +76,9 @@ public interface Database {
     /** Notes the cluster of this process and that it runs, and returns unused space to the file system. */
     void maintain(String cluster) throws StorageException;
 
+    /** No job is missing after this many {@link #repairs}, so the damaged files may give way if the volume has little room. */
+    default void onJobsComplete(int afterRepairs) throws StorageException {}
+
     /** Whether a large deletion is committed, and {@link #maintain} has yet to free its rows. */
     default boolean isDeleting() {
         return false;

@@ -28,7 +28,7 @@ final class Format {
     /** "NXSD". */
     private static final int APPLICATION_ID = 0x4e585344;
 
-    private static final int BUSY_MS = 5000;
+    static final int BUSY_MS = 5000;
 
     /** 64 MiB. Reading all of a larger file would take most of the start of a pod. */
     private static final int THOROUGH_PAGES = 16_384;

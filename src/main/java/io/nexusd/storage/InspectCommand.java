@@ -3,6 +3,8 @@ package io.nexusd.storage;
 import io.nexusd.telemetry.SafeText;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -17,6 +19,8 @@ public final class InspectCommand {
 
             Checks every row of a data directory or a backup, and lists what it holds. It changes nothing, and the node may be running.
             Exit codes: 0 sound, 1 damaged or not readable, 2 wrong usage.""";
+
+    private static final int BLOCK_BYTES = 64 * 1024;
 
     private InspectCommand() {}
 
@@ -37,6 +41,9 @@ public final class InspectCommand {
             boolean isDamage = e instanceof SQLException failure
                     ? DataDirectory.isDamage(failure)
                     : e instanceof IllegalArgumentException;
+            if (isDamage) {
+                requireReadable(file);
+            }
             throw new StorageException(
                     file
                             + (isDamage
@@ -71,5 +78,17 @@ public final class InspectCommand {
                         directory.resolve(DataDirectory.DATABASE).toFile().length(),
                         directory.resolve(DataDirectory.LOG_FILE).toFile().length(),
                         inventory.text());
+    }
+
+    /** SQLite reports a read error as a damaged page. */
+    private static void requireReadable(Path file) throws StorageException {
+        try (FileChannel in = FileChannel.open(file)) {
+            ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+            for (long offset = 0; offset < in.size(); offset += BLOCK_BYTES) {
+                in.read(block.clear(), offset);
+            }
+        } catch (IOException e) {
+            throw new StorageException(file + " cannot be read: " + e + "; check its disk", e);
+        }
     }
 }

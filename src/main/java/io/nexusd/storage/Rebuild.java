@@ -3,6 +3,7 @@ package io.nexusd.storage;
 import io.nexusd.bus.Storage.Table;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,17 +40,17 @@ final class Rebuild {
      * @param damage what was found, for the log
      * @throws StorageException with the reason for which the database must not or cannot be rebuilt
      */
-    static void write(Path directory, Connection damaged, Format.Content content, String damage)
+    static void write(Path directory, Connection damaged, Format.Content content, String damage, ReadCheck disk)
             throws SQLException, IOException, StorageException {
         Path draft = directory.resolve(DRAFT);
         Files.deleteIfExists(draft);
         requireRoom(directory, damaged);
         try {
             Salvage salvage = new Salvage(damaged);
-            boolean hasDeletions = fill(OwnerOnly.createFile(draft), salvage, content);
+            boolean hasDeletions = fill(OwnerOnly.createFile(draft), salvage, content, disk);
             Map<Table, Long> losses = salvage.losses();
             OwnerOnly.sync(draft);
-            deleteDamaged(directory);
+            setAsideDamaged(directory);
             // Logged before the step that a kill does not undo.
             LOG.error(
                     "{} is damaged ({}), and is rebuilt from {} readable rows. It has lost {}{}. A lost job returns if another node has it; check the disk of data.dir",
@@ -69,9 +70,7 @@ final class Rebuild {
         long pages = Format.number(damaged, "PRAGMA page_count") - Format.number(damaged, "PRAGMA freelist_count");
         long neededBytes = pages * Format.number(damaged, "PRAGMA page_size") + MARGIN_BYTES;
         File volume = directory.toFile();
-        if (volume.getUsableSpace() < neededBytes) {
-            deleteDamaged(directory);
-        }
+
         if (volume.getUsableSpace() < neededBytes) {
             throw new StorageException("it needs " + neededBytes + " free bytes, and the volume has "
                     + volume.getUsableSpace() + ", so make room on it");
@@ -79,7 +78,8 @@ final class Rebuild {
     }
 
     /** Returns whether the notes of deletions were readable. */
-    private static boolean fill(Path draft, Salvage salvage, Format.Content content) throws SQLException {
+    private static boolean fill(Path draft, Salvage salvage, Format.Content content, ReadCheck disk)
+            throws SQLException, StorageException {
         try (Connection target = Format.connect(draft, false);
                 Statement sql = target.createStatement()) {
             // A draft that is not complete is deleted, so it needs no journal.
@@ -89,7 +89,12 @@ final class Rebuild {
             Format.extend(target);
             sql.executeUpdate("PRAGMA user_version = " + content.version() + "; UPDATE node SET alive_at_ms = "
                     + content.aliveAtMs());
-            salvage.copyRows(new Inserts(new Statements(target)));
+            Inserts rows = new Inserts(new Statements(target));
+            salvage.copyRows(rows);
+            // A row is given up only if it has failed both before and after the disk has returned all pages.
+            do {
+                disk.requireReadable();
+            } while (salvage.copyRows(rows));
             boolean hasDeletions = salvage.copyDeletions(target);
             sql.executeUpdate("COMMIT");
             return hasDeletions;
@@ -111,30 +116,41 @@ final class Rebuild {
         }
         Files.deleteIfExists(directory.resolve(DataDirectory.LOG_INDEX));
         Files.deleteIfExists(directory.resolve(LogPairing.MARK));
+        Files.deleteIfExists(directory.resolve(ReadCheck.RECORD));
         OwnerOnly.sync(directory);
         Files.move(
                 directory.resolve(REBUILT), directory.resolve(DataDirectory.DATABASE), StandardCopyOption.ATOMIC_MOVE);
         OwnerOnly.sync(directory);
-        keepDamagedIfRoom(directory);
+        LOG.warn("the damaged database is kept file={}", directory.resolve(DAMAGED));
     }
 
-    /** The damaged file must not take the room that a growing backlog or another rebuild needs. */
-    private static void keepDamagedIfRoom(Path directory) throws IOException {
-        File volume = directory.toFile();
-        Path damaged = directory.resolve(DAMAGED);
-        if (volume.getUsableSpace()
-                >= Capacity.reserveBytes(volume.getTotalSpace())
-                        + damaged.toFile().length()) {
-            LOG.warn("the damaged database is kept until you delete it file={}", damaged);
-        } else {
-            deleteDamaged(directory);
-            LOG.warn("the damaged database is deleted, because its volume has little room path={}", directory);
+    /** The file from an earlier repair may have the only rows of some jobs, so it gets a number instead of being replaced. */
+    private static void setAsideDamaged(Path directory) throws IOException {
+        int number = 1;
+        while (Files.exists(directory.resolve(DAMAGED + "." + number))) {
+            number++;
+        }
+        for (String suffix : SUFFIXES) {
+            if (Files.exists(directory.resolve(DAMAGED + suffix))) {
+                Files.move(directory.resolve(DAMAGED + suffix), directory.resolve(DAMAGED + "." + number + suffix));
+            }
         }
     }
 
-    private static void deleteDamaged(Path directory) throws IOException {
-        for (String suffix : SUFFIXES) {
-            Files.deleteIfExists(directory.resolve(DAMAGED + suffix));
+    /** Deletes the damaged files if they take the room that a growing backlog or another rebuild needs. No job may be missing. */
+    static void deleteDamagedIfTight(Path directory) throws IOException {
+        File volume = directory.toFile();
+        long neededBytes = Capacity.reserveBytes(volume.getTotalSpace())
+                + directory.resolve(DataDirectory.DATABASE).toFile().length();
+        if (volume.getUsableSpace() < neededBytes) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, DAMAGED + "*")) {
+                for (Path file : files) {
+                    Files.delete(file);
+                    LOG.warn(
+                            "a damaged database is deleted, because no job is missing and its volume has little room file={}",
+                            file);
+                }
+            }
         }
     }
 }

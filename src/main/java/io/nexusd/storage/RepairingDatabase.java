@@ -1,15 +1,19 @@
 package io.nexusd.storage;
 
 import io.nexusd.bus.Storage;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Rebuilds the database when an operation meets a damaged page, and then repeats the operation. It holds the lock of the directory. */
+/** Rebuilds the database when an operation meets a damaged page twice, and then repeats the operation. It holds the lock of the directory. */
 final class RepairingDatabase implements Database {
     private static final long MIN_PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** A rebuild that is refused has read the whole file, so the next attempt waits this multiple of its duration. */
     private static final int PAUSE_FACTOR = 20;
+
+    /** After a longer pause, the next check would take bad sectors for a new fault. */
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(ReadCheck.LASTING_MS / 2);
 
     private interface Operation<T> {
         T on(SqliteDatabase database) throws StorageException;
@@ -51,27 +55,43 @@ final class RepairingDatabase implements Database {
             if (!Format.isCorruption(e.getCause())) {
                 throw e;
             }
-            rebuild(database, e.getCause().getMessage());
-            return operation.on(present());
         }
-    }
-
-    private void rebuild(SqliteDatabase damaged, String damage) throws StorageException {
         long beganNs = System.nanoTime();
         if (refusal != null && beganNs - nextAttemptNs < 0) {
             throw refusal;
         }
+        StorageException damage;
         try {
-            damaged.rebuild(damage);
+            directory.requireReadable();
         } catch (StorageException e) {
-            refusal = e;
-            nextAttemptNs = System.nanoTime() + Math.max(MIN_PAUSE_NS, PAUSE_FACTOR * (System.nanoTime() - beganNs));
-            throw e;
+            throw refuse(e, beganNs);
+        }
+        try {
+            // The disk may have recovered since the first attempt.
+            return operation.on(database);
+        } catch (StorageException e) {
+            if (!Format.isCorruption(e.getCause())) {
+                throw e;
+            }
+            damage = e;
+        }
+        try {
+            database.rebuild(damage.getCause().getMessage());
+        } catch (StorageException e) {
+            throw refuse(e, beganNs);
         }
         refusal = null;
-        cluster = damaged.cluster();
+        cluster = database.cluster();
         present = null;
-        damaged.abandon();
+        database.abandon();
+        return operation.on(present());
+    }
+
+    private StorageException refuse(StorageException reason, long beganNs) {
+        refusal = reason;
+        long pauseNs = Math.min(MAX_PAUSE_NS, PAUSE_FACTOR * (System.nanoTime() - beganNs));
+        nextAttemptNs = System.nanoTime() + Math.max(MIN_PAUSE_NS, pauseNs);
+        return reason;
     }
 
     @Override
@@ -130,6 +150,17 @@ final class RepairingDatabase implements Database {
             database.maintain(presentCluster);
             return null;
         });
+    }
+
+    @Override
+    public void onJobsComplete(int afterRepairs) throws StorageException {
+        try {
+            if (afterRepairs == repairs()) {
+                Rebuild.deleteDamagedIfTight(directory.file().getParent());
+            }
+        } catch (IOException e) {
+            throw new StorageException(e.toString(), e);
+        }
     }
 
     @Override

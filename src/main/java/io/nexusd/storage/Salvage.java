@@ -6,8 +6,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -19,7 +21,12 @@ final class Salvage {
 
     private final Connection damaged;
     private final Map<Integer, Long> copied = new HashMap<>();
-    private boolean hasGaps;
+
+    /** The rows after one rowid, up to another. */
+    private record Gap(long after, long through) {}
+
+    /** The ranges that have yet to be read, or could not be read. */
+    private List<Gap> gaps = List.of(new Gap(0, Long.MAX_VALUE));
 
     /** The rowid up to which the table has been read. */
     private long position;
@@ -28,24 +35,40 @@ final class Salvage {
         this.damaged = damaged;
     }
 
-    void copyRows(Inserts target) throws SQLException {
-        while (!copyUntilDamage(target)) {
-            hasGaps = true;
-            // If the next row can be found, only its content is damaged.
-            OptionalLong next = rowAfter(position);
-            position = next.isPresent() ? next.getAsLong() : endOfDamage();
+    /** Copies the rows that no earlier call could read, and returns whether it has found any. */
+    boolean copyRows(Inserts target) throws SQLException {
+        long before = copiedRows();
+        if (before > 0) {
+            try (Statement sql = damaged.createStatement()) {
+                // The cache would repeat what an earlier call has read.
+                sql.executeUpdate("PRAGMA shrink_memory");
+            }
+        }
+        List<Gap> due = gaps;
+        gaps = new ArrayList<>();
+        for (Gap gap : due) {
+            position = gap.after();
+            while (!copyUntilDamage(target, gap.through())) {
+                long sound = position;
+                // If the next row can be found, only its content is damaged.
+                OptionalLong next = rowAfter(position);
+                position = Math.min(gap.through(), next.isPresent() ? next.getAsLong() : endOfDamage());
+                gaps.add(new Gap(sound, position));
+            }
         }
         target.flush();
+        return copiedRows() > before;
     }
 
-    /** Returns whether it has reached the end of the table. */
-    private boolean copyUntilDamage(Inserts target) throws SQLException {
-        if (position == Long.MAX_VALUE) {
+    /** Returns whether it has reached the last rowid. */
+    private boolean copyUntilDamage(Inserts target, long last) throws SQLException {
+        if (position >= last) {
             return true;
         }
-        try (PreparedStatement select = damaged.prepareStatement(
-                "SELECT " + Format.COLUMNS + ", rowid FROM entries NOT INDEXED WHERE rowid >= ? ORDER BY rowid")) {
+        try (PreparedStatement select = damaged.prepareStatement("SELECT " + Format.COLUMNS
+                + ", rowid FROM entries NOT INDEXED WHERE rowid BETWEEN ? AND ? ORDER BY rowid")) {
             select.setLong(1, position + 1);
+            select.setLong(2, last);
             try (ResultSet rows = select.executeQuery()) {
                 while (rows.next()) {
                     position = Math.max(position, rows.getLong(7));
@@ -54,7 +77,7 @@ final class Salvage {
                         target.add(entry);
                         copied.merge(entry.table(), 1L, Long::sum);
                     } catch (Format.ChecksumException e) {
-                        hasGaps = true;
+                        gaps.add(new Gap(rows.getLong(7) - 1, rows.getLong(7)));
                     }
                 }
             }
@@ -132,7 +155,7 @@ final class Salvage {
                 .map(rows -> rows - copied.getOrDefault(table.id(), 0L))
                 .filter(rows -> rows >= 0)
                 .min();
-        return lost.isEmpty() && !hasGaps ? OptionalLong.of(0) : lost;
+        return lost.isEmpty() && gaps.isEmpty() ? OptionalLong.of(0) : lost;
     }
 
     /**

@@ -39,8 +39,16 @@ final class Snapshot {
         Path file = directory.resolve(DataDirectory.DATABASE);
         FileTime modified = Files.getLastModifiedTime(file);
         boolean isLocked = isLocked(directory);
-        try (Connection connection = connect(directory, isLocked)) {
-            T result = reading.from(connection);
+        try (Connection connection = connect(directory, isLocked);
+                LogWatch watch = LogWatch.of(directory, connection)) {
+            T result;
+            try {
+                result = reading.from(connection);
+            } catch (SQLException | IllegalArgumentException e) {
+                watch.requireIntact();
+                throw e;
+            }
+            watch.requireIntact();
             if (!isLocked && !modified.equals(Files.getLastModifiedTime(file))) {
                 throw new StorageException("the node of " + directory + " has started meanwhile; try again");
             }

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /** The rows in SQLite, in WAL mode with a sync for each commit. */
 final class SqliteDatabase implements Database {
+    /** The size to which the write-ahead log returns. */
+    static final long LOG_BYTES = 8L << 20;
+
     private static final Logger LOG = LoggerFactory.getLogger(SqliteDatabase.class);
 
     /** What a row counts for in a page besides its content. */
@@ -69,7 +72,7 @@ final class SqliteDatabase implements Database {
         fileKey = fileKey();
         connection = Format.connect(directory.file(), false);
         try {
-            execute("PRAGMA journal_mode = WAL; PRAGMA journal_size_limit = 8388608; PRAGMA fullfsync = ON");
+            execute("PRAGMA journal_mode = WAL; PRAGMA journal_size_limit = " + LOG_BYTES + "; PRAGMA fullfsync = ON");
             pageBytes = Format.number(connection, "PRAGMA page_size");
             if (content.version() < Format.VERSION || !Format.isExtended(connection)) {
                 execute("BEGIN IMMEDIATE");
@@ -276,6 +279,7 @@ final class SqliteDatabase implements Database {
     public void maintain(String presentCluster) throws StorageException {
         directory.damageLog().logIfDue();
         Ballast.releaseIfNeeded(directory.file().getParent());
+        shrinkLog();
         if (deletions.arePending()) {
             delete(DELETION_NS);
             return;
@@ -293,6 +297,24 @@ final class SqliteDatabase implements Database {
                 execute("PRAGMA incremental_vacuum(" + step + "); PRAGMA wal_checkpoint(PASSIVE)");
             }
         } catch (SQLException | IOException e) {
+            throw new StorageException(e.getMessage(), e);
+        }
+    }
+
+    /** A reader has let the log grow. Only commits would shrink it, and a node that refuses publishes for lack of room makes none. */
+    private void shrinkLog() throws StorageException {
+        if (directory.file().resolveSibling(DataDirectory.LOG_FILE).toFile().length() <= LOG_BYTES) {
+            return;
+        }
+        try {
+            // The reader may still be open.
+            execute("PRAGMA busy_timeout = 0");
+            try {
+                execute("PRAGMA wal_checkpoint(TRUNCATE)");
+            } finally {
+                execute("PRAGMA busy_timeout = " + Format.BUSY_MS);
+            }
+        } catch (SQLException e) {
             throw new StorageException(e.getMessage(), e);
         }
     }

@@ -106,6 +106,7 @@ public final class StorageVerticle extends VerticleBase {
         meters.gauge(MeterId.DATA_STALLED, stalled);
         meters.gauge(MeterId.DATA_SLOW, slow);
         repairs = database.repairs();
+        int repairsAtStart = repairs;
         repairCounter = MeterId.DATA_REPAIRS.counter(meters.registry());
         repairCounter.increment(repairs);
         bus.answer(
@@ -115,6 +116,13 @@ public final class StorageVerticle extends VerticleBase {
         bus.answer(Storage.READ, wanted -> read(wanted.table(), () -> database.read(wanted)));
         bus.answer(Storage.SELECT, wanted -> read(wanted.ranges().get(0).table(), () -> database.select(wanted)));
         bus.answer(Storage.COUNT, keys -> watched(() -> new Storage.Extents(database.count(keys))));
+        bus.on(
+                Storage.JOBS_COMPLETE,
+                after -> offLoop(thread, () -> {
+                            database.onJobsComplete(Math.max(repairsAtStart, after.times()));
+                            return null;
+                        })
+                        .onFailure(e -> LOG.warn("a damaged database was not deleted error={}", e.getMessage())));
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> settings = changed.after());
         timer = vertx.setTimer(TICK_MS, id -> tick());
     }

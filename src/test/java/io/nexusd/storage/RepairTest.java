@@ -15,6 +15,7 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.TestSettings;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.RandomAccessFile;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -338,6 +340,123 @@ class RepairTest {
         database.close();
     }
 
+    /** A check of the directory whose reads fail for some pages, at a time in minutes. */
+    private void check(LongPredicate isFailing, long minute) throws Exception {
+        ReadCheck check = new ReadCheck(
+                dir,
+                (channel, page, offset) -> {
+                    if (isFailing.test(offset / PAGE_BYTES)) {
+                        throw new IOException("Input/output error");
+                    }
+                    return channel.read(page, offset);
+                },
+                () -> TimeUnit.MINUTES.toMillis(minute));
+        try {
+            check.requireReadable();
+        } finally {
+            check.close();
+        }
+    }
+
+    private void assertUnreadable(LongPredicate isFailing, long... minutes) {
+        for (long minute : minutes) {
+            assertThatThrownBy(() -> check(isFailing, minute), "minute %s", minute)
+                    .hasMessageContainingAll("the disk fails to read", "left as it is")
+                    .hasMessageNotContaining("damaged");
+        }
+    }
+
+    @Test
+    void shouldTakeOnlyAFewPagesThatKeepFailingForDamage() throws Exception {
+        assertUnreadable(page -> page > 5, 0, 5, 10, 15, 20);
+        assertUnreadable(page -> page == 5, 21, 26);
+        assertUnreadable(page -> page == 6, 31, 36);
+        check(page -> false, 37);
+        assertUnreadable(page -> page == 6, 41, 60, 65);
+        check(page -> page == 6, 70);
+    }
+
+    @Test
+    void shouldNotRebuildWhenReadsBeginToFailDuringTheRebuild() throws Exception {
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+        ReadCheck failing = new ReadCheck(
+                dir,
+                (channel, page, offset) -> {
+                    throw new IOException("Input/output error");
+                },
+                () -> 0);
+
+        try (Connection reader = Format.connect(file, true)) {
+            assertThatThrownBy(() -> Rebuild.write(dir, reader, Format.content(reader), "a test", failing))
+                    .hasMessageContaining("the disk fails to read");
+        }
+
+        failing.close();
+        assertThat(dir.resolve(Rebuild.REBUILT)).doesNotExist();
+    }
+
+    @Test
+    void shouldKeepTheRowsThatBecomeReadableDuringARebuild() throws Exception {
+        byte[] sound = Files.readAllBytes(file);
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+        write(offset(Table.SEGMENT_JOBS, KEY, 250), new byte[] {'x'});
+        ReadCheck recovering = new ReadCheck(
+                dir,
+                (channel, page, offset) -> {
+                    write(0, sound);
+                    return channel.read(page, offset);
+                },
+                () -> 0);
+
+        try (Connection reader = Format.connect(file, true)) {
+            Rebuild.write(dir, reader, Format.content(reader), "a test", recovering);
+        }
+
+        recovering.close();
+        Database database = Database.open(dir, "shop");
+        assertThat(jobs(database)).hasSize(JOBS);
+        database.close();
+    }
+
+    @Test
+    void shouldKeepTheDamagedFileOfAnEarlierRepair() throws Exception {
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
+        byte[] first = Files.readAllBytes(file);
+        Database.open(dir, "shop").close();
+        zeroPage(offset(Table.SEGMENT_JOBS, KEY, 250));
+        byte[] second = Files.readAllBytes(file);
+
+        Database.open(dir, "shop").close();
+
+        assertThat(dir.resolve(Rebuild.DAMAGED + ".1")).hasBinaryContent(first);
+        assertThat(dir.resolve(Rebuild.DAMAGED)).hasBinaryContent(second);
+    }
+
+    @Test
+    void shouldEndAReadThatLetsTheLogGrowAndThenShrinkTheLog() throws Exception {
+        Database database = Database.open(dir, "shop");
+        File log = dir.resolve(DataDirectory.LOG_FILE).toFile();
+        try (Connection reader = Snapshot.connect(dir);
+                LogWatch watch = LogWatch.of(dir, reader, () -> 12L << 20)) {
+            reader.setAutoCommit(false);
+            Format.content(reader);
+            database.commit(List.of(), rows(Table.SEGMENT_JOBS, "first", 10, 1 << 20));
+            watch.check();
+            watch.requireIntact();
+            database.maintain("shop");
+            assertThat(log.length()).isGreaterThan(SqliteDatabase.LOG_BYTES);
+
+            database.commit(List.of(), rows(Table.SEGMENT_JOBS, "second", 3, 1 << 20));
+            watch.check();
+            assertThatThrownBy(watch::requireIntact).hasMessageContainingAll("given up", "a faster target");
+        }
+
+        database.maintain("shop");
+
+        assertThat(log.length()).isLessThanOrEqualTo(SqliteDatabase.LOG_BYTES);
+        database.close();
+    }
+
     /** The files of a node with a commit in its log, and a damaged page. */
     private void killAndDamage() throws Exception {
         Database database = Database.open(dir, "shop");
@@ -356,7 +475,7 @@ class RepairTest {
 
     private void rebuildWithoutInstalling() throws Exception {
         try (Connection reader = Format.connect(file, true)) {
-            Rebuild.write(dir, reader, Format.content(reader), "a test");
+            Rebuild.write(dir, reader, Format.content(reader), "a test", new ReadCheck(dir));
         }
     }
 
