@@ -316,6 +316,7 @@ export interface JobGroup {
   on_no_disk: number;
   declared: boolean;
   warnings: string[];
+  missing?: number;
 }
 
 export interface JobGroups {

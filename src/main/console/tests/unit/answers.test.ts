@@ -31,6 +31,7 @@ test("groups need attention without a worker, a second copy or an answer", () =>
   expect(answer({ workers: 0, backlog: 0 }).level).toBe("good");
   expect(answer({ workers: 0 })).toEqual({ level: "watch", text: "Jobs wait without a worker in mail" });
   expect(answer({ workers: 0, failed: 1 }).text).toBe("Jobs have failed in mail; jobs wait without a worker in mail");
+  expect(answer({ missing: 2 }).text).toBe("Jobs are missing in mail");
   expect(answer({ single_copy: 3 })).toEqual({ level: "watch", text: "3 jobs without a second copy" });
   expect(answer({}, ["node2"]).text).toContain("No answer from node2");
 });

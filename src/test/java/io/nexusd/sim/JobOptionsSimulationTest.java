@@ -141,8 +141,9 @@ class JobOptionsSimulationTest {
         assertThat(again.getMessageId()).isEqualTo(first);
         sim.run(ofSeconds(10));
         assertThat(sim.node(0).disk().rows(Table.JOB_IDS)).isZero();
-        String later = b.client().publish(job(DEDUP_ID, "pay")).getMessageId();
-        assertThat(b.take("v", "j/#")).containsExactly(first, other, later);
+        b.client().publish(job(DEDUP_ID, "pay"));
+        assertThat(b.take("w", "j/#")).as("the group whose job is done").hasSize(1);
+        assertThat(b.take("v", "j/#")).as("the group whose job still waits").containsExactly(first, other);
         assertThat(plain.messages()).hasSize(3);
     }
 

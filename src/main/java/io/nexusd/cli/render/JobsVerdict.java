@@ -15,6 +15,7 @@ public record JobsVerdict(GetGroupsResponse mesh) {
             problems.add("no answer from " + Text.names(mesh.getSilentNodesList())
                     + ": the jobs and workers there are not counted");
         }
+        add(problems, "jobs are missing in ", group -> group.getMissing() > 0);
         add(problems, "jobs have failed in ", group -> group.getFailed() > 0);
         add(problems, "jobs are paused in ", group -> group.getPausedMs() > 0);
         add(

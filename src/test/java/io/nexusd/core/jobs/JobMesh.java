@@ -28,6 +28,9 @@ final class JobMesh {
     /** The memory of each node for jobs and replicas. */
     long roomBytes = Long.MAX_VALUE;
 
+    /** How many notes a node takes before it advances. The daemon takes all that have arrived. */
+    int notesPerTurn = Integer.MAX_VALUE;
+
     /** Runs after each input of a node. */
     Consumer<MeshNode> afterInput = node -> {};
 
@@ -182,7 +185,11 @@ final class JobMesh {
     void interrupt(Runnable action, int inputs, Runnable fault) {
         interruption = fault;
         inputsLeft = inputs;
+        // The fault may come between any two notes.
+        int usual = notesPerTurn;
+        notesPerTurn = 1;
         action.run();
+        notesPerTurn = usual;
         interrupt();
     }
 

@@ -11,6 +11,7 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.PendingPublish;
+import io.nexusd.core.jobs.replication.SegmentInvariants;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.core.jobs.store.StoreInvariants;
@@ -123,7 +124,7 @@ final class MeshNode {
             return false;
         }
         boolean hasInput = disk.answer() || isAwake || !inbox.isEmpty();
-        if (!inbox.isEmpty()) {
+        for (int i = 0; i < mesh.notesPerTurn && !inbox.isEmpty(); i++) {
             Letter next = inbox.remove();
             received.add(next.note());
             node.setRoom(mesh.roomBytes - node.bytes() - node.copyBytes(), mesh.roomBytes / 10);
@@ -276,6 +277,7 @@ final class MeshNode {
     void check() {
         assertThat(effects.balance).as("the ledger of %s", id).isEqualTo(node.queued() + effects.leases.size());
         StoreInvariants.checkMemory(node.store());
+        SegmentInvariants.checkTotals(node.replication());
         if (disk.isOn && !disk.hangs && !disk.isFailing()) {
             StoreInvariants.checkRows(segments(), stored());
         }

@@ -76,6 +76,7 @@ class RandomSegmentsTest {
     @MethodSource("seeds")
     void shouldLoseNoConfirmedJobAndKeepEachEnd(long seed) {
         random = Seeds.random(seed);
+        mesh.notesPerTurn = seed % 2 == 0 ? 1 : Integer.MAX_VALUE;
         mesh.rules.declare(GROUP, "");
         mesh.rules.backlogBytes = 8L * JOB_BYTES;
         List.of("a", "b", "c", "d").subList(0, random.nextInt(2, 5)).forEach(mesh::withDisk);

@@ -86,7 +86,7 @@ class RemovalTest {
         assertThat(callers(Replication.class, "end"))
                 .containsOnly("JobStore.end", "JobStore.endReserved", "JobStore.dropUnloaded");
         assertThat(callers(SegmentTable.class, "end", "close", "finish", "release"))
-                .containsOnly("Replication.end", "OpenSegments.close", "Assignments.review", "Assignments.follow");
+                .containsOnly("Replication.end", "OpenSegments.close", "Assignments.visit", "Assignments.follow");
         assertThat(callers(Segment.class, "end", "forget"))
                 .containsOnly("SegmentTable.end", "SegmentTable.close", "SegmentTable.release", "SegmentReader.check");
     }

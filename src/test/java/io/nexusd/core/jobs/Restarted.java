@@ -61,4 +61,9 @@ public final class Restarted implements SegmentReader.Listener {
     public void onDamaged(Segment segment, int jobs) {
         events.add("damaged " + jobs);
     }
+
+    @Override
+    public void onRetimed(Segment segment) {
+        throw new AssertionError("no clock was corrected");
+    }
 }

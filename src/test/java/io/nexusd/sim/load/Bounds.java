@@ -26,7 +26,7 @@ public final class Bounds {
             "jobs/dispatch/Leases.REMEMBERED",
             "jobs/dispatch/Leases.REMEMBERED_FAILURES",
             "jobs/dispatch/ReportedEnds.BATCH",
-            "jobs/intake/KeyFences.MAX_FENCES",
+            "jobs/intake/KeyFences.MAX_TEXTS",
             "jobs/intake/Promises.MAX_PROMISES",
             "jobs/intake/Submitted.MAX_DECLINED",
             "jobs/intake/Submitter.NOTE_BYTES",

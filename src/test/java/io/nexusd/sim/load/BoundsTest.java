@@ -30,7 +30,6 @@ class BoundsTest {
             "jobs/segment/Segment.JOBS",
             "jobs/segment/SegmentRows.ROWS_OF_SEGMENT",
             "jobs/service/JobMeters.MAX_GROUPS",
-            "jobs/service/JobService.STRANDED_PER_TICK",
             "jobs/store/ErrorTexts.MIN_LIMIT_BYTES",
             "jobs/store/Job.NOTE_ERROR_CHARS");
 

@@ -25,6 +25,11 @@ public interface JobDisk {
         return wallMs();
     }
 
+    /** What has to be added to the times in a row that was written at a time of that clock, because a start has had a wrong wall clock. */
+    default long correctionMs(long writtenMs) {
+        return 0;
+    }
+
     /** Whether it is failing or full. */
     boolean isRefusing();
 

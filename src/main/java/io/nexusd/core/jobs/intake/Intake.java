@@ -134,6 +134,9 @@ public final class Intake {
         private final Set<Group> slowing = new HashSet<>();
         private boolean hasJobs;
 
+        /** Where a second node has the jobs that this batch confirms, at worst. */
+        private Kept replica = Kept.ON_DISK;
+
         private Batch(JobStore.Entry entry, boolean needsStandby) {
             this.entry = entry;
             this.needsStandby = needsStandby;
@@ -152,6 +155,15 @@ public final class Intake {
         /** Adds a submitted job that another server may have admitted before. */
         Admission addRepeated(JobCopy job, boolean isKeyed, boolean isSoleReceiver) {
             return add(job, JobStore.Entry.REPEATED, isKeyed, isSoleReceiver);
+        }
+
+        /** The confirmation also covers an earlier job, for whose second copy it does not wait. */
+        void include(Kept secondCopy) {
+            replica = secondCopy.compareTo(replica) < 0 ? secondCopy : replica;
+        }
+
+        boolean needsStandby() {
+            return needsStandby;
         }
 
         /** The jobs that wait for the confirmation, or have waited for it. */
@@ -211,8 +223,9 @@ public final class Intake {
         }
 
         private Confirmation settle(Durability.Outcome outcome) {
-            boolean isStoredThere = outcome.replica() == Kept.ON_DISK;
-            int nodes = outcome.replica() == Kept.NOWHERE ? 1 : 2;
+            include(outcome.replica());
+            boolean isStoredThere = replica == Kept.ON_DISK;
+            int nodes = replica == Kept.NOWHERE ? 1 : 2;
             // A replica confirms a submission that is repeated there, so an end that it learns later would lose the
             // job.
             boolean mustStay = entry == JobStore.Entry.UNWRITTEN && outcome.mayBeCopied();

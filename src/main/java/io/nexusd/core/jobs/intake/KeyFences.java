@@ -1,13 +1,15 @@
 package io.nexusd.core.jobs.intake;
 
 import io.nexusd.core.cluster.MeshClock;
-import io.nexusd.model.BoundedMap;
+import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Keeps ordered jobs from passing a refused one. Their publisher may have sent them before it learned of the refusal, so they are refused
@@ -18,13 +20,17 @@ public final class KeyFences {
     /** A publisher that still sends after this time has seen the refusal, and ignores it. */
     private static final long LIMIT_NS = 10_000_000_000L;
 
-    private static final int MAX_FENCES = 4096;
-    private static final int FENCE_BYTES = 1024;
+    /** Further fences keep no text. None is forgotten early, since a job would then pass the refused one. */
+    private static final int MAX_TEXTS = 4096;
+
+    private static final int FENCE_BYTES = 192;
+    private static final int TEXT_BYTES = 832;
 
     private record Fence(int job, long number, Acceptance.Refusal refusal, long sinceNs, long hitNs) {}
 
     private final MeshClock clock;
-    private final Map<List<String>, Fence> fences = new BoundedMap<>(MAX_FENCES);
+    private final Map<UUID, Fence> fences = new HashMap<>();
+    private final Digests digests = new Digests();
 
     KeyFences(MeshClock clock) {
         this.clock = clock;
@@ -32,6 +38,10 @@ public final class KeyFences {
 
     static List<String> keyOf(Envelope message, JobOptions options) {
         return List.of(message.sender().principal(), options.orderKey());
+    }
+
+    private UUID digestOf(Envelope message, JobOptions options) {
+        return digests.of(message.sender().principal(), options.orderKey());
     }
 
     private static int identify(Envelope message, JobOptions options) {
@@ -52,24 +62,30 @@ public final class KeyFences {
 
     /** Groups answer in any order, so the fence is at the refused publish with the lowest number. */
     void onRefused(Envelope message, long number, JobOptions options, Acceptance.Refusal refusal) {
-        List<String> key = keyOf(message, options);
+        if (options.orderKey().isEmpty()) {
+            return;
+        }
+        UUID key = digestOf(message, options);
         Fence known = fences.get(key);
-        if (!options.orderKey().isEmpty() && (known == null || number < known.number())) {
-            fences.put(
-                    key, new Fence(identify(message, options), number, behind(refusal), clock.nowNs(), clock.nowNs()));
+        if (known == null || number < known.number()) {
+            Acceptance.Refusal kept = fences.size() < MAX_TEXTS
+                    ? refusal
+                    : new Acceptance.Refusal(refusal.cause(), "see the error of that job");
+            fences.put(key, new Fence(identify(message, options), number, kept, clock.nowNs(), clock.nowNs()));
         }
     }
 
     /** The refusal of a new publish that would pass a refused one. */
     public Optional<Acceptance.Refusal> check(Envelope message, JobOptions options) {
-        Fence fence = fences.isEmpty() ? null : fences.remove(keyOf(message, options));
+        Fence fence =
+                fences.isEmpty() || options.orderKey().isEmpty() ? null : fences.remove(digestOf(message, options));
         if (fence == null || isOver(fence) || fence.job() == identify(message, options)) {
             return Optional.empty();
         }
         fences.put(
-                keyOf(message, options),
+                digestOf(message, options),
                 new Fence(fence.job(), fence.number(), fence.refusal(), fence.sinceNs(), clock.nowNs()));
-        return Optional.of(fence.refusal());
+        return Optional.of(behind(fence.refusal()));
     }
 
     private boolean isOver(Fence fence) {
@@ -82,6 +98,6 @@ public final class KeyFences {
     }
 
     public long bytes() {
-        return (long) FENCE_BYTES * fences.size();
+        return (long) FENCE_BYTES * fences.size() + (long) TEXT_BYTES * Math.min(MAX_TEXTS, fences.size());
     }
 }

@@ -23,6 +23,9 @@ import java.util.function.Supplier;
 public final class Resends {
     private static final long KEPT_NS = TimeUnit.MINUTES.toNanos(5);
 
+    /** A client sends again within this time, so no limit ends it. New jobs are refused instead when the memory is full. */
+    private static final long MIN_KEPT_NS = TimeUnit.SECONDS.toNanos(30);
+
     /** The two halves of a message id, and the rest of its confirmation. */
     private record Confirmed(long high, long low, boolean isDuplicate, byte nodes, byte disks, long untilNs) {}
 
@@ -93,7 +96,8 @@ public final class Resends {
     public void trim() {
         long limit = rules.get().keys().limitBytes() / 2 / IdTable.ENTRY_BYTES;
         Iterator<Confirmed> all = confirmed.values().iterator();
-        while (all.hasNext() && (all.next().untilNs() - clock.nowNs() <= 0 || confirmed.size() > limit)) {
+        while (all.hasNext()
+                && all.next().untilNs() - clock.nowNs() <= (confirmed.size() > limit ? KEPT_NS - MIN_KEPT_NS : 0)) {
             all.remove();
             store.charge(-IdTable.ENTRY_BYTES);
         }

@@ -11,11 +11,13 @@ import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.keys.KeyClaim;
 import io.nexusd.core.jobs.keys.KeyHolders;
+import io.nexusd.core.jobs.replication.Durability.Kept;
 import io.nexusd.core.jobs.replication.IdStore;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.replication.Twins;
 import io.nexusd.core.jobs.replication.Whereabouts;
+import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
@@ -33,10 +35,12 @@ import io.nexusd.proto.jobs.Verdicts;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -167,7 +171,7 @@ public final class Submitted {
         }
         // The jobs of a repeated note get their second copy when this node owns them.
         boolean isEarly = (decision.wasBegun() || decision.repeatsIds())
-                && jobs.stream().anyMatch(job -> whereabouts.isMoving(job.group()));
+                && (jobs.stream().anyMatch(job -> whereabouts.isMoving(job.group())) || decision.awaitsRepair(jobs));
         if (isEarly
                 || (!decision.origin.equals(peers.self())
                         && !decision.wasBegun()
@@ -270,6 +274,9 @@ public final class Submitted {
         private final Intake.Batch batch;
         private final Verdicts.Builder verdicts = Verdicts.newBuilder();
         private final List<IdTable.Entry> entries = new ArrayList<>();
+        /** The jobs of this note that were in memory already. */
+        private final List<Job> kept = new ArrayList<>(0);
+
         private final List<JobId> readmitted = new ArrayList<>(0);
         /** By order key, the verdict on its first job that was not taken. The later ones get the same. */
         private final Map<String, Verdict> stopped = new HashMap<>();
@@ -305,7 +312,43 @@ public final class Submitted {
         /** Whether this node may have taken some of them by their ids, which leave no mark. */
         boolean repeatsIds() {
             return submissions.stream()
-                    .anyMatch(one -> one.getRepeated() && idOf(one) != null && ids.get(idGroup, idOf(one)) != null);
+                    .anyMatch(one -> one.getRepeated() && idOf(one) != null && firstWith(idOf(one)) != null);
+        }
+
+        /** The message id of the job that has an id: within its window, or while it has neither ended nor failed. Null if the id is free. */
+        private String firstWith(UUID id) {
+            IdTable.Entry entry = ids.get(idGroup, id);
+            if (entry != null) {
+                return entry.messageId();
+            }
+            OpenId job = replication.openJob(id);
+            return job == null ? null : job.messageId().toString();
+        }
+
+        /**
+         * Counts the copies of the repeated jobs that are not in memory, so that no wait would cover them. Returns whether the note needs a second
+         * copy that a repair has yet to make.
+         */
+        boolean awaitsRepair(List<JobCopy> jobs) {
+            Map<String, LongSummaryStatistics> numbers = new HashMap<>();
+            for (int i = 0; i < jobs.size(); i++) {
+                JobCopy job = jobs.get(i);
+                if (submissions.get(i).getRepeated()
+                        && store.get(job.id()) == null
+                        && wasTaken(submissions.get(i), job)) {
+                    numbers.computeIfAbsent(job.group(), first -> new LongSummaryStatistics())
+                            .accept(job.message().number());
+                }
+            }
+            Kept worst = numbers.entrySet().stream()
+                    .map(group -> whereabouts.secondCopyOf(
+                            group.getKey(),
+                            group.getValue().getMin(),
+                            group.getValue().getMax()))
+                    .min(Comparator.naturalOrder())
+                    .orElse(Kept.ON_DISK);
+            batch.include(worst);
+            return worst == Kept.NOWHERE && batch.needsStandby() && replication.canCopy();
         }
 
         /** Whether these are new jobs without keys, which other servers confirm sooner. */
@@ -336,7 +379,7 @@ public final class Submitted {
                 Submission submission = submissions.get(i);
                 UUID id = idOf(submission);
                 promises.remove(origin, submission.getPromise());
-                boolean isKnown = id != null && submission.getDenial().isEmpty() && ids.get(idGroup, id) != null;
+                boolean isKnown = id != null && submission.getDenial().isEmpty() && firstWith(id) != null;
                 verdicts.addJobs(isKnown ? TAKEN : add(submission, jobs.get(i)));
             }
         }
@@ -364,6 +407,14 @@ public final class Submitted {
                     follow(jobs.get(i).id(), origin, submission.getReceipt());
                 }
             }
+            if (mark().high() > 0) {
+                replication.cover(
+                        mark(),
+                        Stream.concat(kept.stream(), batch.jobs().stream())
+                                .map(Job::place)
+                                .toList(),
+                        !submissions.isEmpty() && submissions.get(0).getSequence() <= begunThrough);
+            }
             last.onTaken(new LastSubmissions.Lane(origin, note.getHolder().getGroup(), isKeyed), batch.jobs());
             open.computeIfAbsent(idGroup, first -> new ArrayList<>(1)).add(this);
             batch.confirm(
@@ -378,8 +429,7 @@ public final class Submitted {
             if (idOf(repeated) == null) {
                 return repeated.getSequence() <= mark().high() && repeated.getSequence() > mark().low();
             }
-            IdTable.Entry first = ids.get(idGroup, idOf(repeated));
-            return first != null && first.messageId().equals(job.message().messageId());
+            return job.message().messageId().equals(firstWith(idOf(repeated)));
         }
 
         private Verdict decideByMark(Submission submission, JobCopy job) {
@@ -402,16 +452,17 @@ public final class Submitted {
             Job known = store.get(job.id());
             if (known != null) {
                 store.confirmAgain(known);
+                kept.add(known);
             }
             return known != null;
         }
 
         private Verdict decideById(UUID id, Submission submission, JobCopy job) {
-            IdTable.Entry first = ids.get(idGroup, id);
+            String first = firstWith(id);
             // A denied job learns nothing of the ids of others.
             if (first != null && (submission.getDenial().isEmpty() || wasTaken(submission, job))) {
                 if (!submission.getRepeated() || !wasTaken(submission, job)) {
-                    return verdict(Verdict.Kind.DUPLICATE, first.messageId());
+                    return duplicate(id, first, job);
                 }
                 return confirmAgain(submission, job);
             }
@@ -432,6 +483,25 @@ public final class Submitted {
                 entries.add(ids.put(entry));
             }
             return verdict;
+        }
+
+        /** The confirmation of a duplicate states the copies of the first job. */
+        private Verdict duplicate(UUID id, String firstMessageId, JobCopy job) {
+            OpenId first = replication.openJob(id);
+            Kept secondCopy = first == null ? Kept.ON_DISK : whereabouts.secondCopyOf(first, true);
+            if (secondCopy == Kept.NOWHERE && batch.needsStandby()) {
+                Verdict refusal = verdict(Verdict.Kind.UNAVAILABLE, Intake.NO_STANDBY);
+                stop(OrderKey.statedIn(job.message()), refusal);
+                return refusal;
+            }
+            batch.include(secondCopy);
+            return verdict(Verdict.Kind.DUPLICATE, firstMessageId);
+        }
+
+        private void stop(String key, Verdict verdict) {
+            if (verdict.getKind() != Verdict.Kind.TAKEN && !key.isEmpty()) {
+                stopped.putIfAbsent(key, verdict);
+            }
         }
 
         private IdTable.Entry mark() {
@@ -459,9 +529,7 @@ public final class Submitted {
             Verdict verdict = stopped.containsKey(key)
                     ? stopped.get(key)
                     : !asks && keep(job) ? TAKEN : admit(submission, job, key);
-            if (verdict.getKind() != Verdict.Kind.TAKEN && !key.isEmpty()) {
-                stopped.put(key, verdict);
-            }
+            stop(key, verdict);
             return verdict;
         }
 

@@ -73,6 +73,9 @@ public final class Submitter {
         private long promise;
 
         private boolean isUnasked;
+
+        /** Whether an owner may have taken it before the note that is on its way. */
+        private boolean isRepeated;
         /** The owner that may be holding room for the job; null for none. */
         private NodeId promiser;
 
@@ -256,6 +259,8 @@ public final class Submitter {
             outbox.owner.onAnswered();
         }
         if (verdicts.getJobsCount() != sent.size()) {
+            // The owner has taken nothing. A repeated job would make the next owner ask all workers for it.
+            sent.forEach(item -> item.sequence = item.isRepeated ? item.sequence : 0);
             outbox.putBack(sent);
             outbox.retryNs = peers.clock().nowNs() + RETRY_NS;
             return;
@@ -513,8 +518,9 @@ public final class Submitter {
     private Submission.Builder submission(Item item, boolean asks) {
         PendingPublish publish = item.publish;
         Sender sender = publish.message.sender();
+        item.isRepeated = item.sequence != 0;
         Submission.Builder submission = Submission.newBuilder()
-                .setRepeated(item.sequence != 0)
+                .setRepeated(item.isRepeated)
                 .setPromise(item.promise)
                 .setReceipt(publish.receipt.getAsLong())
                 .setRequired(publish.options.needsGroup())

@@ -31,6 +31,11 @@ public final class KeyClaim {
     List<IdTable.Entry> unsentIds;
 
     boolean isSendingIds;
+
+    /** Whether the holder has, or is about to be sent, the ids of the open jobs of this node; and whether those are to be checked again. */
+    boolean areIdsLent;
+
+    boolean isLendingDue;
     long retryNs;
 
     /** Whether a publish waits for a holder. */
@@ -67,6 +72,7 @@ public final class KeyClaim {
             isReady = false;
             isComplete = false;
             unsentIds = null;
+            areIdsLent = false;
             awaited = List.of();
             inquiries = 0;
             nextInquiryNs = nowNs;

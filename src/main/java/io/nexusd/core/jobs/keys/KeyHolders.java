@@ -83,7 +83,8 @@ public final class KeyHolders {
         this.hasUnconfirmed = hasUnconfirmed;
         this.format1 = format1;
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
-        store.segments().onOrderedJobs(this::attend);
+        store.segments().onKeyedJobs(this::onKeysMoved);
+        replication.onIdsMoved(this::onKeysMoved);
         store.keyQueues()
                 .setIncomplete(name -> whereabouts.ordered(name).areIncomplete()
                         || format1.hasOrderedRows(name)
@@ -124,6 +125,10 @@ public final class KeyHolders {
         return claim(group);
     }
 
+    private void onKeysMoved(String group) {
+        attend(group).areIdsLent = false;
+    }
+
     private void onStray(IdTable.Entry entry) {
         KeyClaim claim = attend(entry.group());
         if (claim.unsentIds != null) {
@@ -149,7 +154,7 @@ public final class KeyHolders {
         KeyClaim claim = claim(stated.getGroup());
         if (claim.adopt(stated, peers.clock().nowNs())) {
             apply(attend(claim.group));
-            replication.review();
+            replication.reviewKeys(claim.group);
             if (disk.isOn()) {
                 disk.put(Table.KEY_HOLDERS, claim.group, 0, claim.row(), null);
             }
@@ -192,7 +197,10 @@ public final class KeyHolders {
         Whereabouts.Ordered ordered = whereabouts.ordered(claim.group);
         KeyState.Builder state = KeyState.newBuilder()
                 .addAllStranded(servers.stranded())
-                .setHasKeys(hasIds(claim) || ordered.isUnread() || format1.awaitsIds(claim))
+                .setHasKeys(hasIds(claim)
+                        || whereabouts.areIdsMoving(claim.group)
+                        || ordered.isUnread()
+                        || format1.awaitsIds(claim))
                 .setHasOrderedJobs(hasOrderedJobs(claim))
                 .setHasLostJobs(groups.named(claim.group).stream().anyMatch(group -> whereabouts.hasLost(group.key)))
                 .setKnewHolder(true);
@@ -207,13 +215,11 @@ public final class KeyHolders {
 
     /** Whether this node has ids that no running holder is known to have. */
     private boolean hasIds(KeyClaim claim) {
-        boolean areSent = claim.node != null
-                && peers.isMember(claim.node)
-                && claim.unsentIds != null
-                && claim.unsentIds.isEmpty()
-                && !claim.isSendingIds;
+        boolean isRunning = claim.node != null && peers.isMember(claim.node);
+        boolean areSent = isRunning && claim.unsentIds != null && claim.unsentIds.isEmpty() && !claim.isSendingIds;
         return hasUnconfirmed.test(claim.group)
-                || (!areSent && !ids.table().of(claim.group).isEmpty());
+                || (!areSent && !ids.table().of(claim.group).isEmpty())
+                || (!(isRunning && claim.areIdsLent) && whereabouts.ownsIds(claim.group));
     }
 
     public boolean hasOrderedJobs(KeyClaim claim) {
@@ -254,7 +260,7 @@ public final class KeyHolders {
 
     private void attendAll() {
         ids.table().names().forEach(this::claim);
-        whereabouts.orderedNames().forEach(this::claim);
+        whereabouts.keyedNames().forEach(this::claim);
         unsettled.addAll(claims.values());
     }
 
@@ -303,6 +309,10 @@ public final class KeyHolders {
 
     /** Gives the keys to a holder that runs, and returns whether none are left. The ordered jobs move with their segments. */
     private boolean passOn(KeyClaim claim) {
+        if (!claim.areIdsLent || claim.isLendingDue) {
+            claim.isLendingDue = false;
+            claim.areIdsLent = replication.lentIds().lend(claim.group, claim.node);
+        }
         if (!hasKeys(claim)) {
             return true;
         }
@@ -311,7 +321,7 @@ public final class KeyHolders {
                 replication.isLessSafe(claim.node) && !peers.placement().isAbove(claim.node);
         if (isBetterHere && hasOrderedJobs(claim) && !peers.isDraining(peers.self())) {
             appoint(claim, peers.self());
-        } else if (hasIds(claim)
+        } else if (!(claim.unsentIds == null ? ids.table().of(claim.group) : claim.unsentIds).isEmpty()
                 && !claim.isSendingIds
                 && !hasUnconfirmed.test(claim.group)
                 && peers.isReachable(claim.node)
@@ -435,7 +445,7 @@ public final class KeyHolders {
         }
         others.getLastNumbersList().forEach(store.keyQueues()::onNumber);
         store.keyQueues().onNumber(ordered.lastNumber());
-        claim.isReady |= !others.getHasKeys() && !ordered.isUnread();
+        claim.isReady |= !others.getHasKeys() && !ordered.isUnread() && !whereabouts.areIdsUnknown(claim.group);
         claim.isComplete = claim.isReady && !haveOthersKeys;
         apply(claim);
         if (claim.isReady && !wasReady) {
@@ -489,6 +499,7 @@ public final class KeyHolders {
                 announce(claim);
             }
             claim.isWanted = false;
+            claim.isLendingDue = true;
             warnIfStalled(claim);
         }
         isAnnouncementDue = false;

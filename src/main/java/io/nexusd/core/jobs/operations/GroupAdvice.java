@@ -23,6 +23,11 @@ final class GroupAdvice {
                 && (figures.getWorkers() > 0 || figures.getDeclared() || figures.getWaiting() > 0)) {
             warnings.add(plainMember(group, "a subscription, which the log of its node names,"));
         }
+        if (figures.getMissing() > 0) {
+            warnings.add(figures.getMissing() + " jobs of the group '" + group.group() + "' on '" + group.filter()
+                    + "' are missing on their owner, and run only when another server or a backup supplies them;"
+                    + " start all servers, check their logs for a damaged disk, or restore a backup");
+        }
         return warnings;
     }
 

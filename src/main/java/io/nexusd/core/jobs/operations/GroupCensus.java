@@ -213,6 +213,7 @@ public final class GroupCensus {
         Map<String, Long> singleCopies = isDiskACopy.getAsBoolean() ? Map.of() : whereabouts.singleCopies();
         List<Figures> figures = new ArrayList<>();
         List<String> absent = away.get();
+        Map<String, Long> missing = whereabouts.missingJobs();
         GroupQueue none = GroupQueue.empty();
         for (Group group : named) {
             GroupQueue queue = Objects.requireNonNullElse(store.queue(group.key), none);
@@ -235,6 +236,7 @@ public final class GroupCensus {
                     .setWorkers(group.workersOn(peers.self()))
                     .setSingleCopy(singleCopies.getOrDefault(group.key, 0L))
                     .addAllAway(absent)
+                    .setMissing(missing.getOrDefault(group.key, 0L))
                     .setOnNoDisk(disk.isOn() ? 0 : queue.queued() + running + store.failed(group.key))
                     .setDeclared(group.isDeclared())
                     .setDelayed(queue.delayed() + onDisk.delayed())

@@ -42,6 +42,7 @@ public final class GroupViews {
                 .setWorkers(figures.getWorkers())
                 .setBytes(figures.getBytes())
                 .setSingleCopy(figures.getSingleCopy())
+                .setMissing(figures.getMissing())
                 .setOnNoDisk(figures.getOnNoDisk())
                 .setDeclared(figures.getDeclared())
                 .build();

@@ -13,6 +13,7 @@ import io.nexusd.model.DrainPhase;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -28,6 +30,7 @@ import java.util.function.Function;
  */
 final class Assignments {
     private static final int MAX_NAMES = 64;
+    private static final int LOST_BYTES = 160;
 
     private final NotePeers peers;
     private final NodeId self;
@@ -50,6 +53,15 @@ final class Assignments {
     /** By the name of a group, the node that has to own its ordered jobs; empty if none is known. */
     private Function<String, Optional<NodeId>> holders = name -> Optional.empty();
 
+    /** The members that were removed although they may still run, with the time of that. However many there are, each may have taken jobs over. */
+    private final Map<NodeId, Long> lostNs = new LinkedHashMap<>();
+
+    /** Gets the name of the group of each segment with ids that has another replica now. */
+    private Consumer<String> onIdsMoved = name -> {};
+
+    /** What the last review has found of the things on which all assignments depend. */
+    private List<Object> conditions = List.of();
+
     private DrainPhase phase = DrainPhase.PUBLISHES;
     private boolean isBusy;
 
@@ -71,6 +83,10 @@ final class Assignments {
         holders = holderOfName;
     }
 
+    void onIdsMoved(Consumer<String> action) {
+        onIdsMoved = action;
+    }
+
     /** Returns whether the drain has reached a new phase. */
     boolean setPhase(DrainPhase reached) {
         boolean isNew = reached != phase;
@@ -81,11 +97,23 @@ final class Assignments {
     /** A member is about to be removed. */
     void onDown(NodeId member) {
         names.put(member, peers.name(member));
+        long nowNs = peers.clock().nowNs();
+        if (!peers.isDraining(member)) {
+            lostNs.put(member, nowNs);
+        }
+        Iterator<Long> oldest = lostNs.values().iterator();
+        while (oldest.hasNext() && nowNs - oldest.next() > SegmentTable.REMEMBERED_ON_DISK_NS) {
+            oldest.remove();
+        }
     }
 
-    /** Whether a node was among the last members that were removed. */
-    boolean wasRemoved(NodeId node) {
-        return names.containsKey(node);
+    /** A member was added. Returns whether it had been removed before. */
+    boolean onUp(NodeId node) {
+        return lostNs.remove(node) != null || names.containsKey(node);
+    }
+
+    long bytes() {
+        return (long) LOST_BYTES * lostNs.size();
     }
 
     /** Whether the last review has left steps that only time or a later review brings about. */
@@ -93,45 +121,100 @@ final class Assignments {
         return isBusy || !clearing.isEmpty();
     }
 
-    /** Takes the next step for each segment. With {@code polls}, it also repeats the questions whose answers may have changed. */
+    /** Takes the next step for each segment that may need one. With {@code polls}, it also repeats the questions whose answers may have changed. */
     void review(boolean polls) {
         choice.begin(phase);
-        isBusy = false;
+        List<Object> present = syncs.all().isEmpty() ? List.of() : choice.conditions();
+        if (!present.equals(conditions)) {
+            conditions = present;
+            syncs.reviews.onAllDue();
+        }
+        Set<SegmentSync> chosen =
+                syncs.reviews.next(syncs.all(), polls, peers.clock().nowNs());
+        isBusy = !syncs.reviews.isWhole();
         boolean mayClaimRestored = servers.isCurrent() && !servers.isOutdated() && !links.isComparing();
         Map<String, List<SegmentSync>> orderedByName = new LinkedHashMap<>();
-        for (SegmentSync sync : List.copyOf(syncs.all())) {
-            Segment segment = sync.segment;
-            if (segment.isFinished() && !sync.progress.isOpen()) {
-                syncs.remove(segment);
-                table.finish(segment);
-                continue;
-            }
-            if (!syncs.isOwner(sync) && isOrphaned(sync)) {
-                isBusy |= !(sync.isRestored && servers.isOutdated());
-                if (segment.isRead()
-                        && (mayClaimRestored || !sync.isRestored)
-                        && sync.ownerExpectedUntilNs - peers.clock().nowNs() <= 0) {
-                    claim(sync);
-                }
-            }
-            if (!syncs.isOwner(sync)) {
-                follow(sync, polls);
-            } else if (segment.hasOpenJobs() || sync.progress.isOpen()) {
-                keep(sync, polls);
-                if (sync.heir != null && segment.isOrdered()) {
-                    orderedByName
-                            .computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new ArrayList<>())
-                            .add(sync);
-                } else if (sync.heir != null) {
-                    handOver(List.of(sync));
-                }
-            } else if (choice.mustLeave()) {
-                admitting.close(segment);
-            }
-        }
+        chosen.forEach(sync -> visit(sync, polls, mayClaimRestored, orderedByName));
         // A holder must not get the later jobs of a key first.
+        for (String name : List.copyOf(orderedByName.keySet())) {
+            syncs.totals.named(name).stream()
+                    .filter(bucket -> bucket.state.isOrdered() && bucket.state.isOwner())
+                    .flatMap(bucket -> bucket.segments.stream())
+                    .filter(sync -> !chosen.contains(sync))
+                    .toList()
+                    .forEach(sync -> visit(sync, polls, mayClaimRestored, orderedByName));
+        }
         orderedByName.values().forEach(this::handOver);
         clear();
+        syncs.totals.update();
+    }
+
+    private void visit(
+            SegmentSync sync, boolean polls, boolean mayClaimRestored, Map<String, List<SegmentSync>> orderedByName) {
+        Segment segment = sync.segment;
+        if (segment.isFinished() && !sync.progress.isOpen()) {
+            syncs.remove(segment);
+            table.finish(segment);
+            return;
+        }
+        if (!syncs.isOwner(sync) && isOrphaned(sync)) {
+            isBusy |= !(sync.isRestored && servers.isOutdated());
+            if (segment.isRead()
+                    && (mayClaimRestored || !sync.isRestored)
+                    && sync.ownerExpectedUntilNs - peers.clock().nowNs() <= 0) {
+                claim(sync);
+            }
+        }
+        if (!syncs.isOwner(sync)) {
+            follow(sync, polls);
+        } else if (segment.hasOpenJobs() || sync.progress.isOpen()) {
+            keep(sync, polls);
+            if (sync.heir != null && segment.isOrdered()) {
+                orderedByName
+                        .computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new ArrayList<>())
+                        .add(sync);
+            } else if (sync.heir != null) {
+                handOver(List.of(sync));
+            }
+        } else if (choice.mustLeave()) {
+            admitting.close(segment);
+        }
+        sync.isSettled = isSettled(sync);
+        syncs.reviews.onVisited(sync);
+        syncs.totals.onChanged(sync);
+    }
+
+    /** Whether a segment needs no further step until it changes, or the {@link #conditions} do. */
+    private boolean isSettled(SegmentSync sync) {
+        Segment segment = sync.segment;
+        if (sync.progress.isOpen() || sync.isInTransit || !segment.isRead() || peers.isDraining(peers.self())) {
+            return false;
+        }
+        if (!segment.hasOpenJobs()) {
+            return true;
+        }
+        if (!syncs.isOwner(sync)) {
+            return segment.assignment().names(self)
+                    ? peers.isMember(segment.assignment().owner()) && sync.isComplete()
+                    : !segment.hasJobs();
+        }
+        return sync.isCleared
+                && sync.heir == null
+                && segment.missingJobs() == 0
+                && (sync.target == null || sync.isComplete())
+                && !choice.mayPassOn(sync)
+                && !(followsHolder(sync)
+                        && holderOf(segment)
+                                .filter(holder -> !holder.equals(self))
+                                .isPresent());
+    }
+
+    private static boolean followsHolder(SegmentSync sync) {
+        return sync.segment.isOrdered() || sync.needsHolder;
+    }
+
+    private Optional<NodeId> holderOf(Segment segment) {
+        return holders.apply(SharedFilter.nameOf(segment.group()));
     }
 
     /** A draining node will not be there when a silent member counts as dead. */
@@ -192,6 +275,10 @@ final class Assignments {
         }
         NodeId target = owner.equals(self) ? replica : owner;
         syncs.retarget(sync, target == null ? null : links.to(target));
+        if (owner.equals(self) && sync.segment.mayHaveIds()) {
+            sync.lentTo = null;
+            onIdsMoved.accept(SharedFilter.nameOf(sync.segment.group()));
+        }
     }
 
     /** The steps of an owner. */
@@ -227,10 +314,10 @@ final class Assignments {
         if (!segment.hasOpenJobs() || !(sync.isCleared || sync.isLeaving || isLastAttempt)) {
             return null;
         }
-        if (segment.isOrdered() && !isLastAttempt) {
-            String name = SharedFilter.nameOf(segment.group());
-            NodeId holder = holders.apply(name).orElse(null);
-            if (self.equals(holder) || syncs.ownership.isPinned(name)) {
+        if (followsHolder(sync) && !isLastAttempt) {
+            NodeId holder = holderOf(segment).orElse(null);
+            if (segment.isOrdered()
+                    && (self.equals(holder) || syncs.ownership.isPinned(SharedFilter.nameOf(segment.group())))) {
                 return null;
             }
             if (holder != null
@@ -328,6 +415,7 @@ final class Assignments {
         for (SegmentSync sync : cleared) {
             if (syncs.isOwner(sync) && !sync.isCleared && !sync.segment.isFinished()) {
                 sync.isCleared = true;
+                syncs.touch(sync);
                 syncs.ownership.onOwned(sync.segment);
                 syncs.onMissing(sync);
             }

@@ -37,9 +37,6 @@ public final class IdStore {
     private final JobDisk disk;
     private final Consumer<IdTable.Entry> replicate;
 
-    /** The names whose holder this node is. Of the others it has only copies. */
-    private final Set<String> held = new LinkedHashSet<>();
-
     /** The groups that have rows. */
     private final Set<String> stored = new LinkedHashSet<>();
 
@@ -63,25 +60,19 @@ public final class IdStore {
     }
 
     public void setHeld(String name, boolean isHeld) {
-        if (!isHeld) {
-            held.remove(name);
-        } else if (held.add(name)) {
+        if (table.setHeld(name, isHeld) && isHeld) {
             table.of(name).forEach(replicate);
         }
     }
 
     /** The entries under the names whose holder this node is. */
     Stream<IdTable.Entry> held() {
-        return held.stream().flatMap(name -> table.of(name).stream());
+        return table.held().stream().flatMap(name -> table.of(name).stream());
     }
 
     /** Their number. */
     public long heldCount() {
-        long count = 0;
-        for (String name : held) {
-            count += table.of(name).size();
-        }
-        return count;
+        return table.heldCount();
     }
 
     /** Null for an id that is unknown, has ended or was freed. */
@@ -102,7 +93,7 @@ public final class IdStore {
                 new IdTable.Entry(entry.group(), entry.digest(), entry.high(), entry.low(), entry.untilNs(), version);
         table.put(written, clock.nowNs());
         replicate.accept(written);
-        if (!held.contains(entry.group()) && !entry.group().equals(IdTable.MARKS)) {
+        if (!table.held().contains(entry.group()) && !entry.group().equals(IdTable.MARKS)) {
             onStray.accept(written);
         }
         return written;
@@ -163,7 +154,7 @@ public final class IdStore {
             }
         }
         store(group, added);
-        if (held.contains(group)) {
+        if (table.held().contains(group)) {
             added.forEach(replicate);
         }
     }

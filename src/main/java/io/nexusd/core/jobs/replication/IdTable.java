@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,7 +51,31 @@ public final class IdTable {
     /** The entries of a group are roughly in the order of their ends. */
     private final Map<String, Map<UUID, Entry>> byGroup = new LinkedHashMap<>();
 
+    /** The names whose holder this node is. Of the others it has only copies. */
+    private final Set<String> held = new LinkedHashSet<>();
+
     private long size;
+    private long heldCount;
+
+    /** Returns whether that is a change. */
+    boolean setHeld(String name, boolean isHeld) {
+        boolean isNew = isHeld ? held.add(name) : held.remove(name);
+        heldCount += isNew ? (isHeld ? 1L : -1L) * of(name).size() : 0;
+        return isNew;
+    }
+
+    Set<String> held() {
+        return held;
+    }
+
+    long heldCount() {
+        return heldCount;
+    }
+
+    private void count(String group, int change) {
+        size += change;
+        heldCount += change != 0 && held.contains(group) ? change : 0;
+    }
 
     /** Null for an id that is unknown or has ended. */
     public Entry get(String group, UUID digest, long nowNs) {
@@ -61,23 +86,23 @@ public final class IdTable {
     /** Sets an entry, or removes its id if it has ended. */
     public void put(Entry entry, long nowNs) {
         Map<UUID, Entry> entries = byGroup.computeIfAbsent(entry.group(), group -> new LinkedHashMap<>());
-        size -= entries.remove(entry.digest()) == null ? 0 : 1;
+        count(entry.group(), entries.remove(entry.digest()) == null ? 0 : -1);
         if (entry.untilNs() - nowNs > 0) {
             entries.put(entry.digest(), entry);
-            size++;
+            count(entry.group(), 1);
         } else if (entries.isEmpty()) {
             byGroup.remove(entry.group());
         }
     }
 
     public void expire(long nowNs) {
-        for (Map<UUID, Entry> entries : byGroup.values()) {
-            for (Iterator<Entry> all = entries.values().iterator();
-                    all.hasNext() && all.next().untilNs() - nowNs <= 0;
-                    size--) {
+        byGroup.forEach((group, entries) -> {
+            Iterator<Entry> all = entries.values().iterator();
+            while (all.hasNext() && all.next().untilNs() - nowNs <= 0) {
                 all.remove();
+                count(group, -1);
             }
-        }
+        });
         byGroup.values().removeIf(Map::isEmpty);
     }
 

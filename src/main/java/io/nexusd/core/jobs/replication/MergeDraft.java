@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.jobs.replication.Durability.Kept;
 import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentCodec;
 import io.nexusd.model.JobCopy;
@@ -10,9 +11,12 @@ import io.nexusd.proto.jobs.RevisedStatus;
 import io.nexusd.proto.jobs.SegmentPart;
 import io.nexusd.proto.jobs.Stored;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -27,6 +31,7 @@ final class MergeDraft {
     private final List<JobCopy> jobs = new ArrayList<>();
     private final List<Runnable> onReceived = new ArrayList<>();
     private final List<Consumer<Stored>> onAnswer = new ArrayList<>();
+    private final Map<Segment, BitSet> slots = new HashMap<>();
     private long bytes;
 
     MergeDraft(PeerLink link) {
@@ -43,6 +48,16 @@ final class MergeDraft {
         part.addSlots(item.slot()).addRevisions(item.revision());
         jobs.add(item.job());
         bytes += Segment.bytes(item.job()) + item.job().status().error().length();
+    }
+
+    /** Notes the slots of a segment whose bodies were added. */
+    void onJobsAdded(Segment segment, BitSet added) {
+        slots.computeIfAbsent(segment, first -> new BitSet()).or(added);
+    }
+
+    boolean hasBody(Place job) {
+        BitSet added = slots.get(job.segment());
+        return added != null && added.get(job.slot());
     }
 
     void addStatus(SegmentPart.Builder part, RevisedStatus status) {

@@ -5,8 +5,9 @@ import io.nexusd.core.jobs.segment.Assignment;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentId;
 import io.nexusd.core.jobs.segment.Series;
-import java.util.EnumMap;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,10 +19,17 @@ final class OpenSegments {
     /** A segment is the unit of a repair and of a handover, so its size is limited too. */
     private static final long SEGMENT_BYTES = 1024 * 1024;
 
-    /** A segment can finish only once it is closed. */
+    /** A segment can finish only once it is closed. It stays open while it has open jobs, or rare jobs would get a segment each. */
     private static final long IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final int SERIES_BYTES = 200;
+
+    /** Jobs whose delays lie on different sides of one of these times are in different series, so that a job that stays keeps no segment to itself. */
+    private static final List<Duration> DELAYS =
+            List.of(Duration.ofSeconds(30), Duration.ofHours(1), Duration.ofDays(1));
+
+    /** A kind of jobs, and the number of the {@link #DELAYS} that their delay reaches. */
+    private record Lane(Series.Kind kind, int delays) {}
 
     private static final class Open {
         private final Series series;
@@ -39,25 +47,29 @@ final class OpenSegments {
     }
 
     private final ReplicationParts parts;
-    private final Map<Series.Kind, Map<String, Open>> byKind = new EnumMap<>(Series.Kind.class);
+    private final Map<Lane, Map<String, Open>> byLane = new LinkedHashMap<>();
     private final Digests digests = new Digests();
     private long lastSeries;
     private int series;
 
     OpenSegments(ReplicationParts parts) {
         this.parts = parts;
-        for (Series.Kind kind : Series.Kind.values()) {
-            byKind.put(kind, new LinkedHashMap<>());
-        }
     }
 
     /** The segment for the next job of a group, with the given replica unless that is null. */
-    SegmentSync next(String group, Series.Kind kind, PeerLink partner) {
-        Open open = byKind.get(kind).computeIfAbsent(group, first -> {
-            series++;
-            UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
-            return new Open(Series.of(group, name.getMostSignificantBits(), kind));
-        });
+    SegmentSync next(String group, Series.Kind kind, long delayMs, PeerLink partner) {
+        int delays = 0;
+        while (kind == Series.Kind.PLAIN
+                && delays < DELAYS.size()
+                && delayMs >= DELAYS.get(delays).toMillis()) {
+            delays++;
+        }
+        Open open = byLane.computeIfAbsent(new Lane(kind, delays), first -> new LinkedHashMap<>())
+                .computeIfAbsent(group, first -> {
+                    series++;
+                    UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
+                    return new Open(Series.of(group, name.getMostSignificantBits(), kind));
+                });
 
         SegmentSync last = open.sync;
         if (last != null
@@ -89,9 +101,11 @@ final class OpenSegments {
 
     /** Admits no further job into a segment, which need not be open. */
     void close(Segment segment) {
-        Open open = byKind.get(segment.id.series().kind()).get(segment.group());
-        if (open != null && open.sync != null && open.sync.segment.equals(segment)) {
-            close(open);
+        for (Map<String, Open> byGroup : byLane.values()) {
+            Open open = byGroup.get(segment.group());
+            if (open != null && open.sync != null && open.sync.segment.equals(segment)) {
+                close(open);
+            }
         }
     }
 
@@ -107,12 +121,12 @@ final class OpenSegments {
     void tick(Predicate<String> isGroup) {
         long nowNs = parts.peers().clock().nowNs();
         series = 0;
-        for (Map<String, Open> byGroup : byKind.values()) {
+        for (Map<String, Open> byGroup : byLane.values()) {
             byGroup.values().removeIf(open -> {
                 if (open.sync != null && open.sync.segment.size() != open.sizeAtTick) {
                     open.sizeAtTick = open.sync.segment.size();
                     open.usedNs = nowNs;
-                } else if (open.sync != null && nowNs - open.usedNs >= IDLE_NS) {
+                } else if (open.sync != null && nowNs - open.usedNs >= IDLE_NS && !open.sync.segment.hasOpenJobs()) {
                     close(open);
                 }
                 return open.sync == null && !isGroup.test(open.series.group());

@@ -93,9 +93,10 @@ final class PeerLinks {
     /** Null for none. */
     PeerLink partner() {
         if (isChoiceDue) {
-            isChoiceDue = false;
             PeerLink former = partner;
             choosePartner();
+            // No event tells of the first link to a new member.
+            isChoiceDue = partner == null && peers.isAnyArriving();
             if (partner == null && former != null) {
                 lostPartner = peers.isReachable(former.node) ? null : former.node;
                 lostNs = peers.clock().nowNs();

@@ -42,8 +42,13 @@ final class Progress {
 
     /** Nobody is to wait any longer for the changes so far. */
     void giveUp(boolean mayBeCopied) {
-        unseen = mayBeCopied || !isOpen() ? unseen : changed;
-        onAnswered(changed, Kept.NOWHERE);
+        giveUp(changed, mayBeCopied);
+    }
+
+    /** The same for the changes up to one. */
+    void giveUp(long through, boolean mayBeCopied) {
+        unseen = mayBeCopied || answered >= through ? unseen : through;
+        onAnswered(through, Kept.NOWHERE);
     }
 
     /** The worst outcome of the changes after one. */

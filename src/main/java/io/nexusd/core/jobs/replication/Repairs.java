@@ -10,6 +10,7 @@ import io.nexusd.core.jobs.segment.SegmentReader;
 import io.nexusd.proto.jobs.SegmentPart;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -89,12 +90,15 @@ final class Repairs {
             return;
         }
         link.isRepairDue = false;
-        for (SegmentSync sync : List.copyOf(link.behind)) {
+        List<SegmentSync> behind = new ArrayList<>(link.behind);
+        behind.sort(Comparator.comparing(sync -> !sync.isAwaited));
+        for (SegmentSync sync : behind) {
             if (link.repairBytes >= (peers.isDraining(peers.self()) ? DRAIN_WINDOWS : 1) * WINDOW_BYTES) {
                 return;
             }
             if (sync.missing().isEmpty()) {
                 link.behind.remove(sync);
+                sync.isAwaited = false;
             } else if (sync.isCompared
                     && !sync.isRepairing
                     && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync)))
@@ -113,7 +117,8 @@ final class Repairs {
         Segment segment = sync.segment;
         BitSet slots = (BitSet) sync.missing().clone();
         slots.andNot(sync.unconfirmed);
-        if ((isDeferred && syncs.isOwner(sync) && !link.node.equals(sync.heir)) || disk.isFailing()) {
+        if ((isDeferred && !sync.isAwaited && syncs.isOwner(sync) && !link.node.equals(sync.heir))
+                || disk.isFailing()) {
             sync.missing().stream()
                     .filter(slot -> segment.inMemory(slot) == null)
                     .forEach(slots::clear);
@@ -169,7 +174,8 @@ final class Repairs {
             if (MergeDraft.isTaken(answer) && generation == sync.generation) {
                 sync.missing().andNot(sent);
                 sync.isTargetOnDisk &= answer.getOnDisk();
-                syncs.isReviewDue = true;
+                syncs.review(sync);
+                sender.onRepaired();
                 if (syncs.isOwner(sync) && sync.heir == null) {
                     effects.moved(Move.REPAIRED, peers.name(link.node), sent.cardinality());
                 }

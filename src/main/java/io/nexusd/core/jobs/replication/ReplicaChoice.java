@@ -6,6 +6,8 @@ import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +68,28 @@ final class ReplicaChoice {
         ownedBytes = disk.isOn() ? 0 : syncs.ownedBytes();
         hasFallback = false;
         links.reconsider();
+    }
+
+    /** All that the choices depend on, besides the segment. The list is only compared with an earlier one. */
+    List<Object> conditions() {
+        List<Object> all = new ArrayList<>(
+                List.of(Optional.ofNullable(links.partner()), phase, mustLeave(), disk.isFailing(), isCrowded()));
+        for (PeerLink link : links.all()) {
+            if (links.isServer(link.node)) {
+                Collections.addAll(
+                        all, link, link.isFit(), link.hasRoom(), link.hasDiskRoom(), peers.isDraining(link.node));
+            }
+        }
+        return all;
+    }
+
+    private boolean isCrowded() {
+        return ownedBytes > rules.get().backlogBytes() / 2;
+    }
+
+    /** Whether this node looks for another owner of a segment. */
+    boolean mayPassOn(SegmentSync sync) {
+        return mustLeave() || (isCrowded() && !sync.isAdmittedHere && sync.target != null);
     }
 
     /** The replica for a segment that stays with this node; null for none. */
@@ -196,7 +220,7 @@ final class ReplicaChoice {
         long bytes = sync.bytes();
         boolean evensOut = sync.heir == null
                 && !sync.isAdmittedHere
-                && ownedBytes > rules.get().backlogBytes() / 2
+                && isCrowded()
                 && ownedBytes - bytes > replica.ownedBytes + bytes / 2
                 && !peers.placement().isBelow(replica.node);
         if (evensOut) {

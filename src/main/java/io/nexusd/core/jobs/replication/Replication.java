@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.replication.Durability.Kept;
 import io.nexusd.core.jobs.segment.Assignment;
 import io.nexusd.core.jobs.segment.Item;
+import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentReader;
@@ -26,6 +27,7 @@ import io.nexusd.proto.jobs.SegmentNote;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,7 +58,8 @@ public final class Replication {
     private final Syncs syncs;
     private final PeerLinks links;
     private final Servers servers;
-    private final IdSender idSender = new IdSender();
+    private final IdSender idSender;
+    private final LentIds lentIds;
     private final IdStore ids;
     private final Twins twins;
     private final Durability durability;
@@ -88,7 +91,9 @@ public final class Replication {
         syncs = new Syncs(peers, table, effects);
         links = new PeerLinks(peers);
         servers = new Servers(peers, disk, effects, rules);
+        idSender = new IdSender(syncs, table.ids());
         ids = new IdStore(peers.clock(), disk, idSender::add);
+        lentIds = new LentIds(peers.clock(), syncs, ids, rules);
         twins = new Twins(peers, links, ids);
         durability = new Durability(disk, table, this::openProgress, this::expected);
         sender = new SegmentSender(peers, table, disk, syncs, servers, idSender, durability);
@@ -123,6 +128,13 @@ public final class Replication {
             syncs.onNews(sync.target, sync);
             syncs.announce();
         }
+
+        @Override
+        public void onRetimed(Segment segment) {
+            SegmentSync sync = syncs.of(segment);
+            syncs.onNews(sync.target, sync);
+            syncs.announce();
+        }
     }
 
     private Stream<Progress> openProgress() {
@@ -143,6 +155,11 @@ public final class Replication {
         assignments.setHolders(holders);
     }
 
+    /** Sets what gets the name of the group of each owned segment with ids that has got another replica. */
+    public void onIdsMoved(Consumer<String> action) {
+        assignments.onIdsMoved(action);
+    }
+
     /** Sets whether jobs get a second copy. */
     public void setEnabled(boolean enabled) {
         links.setEnabled(enabled);
@@ -156,7 +173,25 @@ public final class Replication {
 
     /** Has all assignments reviewed, because something has changed that they depend on. */
     public void review() {
+        syncs.reviewAll();
+    }
+
+    /** Has the assignments under a name reviewed that depend on its key holder. */
+    public void reviewKeys(String name) {
+        syncs.totals.named(name).stream()
+                .filter(bucket -> bucket.state.isOrdered() && bucket.state.isOwner())
+                .flatMap(bucket -> bucket.segments.stream())
+                .toList()
+                .forEach(syncs::touch);
         syncs.isReviewDue = true;
+    }
+
+    /** A sidecar without a link has no part in any segment, so it costs no review of them. */
+    private void reviewFor(NodeId member) {
+        syncs.isReviewDue = true;
+        if (links.isServer(member) || links.find(member) != null) {
+            review();
+        }
     }
 
     /** Adds a new job, which is in memory only until {@link #write}. A replica that takes it ends its predecessor, which may be null. */
@@ -165,7 +200,9 @@ public final class Replication {
         if (replica == null && predecessor != null) {
             replica = syncs.of(predecessor.segment()).target;
         }
-        SegmentSync sync = admitting.next(job.group(), kind, replica);
+        SegmentSync sync = admitting.next(
+                job.group(), kind, job.status().delayMs(peers.clock().nowNs()), replica);
+        sync.lentTo = null;
         int slot = table.admit(sync.segment, job);
         sync.unconfirmed.set(slot);
         sync.unsent.set(slot);
@@ -187,6 +224,17 @@ public final class Replication {
                         .noneMatch(report -> links.isServer(report.getKey())
                                 && peers.isReachable(report.getKey())
                                 && report.getValue().lacking() < segment.jobs());
+    }
+
+    /** Lets a mark that was just put go to the partner only with or after some jobs, and those of an earlier submission that it {@code continues}. */
+    public void cover(IdTable.Entry mark, List<Place> jobs, boolean continues) {
+        idSender.cover(mark, jobs, continues);
+    }
+
+    /** A job with a deduplication id that has neither ended nor failed; null if there is none. Only its owner and its replica can tell that. */
+    public OpenId openJob(UUID digest) {
+        return table.ids()
+                .find(digest, id -> !id.hasFailed() && id.segment.assignment().names(peers.self()));
     }
 
     /** Gives a new job its row. */
@@ -217,6 +265,9 @@ public final class Replication {
     }
 
     public void update(Segment segment, int slot, JobStatus status) {
+        if (status.isFailed()) {
+            lentIds.onEnding(syncs.of(segment), slot);
+        }
         if (table.update(segment, slot, table.nextRevision(segment, slot), status)) {
             SegmentSync sync = syncs.of(segment);
             sync.unsentStatuses.put(slot, status);
@@ -226,6 +277,7 @@ public final class Replication {
 
     public void end(Segment segment, int slot) {
         if (!segment.hasEnded(slot)) {
+            lentIds.onEnding(syncs.of(segment), slot);
             table.end(segment, slot);
             syncs.onChanged(syncs.of(segment));
         }
@@ -238,7 +290,7 @@ public final class Replication {
         sync.unsent.set(slot);
         syncs.onChanged(sync);
         sync.progress.onAdded();
-        review();
+        syncs.review(sync);
     }
 
     /** Sends ids to the holder of their group. The reply is whether that has them all. */
@@ -268,6 +320,7 @@ public final class Replication {
     public void onRestored(List<Extent> extents, boolean wasUsed) {
         reader.restore(extents);
         table.all().forEach(segment -> syncs.of(segment).isRestored = true);
+        review();
         servers.onRestored(wasUsed);
         restored.onRestored();
         peers.members().forEach(this::onReset);
@@ -306,8 +359,8 @@ public final class Replication {
 
     /** A member was added to the table of peers. Servers with disks meet even if they are no neighbours. */
     public void onUp(NodeId member) {
-        review();
-        boolean wasDivided = assignments.wasRemoved(member)
+        reviewFor(member);
+        boolean wasDivided = assignments.onUp(member)
                 && (links.isServer(member) || links.witnesses().isEmpty());
         if (wasDivided && !syncs.all().isEmpty()) {
             isRecovering = true;
@@ -324,7 +377,7 @@ public final class Replication {
         PeerLink link = links.isServer(member) && (areBothStored || !syncs.all().isEmpty() || !twins.isEmpty())
                 ? links.to(member)
                 : links.find(member);
-        review();
+        reviewFor(member);
         if (link == null) {
             return;
         }
@@ -353,7 +406,7 @@ public final class Replication {
     public void onDown(NodeId member) {
         PeerLink link = links.find(member);
         assignments.onDown(member);
-        review();
+        reviewFor(member);
         if (servers.onDown(member, link != null && link.isRetiring())) {
             links.all()
                     .forEach(other -> other.isGreetingDue |= peers.placement().hasDisk(other.node));
@@ -417,7 +470,7 @@ public final class Replication {
         if (syncs.isReviewDue || isPollDue || (waits && nowNs - reviewedNs >= REVIEW_NS)) {
             reviewAssignments();
         }
-        if (idSender.progress.isOpen() || idSender.hasTarget() || ids.heldCount() > 0) {
+        if (idSender.progress.isOpen() || idSender.hasTarget() || idSender.hasDeferred() || ids.heldCount() > 0) {
             idSender.follow(links.partner(), ids);
         }
         twins.flush();
@@ -460,7 +513,7 @@ public final class Replication {
             syncs.isReviewDue = false;
             assignments.review(polls);
         }
-        whereabouts.onReviewed();
+
         repairs.setDeferred(!peers.isDraining(peers.self())
                 && servers.expectsDisk(node -> links.peek(node).isRetiring())
                 && whereabouts.unreplicatedBytes() > rules.get().backlogBytes());
@@ -486,7 +539,7 @@ public final class Replication {
             } else if (sync.isDeclined) {
                 // The next review chooses the partner. If that is the same node, it has room again.
                 syncs.retarget(sync, sync.target);
-                review();
+                syncs.review(sync);
             }
         }
         if (idSender.progress.isOpen() && !idSender.hasTarget() && !awaitsPartner) {
@@ -507,6 +560,7 @@ public final class Replication {
         isPollDue = true;
         reader.tick();
         ids.tick();
+        idSender.tick(peers.clock().nowNs());
         durability.tick();
         admitting.tick(isGroup);
         table.expire().forEach(syncs::remove);
@@ -515,7 +569,7 @@ public final class Replication {
         }
         List<FinishedSeries> finished = List.of();
         if (disk.isOn() && ++ticks % TICKS_BETWEEN_ENDS == 0) {
-            finished = table.finished().changedWithin(peers.clock().nowNs() - endsSentNs);
+            finished = table.finished().takeChangedWithin(peers.clock().nowNs() - endsSentNs);
             endsSentNs = peers.clock().nowNs();
         }
         for (PeerLink link : links.all()) {
@@ -553,7 +607,7 @@ public final class Replication {
 
     /** The number of nodes that have each confirmed job of this node. */
     public int copies() {
-        return links.partner() != null && whereabouts.singleCopies().isEmpty() ? 2 : 1;
+        return links.partner() != null && !whereabouts.hasSingleCopies() ? 2 : 1;
     }
 
     /** Whether each job that this node owns is on a second disk. */
@@ -564,6 +618,11 @@ public final class Replication {
                         && sync.missing().isEmpty()
                         && sync.isTargetOnDisk
                         && sync.unconfirmed.isEmpty());
+    }
+
+    /** Whether all rows were checked, and this node lacks no job. */
+    public boolean isComplete() {
+        return reader.isChecked() && whereabouts.isComplete();
     }
 
     /** Whether this node has no copy of a job, and no id. */
@@ -578,7 +637,13 @@ public final class Replication {
 
     /** The memory of heads, indexes and links. */
     public long overheadBytes() {
-        return table.overheadBytes() + links.bytes() + servers.bytes() + admitting.bytes();
+        return table.overheadBytes()
+                + links.bytes()
+                + servers.bytes()
+                + admitting.bytes()
+                + assignments.bytes()
+                + syncs.totals.bytes()
+                + idSender.bytes();
     }
 
     public SegmentReader reader() {
@@ -591,6 +656,10 @@ public final class Replication {
 
     public IdStore ids() {
         return ids;
+    }
+
+    public LentIds lentIds() {
+        return lentIds;
     }
 
     public Twins twins() {

@@ -61,14 +61,8 @@ final class SegmentReceiver {
     }
 
     void onCompare(PeerLink from, long serial, Compare compare) {
-        boolean isNew = false;
         for (FinishedSeries series : compare.getFinishedList()) {
-            isNew |= table.finished().merge(series);
-        }
-        if (isNew) {
-            List.copyOf(table.all()).stream()
-                    .filter(segment -> table.finished().contains(segment.id))
-                    .forEach(segment -> syncs.merge(from, Head.finished(segment.id), false));
+            table.merge(series).forEach(segment -> syncs.merge(from, Head.finished(segment.id), false));
         }
         Stored.Builder answer = Stored.newBuilder();
         for (SegmentDigest digest : compare.getDigestsList()) {

@@ -21,7 +21,7 @@ import java.util.Set;
 
 /** Sends each target the changes of its segments, and asks nodes for their digests. Does no I/O. Not thread-safe. */
 final class SegmentSender {
-    /** More than a submission, so that its jobs and its mark arrive together. */
+    /** More than a submission, so that its mark seldom has to wait for the answer to an earlier merge. */
     private static final int MERGE_BYTES = 1024 * 1024;
 
     private static final int COMPARE_BYTES = 256 * 1024;
@@ -60,9 +60,16 @@ final class SegmentSender {
             compare(link);
         }
         boolean hasNewJobs = link.changed.stream().anyMatch(sync -> !sync.unsent.isEmpty());
-        if (hasNewJobs || ids.hasUnsent(link) || (!link.changed.isEmpty() && link.openRequests() < WINDOW)) {
+        if (hasNewJobs || (!link.changed.isEmpty() && link.openRequests() < WINDOW)) {
             merge(link);
+        } else if (ids.hasUnsent(link)) {
+            next(link, new MergeDraft(link));
         }
+    }
+
+    /** A replica has acknowledged older jobs, for which ids may have waited. */
+    void onRepaired() {
+        ids.onRepaired(peers.clock().nowNs());
     }
 
     private void compare(PeerLink link) {
@@ -138,19 +145,20 @@ final class SegmentSender {
                 addPart(draft, sync);
             } while (!sync.unsent.isEmpty());
         }
-        while (ids.hasUnsent(link)) {
-            draft = draft.merge.getIdsCount() == 0 ? draft : next(link, draft);
-            ids.addTo(draft, peers.clock().nowNs());
-        }
         next(link, draft);
     }
 
+    /** Sends a merge with the ids that may go with it, and any further pages of ids. Returns an empty draft. */
     private MergeDraft next(PeerLink link, MergeDraft full) {
-        if (!full.isEmpty()) {
-            full.merge.setWantsReceipt(durability.wantsReceipt());
-            full.send(answer -> onAnswer(link, answer));
+        MergeDraft draft = full;
+        for (boolean hasMore = true; hasMore; draft = new MergeDraft(link)) {
+            hasMore = ids.hasUnsent(link) && ids.addTo(draft, peers.clock().nowNs());
+            if (!draft.isEmpty()) {
+                draft.merge.setWantsReceipt(durability.wantsReceipt());
+                draft.send(answer -> onAnswer(link, answer));
+            }
         }
-        return new MergeDraft(link);
+        return draft;
     }
 
     private void addPart(MergeDraft draft, SegmentSync sync) {
@@ -184,6 +192,7 @@ final class SegmentSender {
                                 .build());
             }
         });
+        draft.onJobsAdded(segment, sent);
         sync.unsentStatuses.clear();
         sync.exposures += sent.isEmpty() ? 0 : 1;
         long through = sync.unsent.isEmpty() ? sync.progress.changed : 0;
@@ -211,6 +220,7 @@ final class SegmentSender {
     }
 
     private void onAnswered(SegmentSync sync, BitSet sent, long through, Stored answer) {
+        syncs.touch(sync);
         if (!sent.isEmpty() && !MergeDraft.isTaken(answer)) {
             sync.isDeclined |= sent.intersects(sync.unconfirmed);
             sync.exposures -= answer.getFailed() || sync.exposures == 0 ? 0 : 1;

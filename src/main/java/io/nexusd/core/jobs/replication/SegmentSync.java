@@ -90,8 +90,35 @@ final class SegmentSync {
     /** When this node became the owner, or last found no job missing. */
     long completeNs;
 
-    SegmentSync(Segment segment, long nowNs) {
+    /** Whether a publish waits until the target has the older jobs. */
+    boolean isAwaited;
+
+    /** The key holder to which the ids of its jobs were last lent, and the time of that; null if they have to be lent again. */
+    NodeId lentTo;
+
+    long lentNs;
+    boolean hasLentIds;
+
+    /** Whether its ids could not be lent, so that it has to move to the key holder. */
+    boolean needsHolder;
+
+    /** Whether its last review has left nothing to do, and it has not changed since. */
+    boolean isSettled;
+
+    boolean isRemoved;
+
+    /** Where and with which sum the {@link SegmentTotals} have counted it, and whether they have to count it again. */
+    SegmentTotals.Bucket bucket;
+
+    SegmentTotals.Sum counted;
+    boolean isStale;
+
+    /** Ascends with the segments of which this node learns. */
+    final long serial;
+
+    SegmentSync(Segment segment, long serial, long nowNs) {
         this.segment = segment;
+        this.serial = serial;
         ownerExpectedUntilNs = nowNs;
         completeNs = nowNs;
     }
@@ -107,6 +134,11 @@ final class SegmentSync {
             missing.and(segment.bodies());
         }
         return missing;
+    }
+
+    /** Whether the target lacks an older job. */
+    boolean lacks(int slot) {
+        return missing.get(slot);
     }
 
     void setMissing(BitSet slots) {

@@ -29,6 +29,9 @@ final class Syncs {
 
     Ownership ownership;
 
+    final ReviewQueue reviews;
+    final SegmentTotals totals;
+
     private final NotePeers peers;
     private final SegmentTable table;
     private final JobEffects effects;
@@ -37,7 +40,11 @@ final class Syncs {
     /** The owned segments that have changed since the last {@link #announce}. */
     private final Set<SegmentSync> merged = new LinkedHashSet<>();
 
+    private long serial;
+
     Syncs(NotePeers peers, SegmentTable table, JobEffects effects) {
+        reviews = new ReviewQueue(peers.clock().nowNs());
+        totals = new SegmentTotals(peers.self());
         this.peers = peers;
         this.table = table;
         this.effects = effects;
@@ -45,9 +52,35 @@ final class Syncs {
 
     SegmentSync of(Segment segment) {
         return bySegment.computeIfAbsent(segment, first -> {
-            isReviewDue = true;
-            return new SegmentSync(segment, peers.clock().nowNs());
+            SegmentSync sync = new SegmentSync(segment, ++serial, peers.clock().nowNs());
+            reviews.add(sync);
+            review(sync);
+            return sync;
         });
+    }
+
+    /** Has a segment counted again, and visited by the next review. To be called for each change of the segment or of its sync. */
+    void touch(SegmentSync sync) {
+        if (sync.isSettled && isOwner(sync)) {
+            // It has lacked no job since its last review.
+            sync.completeNs = peers.clock().nowNs();
+        }
+        sync.isSettled = false;
+        totals.onChanged(sync);
+        if (!sync.isRemoved) {
+            reviews.onChanged(sync);
+        }
+    }
+
+    /** Has a segment reviewed in this turn. */
+    void review(SegmentSync sync) {
+        touch(sync);
+        isReviewDue = true;
+    }
+
+    void reviewAll() {
+        reviews.onAllDue();
+        isReviewDue = true;
     }
 
     Collection<SegmentSync> all() {
@@ -56,9 +89,8 @@ final class Syncs {
 
     /** The size of the jobs that this node owns and does not hand over. */
     long ownedBytes() {
-        return all().stream()
-                .filter(sync -> isOwner(sync) && sync.heir == null)
-                .mapToLong(SegmentSync::bytes)
+        return totals.ownedByTarget().values().stream()
+                .mapToLong(SegmentTotals.Sum::stayingBytes)
                 .sum();
     }
 
@@ -70,6 +102,8 @@ final class Syncs {
     void remove(Segment segment) {
         SegmentSync sync = bySegment.remove(segment);
         if (sync != null) {
+            sync.isRemoved = true;
+            reviews.remove(sync);
             disown(sync);
             open.remove(sync);
             retarget(sync, null);
@@ -79,6 +113,7 @@ final class Syncs {
     void disown(SegmentSync sync) {
         if (sync.isCleared) {
             sync.isCleared = false;
+            touch(sync);
             ownership.onDisowned(sync.segment);
         }
     }
@@ -86,6 +121,7 @@ final class Syncs {
     /** Queues the head of a segment, and whatever else is unsent, for its target. */
     void onChanged(SegmentSync sync) {
         sync.progress.onChanged();
+        touch(sync);
         open.add(sync);
         if (sync.target != null) {
             sync.target.changed.add(sync);
@@ -104,6 +140,7 @@ final class Syncs {
         sync.isDeclined = false;
         sync.setMissing(sync.segment.bodies());
         sync.unsent.or(sync.unconfirmed);
+        touch(sync);
         if (target != null) {
             target.unasked.add(sync);
             if (sync.progress.isOpen()) {
@@ -116,10 +153,12 @@ final class Syncs {
     void begin(SegmentSync sync, PeerLink target) {
         sync.target = target;
         sync.isCompared = target != null;
+        touch(sync);
     }
 
     /** The target lacks jobs, which a repair has to bring. */
     void onMissing(SegmentSync sync) {
+        touch(sync);
         if (sync.target != null) {
             sync.target.behind.add(sync);
             sync.target.isRepairDue = true;
@@ -160,6 +199,8 @@ final class Syncs {
         retarget(sync, null);
         sync.isLeaving = false;
         sync.isRestored &= !isOwnerKnown && !isOwner(sync);
+        sync.needsHolder = false;
+        sync.lentTo = null;
         sync.ownerExpectedUntilNs = peers.clock().nowNs() + (isOwnerKnown ? 0 : NotePeers.PATIENCE_NS);
         isReviewDue = true;
         if (isOwner(sync) && !before.owner().equals(peers.self())) {
@@ -169,6 +210,7 @@ final class Syncs {
 
     /** Passes on what another node has added to a copy. The source is null if it is the disk. */
     void onNews(PeerLink from, SegmentSync sync) {
+        touch(sync);
         if (sync.target != null && !sync.target.equals(from)) {
             onChanged(sync);
         }
@@ -210,7 +252,7 @@ final class Syncs {
                         digest.isOnDisk(),
                         isAnswer && digest.isRead() && segment.isRead() && missing.isEmpty() && !isAhead,
                         stated.getLacksRoom()));
-        isReviewDue = true;
+        review(sync);
         if (sync.isCleared && !head.assignment().owner().equals(peers.self())) {
             // The other node may have granted jobs too.
             merged.add(sync);

@@ -3,26 +3,28 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobRules;
-import io.nexusd.core.jobs.segment.Assignment;
+import io.nexusd.core.jobs.replication.Durability.Kept;
+import io.nexusd.core.jobs.replication.SegmentTotals.Bucket;
+import io.nexusd.core.jobs.replication.SegmentTotals.State;
+import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /** Where the jobs are that this node has copies of, for operators, the keys and the drain. Does no I/O. Not thread-safe. */
 public final class Whereabouts {
     /** The ordered segments under one name that this node knows. */
     public static final class Ordered {
-        private final List<SegmentSync> owned = new ArrayList<>();
+        private boolean isOwned;
         private final Set<NodeId> owners = new LinkedHashSet<>();
         private boolean isMoving;
         private boolean isUnread;
@@ -31,7 +33,7 @@ public final class Whereabouts {
 
         /** Whether this node owns some, is about to, or is handing some over. */
         public boolean areHere() {
-            return isMoving || !owned.isEmpty();
+            return isMoving || isOwned;
         }
 
         /** Whether this node may yet get jobs that precede those that it has. */
@@ -57,8 +59,6 @@ public final class Whereabouts {
     /** As long as a sender repeats a submission. */
     public static final long RECENT_LOSS_NS = 20_000_000_000L;
 
-    private static final Ordered NONE = new Ordered();
-
     private final NotePeers peers;
     private final JobDisk disk;
     private final Syncs syncs;
@@ -66,73 +66,36 @@ public final class Whereabouts {
     private final Servers servers;
     private final ReplicaChoice choice;
     private final Supplier<JobRules> rules;
-    private final Set<String> moving = new HashSet<>();
-
-    /** By group, the other nodes that own jobs of which this node has copies. */
-    private final Map<String, Set<NodeId>> ownersByGroup = new HashMap<>();
-
-    private final Map<String, Ordered> orderedByName = new LinkedHashMap<>();
-    private boolean areJobsMissing;
-    private boolean isStale;
+    private final SegmentTotals totals;
 
     Whereabouts(ReplicationParts parts, ReplicaChoice choice, Supplier<JobRules> rules) {
         peers = parts.peers();
         disk = parts.disk();
         syncs = parts.syncs();
+        totals = syncs.totals;
         links = parts.links();
         servers = parts.servers();
         this.choice = choice;
         this.rules = rules;
     }
 
-    void onReviewed() {
-        isStale = true;
+    /** The jobs of an outdated directory wait for an operator, and nothing waits for them. */
+    private boolean counts(Bucket bucket) {
+        return !(bucket.state.isRestored() && servers.isOutdated());
     }
 
-    private void update() {
-        if (!isStale && !syncs.isReviewDue) {
-            return;
-        }
-        isStale = false;
-        moving.clear();
-        ownersByGroup.clear();
-        orderedByName.clear();
-        areJobsMissing = false;
-        syncs.all().stream()
-                .filter(sync -> !(sync.isRestored && servers.isOutdated()))
-                .forEach(this::add);
+    private boolean isMoving(Bucket bucket) {
+        State state = bucket.state;
+        return counts(bucket)
+                && state.isOpen()
+                && (state.isOwner()
+                        ? !state.isCleared()
+                        : state.isInTransit() || (state.hasPart() && !peers.isMember(state.owner())));
     }
 
-    private void add(SegmentSync sync) {
-        Segment segment = sync.segment;
-        Assignment assignment = segment.assignment();
-        boolean isOwner = syncs.isOwner(sync);
-        boolean hasPart = segment.hasJobs() || !segment.isRead() || assignment.names(peers.self());
-        boolean isOpen = segment.hasOpenJobs() || !segment.isRead();
-        boolean isMoving = isOpen
-                && (isOwner ? !sync.isCleared : sync.isInTransit || (hasPart && !peers.isMember(assignment.owner())));
-        boolean lacksJobs = isOwner && segment.missingJobs() > 0;
-        areJobsMissing |= lacksJobs;
-        if (isMoving) {
-            moving.add(segment.group());
-        } else if (!isOwner && hasPart && peers.isMember(assignment.owner())) {
-            ownersByGroup
-                    .computeIfAbsent(segment.group(), first -> new HashSet<>())
-                    .add(assignment.owner());
-        }
-        if (segment.isOrdered() && hasPart && (isOpen || sync.isCleared)) {
-            Ordered ordered =
-                    orderedByName.computeIfAbsent(SharedFilter.nameOf(segment.group()), name -> new Ordered());
-            ordered.isMoving |= isMoving;
-            ordered.isUnread |= isMoving && !segment.isRead();
-            ordered.awaitsJobs |= lacksJobs && expectsJobs(sync);
-            ordered.lastNumber = Math.max(ordered.lastNumber, segment.index().lastOrder());
-            if (isOwner && segment.hasOpenJobs()) {
-                ordered.owned.add(sync);
-            } else if (!isOwner && peers.isMember(assignment.owner())) {
-                ordered.owners.add(assignment.owner());
-            }
-        }
+    private boolean isOrdered(Bucket bucket) {
+        State state = bucket.state;
+        return counts(bucket) && state.isOrdered() && state.hasPart() && (state.isOpen() || state.isCleared());
     }
 
     /** Whether the missing jobs of a segment are on their way, or on a disk that may return. */
@@ -145,56 +108,162 @@ public final class Whereabouts {
 
     /** Whether jobs of a group are about to come to this node, or are on their way from it. */
     public boolean isMoving(String group) {
-        update();
-        return moving.contains(group)
-                || !ownersByGroup.getOrDefault(group, Set.of()).stream().allMatch(peers::isReachable);
+        return totals.of(group)
+                .anyMatch(bucket -> isMoving(bucket)
+                        || (counts(bucket)
+                                && bucket.state.hasPart()
+                                && peers.isMember(bucket.state.owner())
+                                && !peers.isReachable(bucket.state.owner())));
+    }
+
+    /** Whether jobs with ids under a name are about to come to this node, or are on their way from it. */
+    public boolean areIdsMoving(String name) {
+        return totals.named(name).stream().anyMatch(bucket -> bucket.state.hasIds() && isMoving(bucket));
+    }
+
+    /** Whether the disk has such jobs from an earlier process, of which this node cannot yet tell whether they have ended. */
+    public boolean areIdsUnknown(String name) {
+        return totals.named(name).stream()
+                .anyMatch(bucket -> bucket.state.hasIds() && bucket.state.isRestored() && isMoving(bucket));
+    }
+
+    /** Whether this node owns jobs with ids under a name. */
+    public boolean ownsIds(String name) {
+        return totals.named(name).stream().anyMatch(bucket -> bucket.state.hasIds() && bucket.state.isCleared());
     }
 
     /** Whether this node has lately found that jobs of a group are neither on its disk nor with a server in reach. */
     public boolean hasLost(String group) {
         return servers.isRestart()
-                && syncs.all().stream()
-                        .anyMatch(sync ->
-                                (sync.isRestored || sync.segment.assignment().names(peers.self()))
-                                        && sync.segment.group().equals(group)
-                                        && sync.segment.missingJobs() > 0
-                                        && peers.clock().nowNs() - sync.completeNs < RECENT_LOSS_NS
-                                        && sync.reports.values().stream().noneMatch(SegmentSync.Report::hasMore));
+                && totals.of(group)
+                        .filter(bucket ->
+                                bucket.state.lacksJobs() && (bucket.state.isRestored() || bucket.state.isNamed()))
+                        .flatMap(bucket -> bucket.segments.stream())
+                        .anyMatch(sync -> peers.clock().nowNs() - sync.completeNs < RECENT_LOSS_NS
+                                && sync.reports.values().stream().noneMatch(SegmentSync.Report::hasMore));
     }
 
     public Ordered ordered(String name) {
-        update();
-        return orderedByName.getOrDefault(name, NONE);
+        Ordered ordered = new Ordered();
+        for (Bucket bucket : totals.named(name)) {
+            State state = bucket.state;
+            if (isOrdered(bucket)) {
+                ordered.isMoving |= isMoving(bucket);
+                ordered.isUnread |= isMoving(bucket) && !state.isRead();
+                ordered.awaitsJobs |= state.isOwner()
+                        && state.lacksJobs()
+                        && bucket.segments.stream().anyMatch(this::expectsJobs);
+                ordered.lastNumber = Math.max(ordered.lastNumber, bucket.lastOrder);
+                if (state.isOwner() && state.hasOpenJobs()) {
+                    ordered.isOwned = true;
+                } else if (!state.isOwner() && peers.isMember(state.owner())) {
+                    ordered.owners.add(state.owner());
+                }
+            }
+        }
+        return ordered;
     }
 
-    /** The names of the groups with ordered segments. */
-    public List<String> orderedNames() {
-        update();
-        return List.copyOf(orderedByName.keySet());
+    /** The names of the groups with ordered segments, or with owned jobs that have ids. */
+    public List<String> keyedNames() {
+        return totals.all()
+                .filter(bucket -> isOrdered(bucket) || (bucket.state.hasIds() && bucket.state.isCleared()))
+                .map(bucket -> SharedFilter.nameOf(bucket.state.group()))
+                .distinct()
+                .toList();
     }
 
     /** Of some nodes, the one that needs the least to hold the keys under a name. */
     public Optional<NodeId> bestHolder(String name, List<NodeId> candidates) {
-        return choice.bestFor(ordered(name).owned, candidates);
+        return choice.bestFor(
+                totals.named(name).stream()
+                        .filter(bucket -> bucket.state.isOwner() && bucket.state.hasOpenJobs())
+                        .filter(bucket -> bucket.state.isOrdered() || bucket.state.hasIds())
+                        .flatMap(bucket -> bucket.segments.stream())
+                        .toList(),
+                candidates);
     }
 
     /** The names of the servers that are away, and may have jobs that no running node counts. */
     public List<String> away() {
-        update();
         // Without replicas, no other node knows of the jobs of a server.
-        return servers.away(areJobsMissing || !links.isEnabled());
+        return servers.away(!missingJobs().isEmpty() || !links.isEnabled());
     }
 
     /** By group, the number of the owned jobs that no other running node is known to have. */
     public Map<String, Long> singleCopies() {
-        Map<String, Long> byGroup = new HashMap<>();
-        for (SegmentSync sync : syncs.all()) {
-            long jobs = syncs.isOwner(sync) ? singleCopies(sync) : 0;
-            if (jobs > 0) {
-                byGroup.merge(sync.segment.group(), jobs, Long::sum);
-            }
+        return ownedByGroup(bucket -> isCopying(bucket.state.target()) ? bucket.sum.unsentJobs() : bucket.sum.jobs());
+    }
+
+    /** Whether this node owns any such job. */
+    boolean hasSingleCopies() {
+        return totals.ownedByTarget().entrySet().stream()
+                .anyMatch(of -> (isCopying(of.getKey())
+                                ? of.getValue().unsentJobs()
+                                : of.getValue().jobs())
+                        > 0);
+    }
+
+    private boolean isCopying(Optional<NodeId> target) {
+        return target.filter(peers::canStandBy).isPresent();
+    }
+
+    /** By group, the number of the open jobs in the segments of this node that it lacks. */
+    public Map<String, Long> missingJobs() {
+        return ownedByGroup(bucket -> bucket.sum.missingJobs());
+    }
+
+    /** Whether this node has all jobs that it is to have, as far as the servers that it has waited for know. */
+    boolean isComplete() {
+        return servers.isCurrent()
+                && !links.isComparing()
+                && totals.all()
+                        .noneMatch(bucket -> isMoving(bucket) || (bucket.state.isNamed() && bucket.state.lacksJobs()));
+    }
+
+    private Map<String, Long> ownedByGroup(ToLongFunction<Bucket> jobs) {
+        return totals.all()
+                .filter(bucket -> bucket.state.isOwner() && jobs.applyAsLong(bucket) > 0)
+                .collect(Collectors.groupingBy(bucket -> bucket.state.group(), Collectors.summingLong(jobs)));
+    }
+
+    /**
+     * Where a second node has the jobs of a group with some message numbers, at worst. The jobs that lack a second copy get it before others,
+     * because a publish is asking.
+     */
+    public Kept secondCopyOf(String group, long firstNumber, long lastNumber) {
+        return totals.of(group)
+                .flatMap(bucket -> bucket.segments.stream())
+                .filter(sync -> sync.segment.hasJobs()
+                        && sync.segment.index().firstNumber() <= lastNumber
+                        && sync.segment.index().lastNumber() >= firstNumber)
+                .map(sync -> secondCopyOf(sync, !sync.missing().isEmpty(), false))
+                .min(Comparator.naturalOrder())
+                .orElse(Kept.ON_DISK);
+    }
+
+    /** The same for one job. If it {@code wasConfirmed}, its owner has committed it. A wait that begins now covers an unconfirmed job. */
+    public Kept secondCopyOf(OpenId job, boolean wasConfirmed) {
+        SegmentSync sync = syncs.of(job.segment);
+        return sync.unconfirmed.get(job.slot)
+                ? Kept.ON_DISK
+                : secondCopyOf(sync, sync.missing().get(job.slot), wasConfirmed);
+    }
+
+    private Kept secondCopyOf(SegmentSync sync, boolean isUnsent, boolean wasConfirmed) {
+        NodeId owner = sync.segment.assignment().owner();
+        if (!syncs.isOwner(sync)) {
+            boolean isOnDisk = wasConfirmed && peers.placement().hasDisk(owner);
+            return !peers.isReachable(owner) ? Kept.NOWHERE : isOnDisk ? Kept.ON_DISK : Kept.IN_MEMORY;
         }
-        return byGroup;
+        if (sync.target == null || !sync.target.answers() || isUnsent) {
+            sync.isAwaited = true;
+            if (sync.target != null) {
+                sync.target.isRepairDue = true;
+            }
+            return Kept.NOWHERE;
+        }
+        return sync.isTargetOnDisk ? Kept.ON_DISK : Kept.IN_MEMORY;
     }
 
     private long singleCopies(SegmentSync sync) {
@@ -205,17 +274,18 @@ public final class Whereabouts {
 
     /** The number of the stored jobs that no node has owned since the start of this one. */
     long unownedJobs() {
-        return syncs.all().stream()
-                .filter(sync -> sync.isRestored)
-                .mapToLong(sync -> sync.segment.jobs())
+        return totals.all()
+                .filter(bucket -> bucket.state.isRestored())
+                .mapToLong(bucket -> bucket.sum.jobs())
                 .sum();
     }
 
     /** The size of the owned jobs that their replicas lack. */
     long unreplicatedBytes() {
-        return syncs.all().stream()
-                .filter(syncs::isOwner)
-                .mapToLong(sync -> singleCopies(sync) * sync.segment.jobBytes())
+        return totals.ownedByTarget().entrySet().stream()
+                .mapToLong(of -> isCopying(of.getKey())
+                        ? of.getValue().unsentBytes()
+                        : of.getValue().bytes())
                 .sum();
     }
 

@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -32,9 +34,16 @@ public final class FinishedSegments {
     private final MeshClock clock;
     private final Map<Series, Indexes> bySeries = new LinkedHashMap<>();
 
+    /** The series that were stored since the last {@link #takeChangedWithin}. */
+    private final Set<Series> changed = new LinkedHashSet<>();
+
+    /** No series has last changed before this time. */
+    private long oldestNs;
+
     FinishedSegments(JobDisk disk, MeshClock clock) {
         this.disk = disk;
         this.clock = clock;
+        oldestNs = clock.nowNs();
     }
 
     void add(SegmentId segment) {
@@ -42,15 +51,22 @@ public final class FinishedSegments {
         store(segment.series());
     }
 
-    private boolean add(Series series, RoaringBitmap finished, long changedNs) {
-        Indexes known = bySeries.computeIfAbsent(series, first -> new Indexes());
-        boolean isNew = !known.finished.contains(finished);
-        if (isNew) {
+    /** Returns the indexes that were new. */
+    private RoaringBitmap add(Series series, RoaringBitmap finished, long changedNs) {
+        Indexes known = bySeries.get(series);
+        RoaringBitmap news = known == null ? finished : RoaringBitmap.andNot(finished, known.finished);
+        if (!news.isEmpty()) {
+            known = bySeries.computeIfAbsent(series, first -> new Indexes());
             known.changedNs = known.finished.isEmpty() || changedNs - known.changedNs > 0 ? changedNs : known.changedNs;
-            known.finished.or(finished);
+            known.finished.or(news);
             known.finished.runOptimize();
+            noteAge(known);
         }
-        return isNew;
+        return news;
+    }
+
+    private void noteAge(Indexes series) {
+        oldestNs = series.changedNs - oldestNs < 0 ? series.changedNs : oldestNs;
     }
 
     public boolean contains(SegmentId segment) {
@@ -58,20 +74,20 @@ public final class FinishedSegments {
         return known != null && known.finished.contains(segment.index());
     }
 
-    /** Adds what another node knows, and returns whether any of it was new. */
-    public boolean merge(FinishedSeries stated) {
-        boolean isNew = merge(stated, 0);
-        if (isNew) {
+    /** Adds what another node knows, and returns the indexes that were new. */
+    RoaringBitmap merge(FinishedSeries stated) {
+        RoaringBitmap news = merge(stated, 0);
+        if (!news.isEmpty()) {
             store(new Series(stated.getGroup(), stated.getSeries()));
         }
-        return isNew;
+        return news;
     }
 
     void restore(Row row) {
         merge(RowStates.parse(row, FinishedSeries.parser()), disk.rowMs());
     }
 
-    private boolean merge(FinishedSeries stated, long nowMs) {
+    private RoaringBitmap merge(FinishedSeries stated, long nowMs) {
         RoaringBitmap finished = new RoaringBitmap();
         try {
             finished.deserialize(stated.getIndexes().asReadOnlyByteBuffer());
@@ -86,6 +102,7 @@ public final class FinishedSegments {
 
     private void store(Series series) {
         if (disk.isOn()) {
+            changed.add(series);
             disk.put(
                     Table.FINISHED_SEGMENTS,
                     series.key(),
@@ -97,8 +114,19 @@ public final class FinishedSegments {
 
     /** For a note, the series that have changed within a time. */
     public List<FinishedSeries> changedWithin(long ns) {
-        return bySeries.keySet().stream()
-                .filter(series -> clock.nowNs() - bySeries.get(series).changedNs <= ns)
+        return encodeChanged(bySeries.keySet(), ns);
+    }
+
+    /** For a note, the series that a node with a disk has stored since the last call, if a segment of them has finished within a time. */
+    public List<FinishedSeries> takeChangedWithin(long ns) {
+        List<FinishedSeries> recent = encodeChanged(changed, ns);
+        changed.clear();
+        return recent;
+    }
+
+    private List<FinishedSeries> encodeChanged(Set<Series> some, long ns) {
+        return some.stream()
+                .filter(series -> bySeries.containsKey(series) && clock.nowNs() - bySeries.get(series).changedNs <= ns)
                 .map(series -> encode(series, 0))
                 .toList();
     }
@@ -117,6 +145,9 @@ public final class FinishedSegments {
 
     /** Forgets the series in which nothing has finished for a time. */
     void expire(long ageNs) {
+        if (clock.nowNs() - oldestNs <= ageNs) {
+            return;
+        }
         bySeries.entrySet().removeIf(series -> {
             boolean isOld = clock.nowNs() - series.getValue().changedNs > ageNs;
             if (isOld) {
@@ -124,6 +155,8 @@ public final class FinishedSegments {
             }
             return isOld;
         });
+        oldestNs = clock.nowNs();
+        bySeries.values().forEach(this::noteAge);
     }
 
     public boolean isEmpty() {

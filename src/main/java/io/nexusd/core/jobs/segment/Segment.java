@@ -2,11 +2,14 @@ package io.nexusd.core.jobs.segment;
 
 import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.memory.Heap;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.function.LongConsumer;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * One node's copy of a run of jobs. Copies merge to the same result in any order and any number of times, so a note with a part of one may be
@@ -24,8 +27,12 @@ public final class Segment {
     private static final int OVERHEAD_BYTES = 1000;
 
     private static final int SETS = 12;
-    private static final JobCopy[] NO_JOBS = {};
-    private static final long[] NO_REVISIONS = {};
+
+    /** The entries of a segment in the tables and indexes of a node. */
+    private static final int ENTRY_BYTES = 500;
+
+    private static final Bytes DEDUP_ID = Bytes.utf8(JobHeaders.DEDUP_ID);
+    private static final Pattern MESSAGE_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     public final SegmentId id;
 
@@ -41,16 +48,25 @@ public final class Segment {
     /** When the head last changed. */
     long changedNs;
 
+    /** Whether any job of this copy has had a deduplication id. It is known before the rows are read. */
+    boolean hasHadIds;
+
+    /** The overhead that the table has counted, and whether it is to count again. */
+    long countedBytes;
+
+    boolean isResized;
+
     private final BitSet ended = new BitSet(0);
     private final BitSet offered = new BitSet(0);
     private final BitSet bodies = new BitSet(0);
     private final SegmentIndex index = new SegmentIndex();
-    private final LongConsumer onMemory;
-    private JobCopy[] inMemory = NO_JOBS;
-    private long[] revisions = NO_REVISIONS;
+    private final SegmentMemory memory;
+    private final SlotArray<JobCopy> inMemory = new SlotArray<>();
+    private final SlotArray<OpenId> ids = new SlotArray<>();
+    private final SlotNumbers revisions = SlotNumbers.ofLongs();
     private Assignment assignment;
     private int size;
-    private int jobsInMemory;
+
     private long errorBytes;
 
     /** The number and size of all bodies that this copy has had. */
@@ -58,11 +74,18 @@ public final class Segment {
 
     private long addedBytes;
 
-    /** Creates an empty copy, which reports each change of the size of its bodies in memory. */
-    Segment(SegmentId id, Assignment assignment, LongConsumer onMemory) {
+    /** Creates an empty copy. */
+    Segment(SegmentId id, Assignment assignment, SegmentMemory memory) {
         this.id = id;
         this.assignment = assignment;
-        this.onMemory = onMemory;
+        this.memory = memory;
+    }
+
+    void onResized() {
+        if (!isResized) {
+            isResized = true;
+            memory.resized.add(this);
+        }
     }
 
     /** The memory that a job takes. */
@@ -84,6 +107,7 @@ public final class Segment {
         ends.andNot(ended);
         ends.stream().forEach(this::end);
         offered.andNot(ended);
+        onResized();
         return isNew;
     }
 
@@ -117,10 +141,29 @@ public final class Segment {
         if (order != null) {
             index.addOrdered(slot, SegmentIndex.hash(order.key()), order.number());
         }
+        addId(slot, job);
         setStatus(slot, item.revision(), job.status());
         unwritten.set(slot);
         hold(slot, job);
         return true;
+    }
+
+    private void addId(int slot, JobCopy job) {
+        String stated = job.message().header(DEDUP_ID);
+        if (!stated.isEmpty() && MESSAGE_ID.matcher(job.message().messageId()).matches()) {
+            addId(
+                    slot,
+                    memory.digests.ofId(group(), job.message().topic(), job.principal(), stated),
+                    UUID.fromString(job.message().messageId()));
+        }
+    }
+
+    void addId(int slot, UUID digest, UUID messageId) {
+        if (ids.get(slot) == null) {
+            hasHadIds = true;
+            ids.set(slot, new OpenId(this, slot, digest, messageId));
+            memory.ids.add(ids.get(slot));
+        }
     }
 
     void addBody(int slot, long messageNumber, int jobBytes) {
@@ -141,18 +184,12 @@ public final class Segment {
     }
 
     void setStatus(int slot, long revision, JobStatus status) {
-        setRevision(slot, revision);
+        onResized();
+        revisions.set(slot, revision);
         index.setStatus(slot, status);
         JobCopy job = inMemory(slot);
         if (job != null) {
             hold(slot, new JobCopy(job.group(), job.message(), status, job.principal()));
-        }
-    }
-
-    private void setRevision(int slot, long revision) {
-        if (revision != revision(slot)) {
-            revisions = slot < revisions.length ? revisions : Arrays.copyOf(revisions, SegmentIndex.lengthFor(slot));
-            revisions[slot] = revision;
         }
     }
 
@@ -182,8 +219,14 @@ public final class Segment {
     void forget(int slot) {
         bodies.clear(slot);
         unwritten.clear(slot);
-        setRevision(slot, 0);
+        revisions.set(slot, 0);
+        index.remove(slot);
         hold(slot, null);
+        if (ids.get(slot) != null) {
+            memory.ids.remove(ids.get(slot));
+            ids.set(slot, null);
+        }
+        onResized();
     }
 
     void offer(int slot) {
@@ -192,6 +235,7 @@ public final class Segment {
 
     void assign(Assignment next) {
         assignment = next;
+        onResized();
     }
 
     /** Puts a body into the memory, or with null removes it from there. */
@@ -200,18 +244,17 @@ public final class Segment {
         if (before == null && job == null) {
             return;
         }
-        inMemory = slot < inMemory.length ? inMemory : Arrays.copyOf(inMemory, SegmentIndex.lengthFor(slot));
-        inMemory[slot] = job;
+        inMemory.set(slot, job);
         count(job, 1);
         count(before, -1);
-        inMemory = jobsInMemory == 0 ? NO_JOBS : inMemory;
+        onResized();
     }
 
     private void count(JobCopy job, int sign) {
         if (job != null) {
-            jobsInMemory += sign;
+
             errorBytes += (long) sign * job.status().error().length();
-            onMemory.accept((long) sign * bytes(job));
+            memory.bodyBytes += (long) sign * bytes(job);
         }
     }
 
@@ -220,11 +263,7 @@ public final class Segment {
     }
 
     public Digest digest() {
-        int length = Math.min(revisions.length, bodies.length());
-        while (length > 0 && revisions[length - 1] == 0) {
-            length--;
-        }
-        return new Digest(head(), bodies(), Arrays.copyOf(revisions, length), isOnDisk(), isRead);
+        return new Digest(head(), bodies(), revisions.toArray(), isOnDisk(), isRead);
     }
 
     /** The jobs of which the node with a digest has neither the end, nor the body with the status of this copy. */
@@ -316,12 +355,26 @@ public final class Segment {
     }
 
     public long revision(int slot) {
-        return slot < revisions.length ? revisions[slot] : 0;
+        return revisions.get(slot);
     }
 
     /** Null for a job that is not in memory. */
     public JobCopy inMemory(int slot) {
-        return slot < inMemory.length ? inMemory[slot] : null;
+        return inMemory.get(slot);
+    }
+
+    /** Null unless this copy has the body of a job with a deduplication id. */
+    public OpenId id(int slot) {
+        return ids.get(slot);
+    }
+
+    public void forEachId(Consumer<OpenId> action) {
+        ids.forEach(action);
+    }
+
+    /** Whether any body has a deduplication id, or may turn out to have one when the rows are read. */
+    public boolean mayHaveIds() {
+        return isRead ? !ids.isEmpty() : hasHadIds;
     }
 
     /** The size of all bodies that this copy has had. */
@@ -334,13 +387,16 @@ public final class Segment {
         return addedBytes / Math.max(1, addedJobs);
     }
 
-    /** The memory besides the bodies, with the errors of jobs unless their owner has charged these. */
-    long overheadBytes(boolean withErrors) {
+    /** The memory besides bodies and ids. An owner has a second array of the jobs in memory, and charges their errors elsewhere. */
+    long overheadBytes(boolean isOwner) {
         return OVERHEAD_BYTES
+                + ENTRY_BYTES
                 + (long) SETS * size / Byte.SIZE
                 + index.bytes()
-                + (long) Long.BYTES * revisions.length
-                + (withErrors ? errorBytes : 0);
+                + revisions.bytes()
+                + ids.bytes()
+                + inMemory.bytes()
+                + (isOwner ? inMemory.bytes() : errorBytes);
     }
 
     @Override

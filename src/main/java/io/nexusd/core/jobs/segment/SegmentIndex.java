@@ -1,7 +1,6 @@
 package io.nexusd.core.jobs.segment;
 
 import io.nexusd.model.JobStatus;
-import java.util.Arrays;
 import java.util.BitSet;
 
 /**
@@ -19,9 +18,9 @@ public final class SegmentIndex {
     /** The lowest bits of the hashes of the keys. */
     private final BitSet keyBits = new BitSet(0);
 
-    private int[] dueSeconds = {};
-    private int[] keyHashes = {};
-    private long[] orders = {};
+    private final SlotNumbers dueSeconds = SlotNumbers.ofInts();
+    private final SlotNumbers keyHashes = SlotNumbers.ofInts();
+    private final SlotNumbers orders = SlotNumbers.ofLongs();
     private long firstNumber = Long.MAX_VALUE;
     private long lastNumber = Long.MIN_VALUE;
     private long firstOrder = Long.MAX_VALUE;
@@ -41,23 +40,14 @@ public final class SegmentIndex {
         return (int) Math.floorDiv(ns, SECOND_NS);
     }
 
-    /** The length to which an array grows for a slot. */
-    static int lengthFor(int slot) {
-        return Math.max(4, 2 * Integer.highestOneBit(slot));
-    }
-
     void add(long messageNumber) {
         firstNumber = Math.min(firstNumber, messageNumber);
         lastNumber = Math.max(lastNumber, messageNumber);
     }
 
     void addOrdered(int slot, int keyHash, long order) {
-        if (slot >= orders.length) {
-            orders = Arrays.copyOf(orders, lengthFor(slot));
-            keyHashes = Arrays.copyOf(keyHashes, orders.length);
-        }
-        orders[slot] = order;
-        keyHashes[slot] = keyHash;
+        orders.set(slot, order);
+        keyHashes.set(slot, keyHash);
         keyBits.set(keyBit(keyHash));
         firstOrder = Math.min(firstOrder, order);
         lastOrder = Math.max(lastOrder, order);
@@ -66,10 +56,20 @@ public final class SegmentIndex {
     void setStatus(int slot, JobStatus status) {
         failed.set(slot, status.isFailed());
         delayed.set(slot, status.phase() == JobStatus.Phase.DELAYED && !status.hasLease());
-        if (delayed.get(slot)) {
-            dueSeconds = slot < dueSeconds.length ? dueSeconds : Arrays.copyOf(dueSeconds, lengthFor(slot));
-            dueSeconds[slot] = second(status.atNs());
-        }
+        dueSeconds.set(slot, delayed.get(slot) ? second(status.atNs()) : 0);
+    }
+
+    /** Whether a delayed job is due at another time than this index says, beyond rounding. */
+    boolean differs(int slot, JobStatus status) {
+        return status.phase() == JobStatus.Phase.DELAYED
+                && !status.hasLease()
+                && Math.abs((long) second(status.atNs()) - dueSecond(slot)) > 1;
+    }
+
+    void remove(int slot) {
+        setStatus(slot, JobStatus.NEW);
+        orders.set(slot, 0);
+        keyHashes.set(slot, 0);
     }
 
     public boolean isFailed(int slot) {
@@ -78,11 +78,11 @@ public final class SegmentIndex {
 
     /** The {@link #second} in which a job is due; the least one if it is not delayed. */
     public int dueSecond(int slot) {
-        return delayed.get(slot) ? dueSeconds[slot] : Integer.MIN_VALUE;
+        return delayed.get(slot) ? (int) dueSeconds.get(slot) : Integer.MIN_VALUE;
     }
 
     public int keyHash(int slot) {
-        return slot < keyHashes.length ? keyHashes[slot] : 0;
+        return (int) keyHashes.get(slot);
     }
 
     public static int keyBit(int keyHash) {
@@ -95,7 +95,7 @@ public final class SegmentIndex {
     }
 
     public long order(int slot) {
-        return slot < orders.length ? orders[slot] : 0;
+        return orders.get(slot);
     }
 
     /** The range of the numbers of the messages that the segment has had. */
@@ -117,6 +117,6 @@ public final class SegmentIndex {
     }
 
     long bytes() {
-        return (long) Integer.BYTES * (dueSeconds.length + keyHashes.length) + (long) Long.BYTES * orders.length;
+        return dueSeconds.bytes() + keyHashes.bytes() + orders.bytes();
     }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
@@ -35,9 +36,13 @@ public final class SegmentReader {
 
         /** The disk has lost this many bodies or statuses. */
         void onDamaged(Segment segment, int jobs);
+
+        /** The due times of jobs on the disk have changed, because the clock of their rows was corrected. */
+        void onRetimed(Segment segment);
     }
 
     private static final int SCAN_BYTES = 2 * 1024 * 1024;
+    private static final int ID_NUMBERS = 4;
 
     /** The rows of one series, which are read up to a number. */
     private static final class Scan {
@@ -111,8 +116,18 @@ public final class SegmentReader {
     /** Checks all rows, because the database was rebuilt from what could be read. */
     public void checkAll() {
         table.rewriteHeads();
+        readAgain();
+    }
+
+    /** Compares all indexes with their rows. */
+    public void readAgain() {
         unchecked.clear();
         unchecked.addAll(table.all());
+    }
+
+    /** Whether the copies are known to have only jobs that can be read. */
+    public boolean isChecked() {
+        return isStarted && scans.isEmpty() && unchecked.isEmpty() && !isReading;
     }
 
     /** To be called about once a second. */
@@ -136,9 +151,22 @@ public final class SegmentReader {
                 page.ifPresent(found -> onScanned(scan, found));
             });
         } else if (!unchecked.isEmpty()) {
+            checkNext();
+        }
+    }
+
+    private void checkNext() {
+        // A segment without rows is checked at once.
+        while (!unchecked.isEmpty() && !isReading && !hasFailed) {
             Segment segment = unchecked.remove();
             isReading = true;
-            select(segment, segment.bodies(), false, items -> isReading = false);
+            select(segment, segment.bodies(), false, items -> {
+                isReading = false;
+                hasFailed = items.isEmpty();
+                if (hasFailed) {
+                    unchecked.add(segment);
+                }
+            });
         }
     }
 
@@ -174,6 +202,9 @@ public final class SegmentReader {
             segment.update(slot, state.getStatus().getRevision(), rows.statusOf(state));
         } else if (state != null) {
             segment.addBody(slot, state.getNumber(), state.getBytes());
+            if (state.getIdCount() == ID_NUMBERS) {
+                segment.addId(slot, new UUID(state.getId(0), state.getId(1)), new UUID(state.getId(2), state.getId(3)));
+            }
             segment.setStatus(slot, state.getStatus().getRevision(), rows.statusOf(state));
             if (segment.isOrdered()) {
                 segment.index().addOrdered(slot, state.getKeyHash(), state.getOrder());
@@ -247,6 +278,7 @@ public final class SegmentReader {
         }
         Map<Integer, Item> items = new HashMap<>();
         int damaged = 0;
+        boolean isRetimed = false;
         for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
             if (!segment.has(slot) || segment.revision(slot) != before.revision(slot)) {
                 continue;
@@ -264,6 +296,12 @@ public final class SegmentReader {
                     segment.setStatus(slot, revision, status);
                 }
                 Optional<Envelope> message = bodies.get(slot).message();
+                if (message.isEmpty()
+                        && segment.inMemory(slot) == null
+                        && segment.index().differs(slot, status)) {
+                    segment.setStatus(slot, revision, status);
+                    isRetimed = true;
+                }
                 if (message.isPresent()) {
                     items.put(slot, new Item(slot, revision, RowStates.job(segment.group(), message.get(), status)));
                 }
@@ -271,6 +309,8 @@ public final class SegmentReader {
         }
         if (damaged > 0) {
             listener.onDamaged(segment, damaged);
+        } else if (isRetimed) {
+            listener.onRetimed(segment);
         }
         return items;
     }

@@ -9,7 +9,6 @@ import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
-import io.nexusd.proto.jobs.RevisedStatus;
 import io.nexusd.proto.jobs.SegmentHead;
 import io.nexusd.proto.jobs.StoredJob;
 import java.util.ArrayList;
@@ -46,9 +45,9 @@ final class SegmentRows {
         }
     }
 
-    /** Forgets the series that have no segment left. */
-    void retainOwn(Set<Series> inUse) {
-        own.retainAll(inUse);
+    /** Forgets a series that has no segment left. */
+    void removeOwn(Series series) {
+        own.remove(series);
     }
 
     Table tableOf(Series series) {
@@ -107,7 +106,11 @@ final class SegmentRows {
                 .setKeyHash(segment.index().keyHash(slot))
                 .setOrder(segment.index().order(slot));
         if (segment.revision(slot) != 0 || !job.status().equals(JobStatus.NEW)) {
-            state.setStatus(encode(segment.revision(slot), job.status()));
+            setStatus(state, segment.revision(slot), job.status());
+        }
+        OpenId id = segment.id(slot);
+        if (id != null) {
+            state.addId(id.high).addId(id.low).addId(id.messageHigh).addId(id.messageLow);
         }
         Series series = segment.id.series();
         disk.put(Row.ofJob(
@@ -119,19 +122,23 @@ final class SegmentRows {
     }
 
     void putStatus(Segment segment, int slot, JobStatus status) {
-        StoredJob state = StoredJob.newBuilder()
-                .setStatus(encode(segment.revision(slot), status))
+        StoredJob state = setStatus(StoredJob.newBuilder(), segment.revision(slot), status)
                 .build();
         Series series = segment.id.series();
         disk.put(tableOf(series), key(series), numberOf(segment.id, slot) + 1, Bytes.wrap(state.toByteArray()), null);
     }
 
-    private RevisedStatus.Builder encode(long revision, JobStatus status) {
-        return SegmentCodec.encode(revision, status, disk.rowMs(), clock.nowNs());
+    private StoredJob.Builder setStatus(StoredJob.Builder state, long revision, JobStatus status) {
+        long nowMs = disk.rowMs();
+        return state.setStatus(SegmentCodec.encode(revision, status, nowMs, clock.nowNs()))
+                .setWrittenMs(status.phase() == JobStatus.Phase.READY ? 0 : nowMs);
     }
 
     JobStatus statusOf(StoredJob state) {
-        return state.hasStatus() ? SegmentCodec.decode(state.getStatus(), disk.rowMs(), clock.nowNs()) : JobStatus.NEW;
+        return state.hasStatus()
+                ? SegmentCodec.decode(
+                        state.getStatus(), disk.rowMs() - disk.correctionMs(state.getWrittenMs()), clock.nowNs())
+                : JobStatus.NEW;
     }
 
     /** Null for a row that the database has found damaged. */
@@ -140,8 +147,10 @@ final class SegmentRows {
     }
 
     void putHead(Segment segment) {
-        SegmentHead head =
-                SegmentCodec.encode(segment.head()).setChangedMs(disk.rowMs()).build();
+        SegmentHead head = SegmentCodec.encode(segment.head())
+                .setChangedMs(disk.rowMs())
+                .setHasIds(segment.hasHadIds)
+                .build();
         disk.put(Table.SEGMENTS, key(segment.id.series()), segment.id.index(), Bytes.wrap(head.toByteArray()), null);
     }
 

@@ -8,17 +8,19 @@ import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.SegmentHead;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.roaringbitmap.RoaringBitmap;
 
 /**
  * The segments of one node, in memory and on its disk. This class alone deletes jobs: because they have ended, or in {@link #release}. Does no
@@ -43,8 +45,12 @@ public final class SegmentTable {
     /** The segments with bodies that the disk has had no room for. */
     private final Set<Segment> overflowing = new LinkedHashSet<>();
 
-    private long bodyBytes;
+    private final Map<Series, Integer> countBySeries = new HashMap<>();
+    private final SegmentMemory memory = new SegmentMemory();
     private long overheadBytes;
+
+    /** No segment without jobs has last changed before this time. */
+    private long oldestNs;
 
     public SegmentTable(NodeId self, MeshClock clock, JobDisk disk) {
         this.self = self;
@@ -52,6 +58,7 @@ public final class SegmentTable {
         this.disk = disk;
         rows = new SegmentRows(disk, clock);
         finished = new FinishedSegments(disk, clock);
+        oldestNs = clock.nowNs();
     }
 
     /** Takes a row of {@link Table#FINISHED_SEGMENTS} or {@link Table#SEGMENTS}. A {@link SegmentReader} finds the bodies later. */
@@ -64,6 +71,7 @@ public final class SegmentTable {
         Head head = SegmentCodec.decode(stored);
         Segment segment = obtain(head.id(), head.assignment());
         segment.merge(head);
+        segment.hasHadIds = stored.getHasIds();
         segment.changedNs = clock.nowNs() + (stored.getChangedMs() - disk.rowMs()) * 1_000_000;
         unflushed.remove(segment);
     }
@@ -82,6 +90,21 @@ public final class SegmentTable {
         return finished;
     }
 
+    /** Adds the segments that another node knows to have finished, and returns those of them that this node has as unfinished. */
+    public List<Segment> merge(FinishedSeries stated) {
+        RoaringBitmap news = finished.merge(stated);
+        Series series = new Series(stated.getGroup(), stated.getSeries());
+        if (news.getLongCardinality() > open.size()) {
+            return open.values().stream()
+                    .filter(segment -> segment.id.series().equals(series) && news.contains(segment.id.index()))
+                    .toList();
+        }
+        return news.stream()
+                .mapToObj(index -> get(new SegmentId(series, index)))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     /** Begins a segment in which this node admits jobs. */
     public Segment begin(SegmentId id, Assignment assignment) {
         rows.addOwn(id.series());
@@ -91,11 +114,20 @@ public final class SegmentTable {
     /** Returns the copy of a segment that is not finished. A new copy is empty. */
     public Segment obtain(SegmentId id, Assignment assignment) {
         return open.computeIfAbsent(id, first -> {
-            Segment segment = new Segment(id, assignment, change -> bodyBytes += change);
-            overheadBytes += segment.overheadBytes(false);
+            Segment segment = new Segment(id, assignment, memory);
+            segment.changedNs = clock.nowNs();
+            countBySeries.merge(id.series(), 1, Integer::sum);
+            count(segment);
+            segment.onResized();
             onChanged(segment);
             return segment;
         });
+    }
+
+    private void count(Segment segment) {
+        long bytes = segment.overheadBytes(segment.assignment().owner().equals(self));
+        overheadBytes += bytes - segment.countedBytes;
+        segment.countedBytes = bytes;
     }
 
     private void onChanged(Segment segment) {
@@ -121,8 +153,12 @@ public final class SegmentTable {
 
     /** Adds a job from another node, or only its status if this copy has the body. Returns whether anything was new. */
     public boolean merge(Segment segment, Item item, boolean toDisk) {
+        boolean hadIds = segment.hasHadIds;
         if (!segment.add(item)) {
             return update(segment, item.slot(), item.revision(), item.job().status());
+        }
+        if (segment.hasHadIds && !hadIds) {
+            onChanged(segment);
         }
         if (toDisk) {
             write(segment, item.slot());
@@ -205,10 +241,17 @@ public final class SegmentTable {
     }
 
     private void remove(Segment segment) {
-        open.remove(segment.id);
+        if (!open.remove(segment.id, segment)) {
+            return;
+        }
         unflushed.remove(segment);
         rows.deleteHead(segment.id);
         rows.delete(rows.range(segment.id, 0, Segment.JOBS));
+        overheadBytes -= segment.countedBytes;
+        segment.countedBytes = 0;
+        if (countBySeries.compute(segment.id.series(), (series, count) -> count == 1 ? null : count - 1) == null) {
+            rows.removeOwn(segment.id.series());
+        }
     }
 
     /** Passes the changed heads to the disk, together with the deletion of the ended jobs. */
@@ -247,35 +290,50 @@ public final class SegmentTable {
         return written;
     }
 
-    /** Forgets old ends, and returns the segments that are removed. To be called about once a second. */
+    /** Counts the memory of the segments that have changed, forgets old ends, and returns the segments that are removed. To be called about once a second. */
     public List<Segment> expire() {
         long ageNs = disk.isOn() ? REMEMBERED_ON_DISK_NS : REMEMBERED_NS;
         finished.expire(ageNs);
-        List<Segment> old = new ArrayList<>(0);
-        Set<Series> inUse = new HashSet<>();
-        overheadBytes = finished.bytes();
-        for (Segment segment : open.values()) {
-            overheadBytes += segment.overheadBytes(!segment.assignment().owner().equals(self));
-            inUse.add(segment.id.series());
-            if (segment.isRead
-                    && !segment.hasJobs()
-                    && clock.nowNs() - segment.changedNs > ageNs
-                    && !unflushed.contains(segment)) {
-                old.add(segment);
+        for (Segment segment : memory.resized) {
+            segment.isResized = false;
+            if (segment.equals(get(segment.id))) {
+                count(segment);
+                noteAge(segment);
             }
         }
+        memory.resized.clear();
+        if (clock.nowNs() - oldestNs <= ageNs) {
+            return List.of();
+        }
+        List<Segment> old = open.values().stream()
+                .filter(segment -> segment.isRead
+                        && !segment.hasJobs()
+                        && clock.nowNs() - segment.changedNs > ageNs
+                        && !unflushed.contains(segment))
+                .toList();
         old.forEach(this::remove);
-        rows.retainOwn(inUse);
+        oldestNs = clock.nowNs();
+        open.values().forEach(this::noteAge);
         return old;
+    }
+
+    private void noteAge(Segment segment) {
+        if (!segment.hasJobs() && segment.changedNs - oldestNs < 0) {
+            oldestNs = segment.changedNs;
+        }
+    }
+
+    public OpenIds ids() {
+        return memory.ids;
     }
 
     /** The size of the bodies in memory. */
     public long bodyBytes() {
-        return bodyBytes;
+        return memory.bodyBytes;
     }
 
     /** The memory of heads, indexes and ranges. */
     public long overheadBytes() {
-        return overheadBytes;
+        return overheadBytes + finished.bytes() + memory.ids.bytes();
     }
 }

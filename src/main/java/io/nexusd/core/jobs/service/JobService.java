@@ -75,6 +75,10 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     private boolean hasInput;
 
     private int skippedTicks;
+
+    /** Tells the storage that no job is missing after the last repair or the start; null once it has. */
+    private Runnable reportComplete;
+
     private List<String> kept = List.of();
 
     /** Creates the service. Jobs that no worker can pull, but other members could take, go to {@code push}. */
@@ -165,6 +169,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                         GroupViews.load(totals, node.members().mayMissNodes())));
         if (disk.isOn()) {
             bus.publish(Lifecycle.READS_JOBS, true);
+            reportComplete = () -> bus.publish(Storage.JOBS_COMPLETE, new Storage.Repaired(0));
         }
         bus.on(Lifecycle.STARTED, () -> {
             node.onStarted();
@@ -175,6 +180,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         });
         bus.on(Storage.REPAIRED, repaired -> {
             node.replication().onDiskRepaired();
+            reportComplete = () -> bus.publish(Storage.JOBS_COMPLETE, repaired);
             notes.wake();
         });
         bus.answer(Jobs.POLL, poll -> notes.ask(reply -> node.pollers().add(poll, reply)));
@@ -463,6 +469,10 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
         followWallClock();
         node.tick();
+        if (reportComplete != null && node.replication().isComplete()) {
+            reportComplete.run();
+            reportComplete = null;
+        }
         outlet.logLosses();
         node.warnings().tick(outlet::warn);
         charge();

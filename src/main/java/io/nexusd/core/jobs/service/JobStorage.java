@@ -48,6 +48,11 @@ record JobStorage(Disk disk, DirectoryClock clock, Runnable wake) implements Job
     }
 
     @Override
+    public long correctionMs(long writtenMs) {
+        return clock.correctionMs(writtenMs);
+    }
+
+    @Override
     public boolean isFailing() {
         return disk.isFailing();
     }

@@ -28,6 +28,9 @@ public final class ClockSteps {
     private boolean hasFailed;
     private boolean wasSetBack;
 
+    /** The correction of the oldest rows, with which the indexes were built. */
+    private long correctionMs;
+
     public ClockSteps(JobParts parts) {
         this.parts = parts;
         store = parts.store();
@@ -37,6 +40,10 @@ public final class ClockSteps {
     public void onStep(long forwardMs) {
         isDue = true;
         wasSetBack = forwardMs < 0 && parts.disk().isOn();
+        if (correctionMs != parts.disk().correctionMs(0)) {
+            correctionMs = parts.disk().correctionMs(0);
+            parts.replication().reader().readAgain();
+        }
         correctInMemory();
     }
 

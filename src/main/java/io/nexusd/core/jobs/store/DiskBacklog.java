@@ -5,8 +5,11 @@ import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentIndex;
 import io.nexusd.model.SharedFilter;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,11 +26,16 @@ public final class DiskBacklog {
         final String name;
 
         /** Those with jobs on the disk, the oldest first. */
-        final NavigableSet<OwnedSegment> segments =
-                new TreeSet<>(Comparator.<OwnedSegment>comparingLong(owned -> owned.position)
-                        .thenComparingLong(owned -> owned.serial));
+        final NavigableSet<OwnedSegment> segments = new TreeSet<>(OLDEST_FIRST);
 
-        int firstDueSecond = Integer.MAX_VALUE;
+        /** Those of them with jobs in one state, so that no read walks the segments that wait for something else. */
+        final NavigableSet<OwnedSegment> withWaiting = new TreeSet<>(OLDEST_FIRST);
+
+        final NavigableSet<OwnedSegment> withFailed = new TreeSet<>(OLDEST_FIRST);
+        final NavigableSet<OwnedSegment> withDoubtful = new TreeSet<>(OLDEST_FIRST);
+        final NavigableSet<OwnedSegment> withDelayed =
+                new TreeSet<>(Comparator.<OwnedSegment>comparingInt(owned -> owned.firstDueSecond)
+                        .thenComparing(OLDEST_FIRST));
 
         /** Whether its last waiting jobs are being read. The jobs that arrive meanwhile keep their bodies, or the reads would never end. */
         boolean isCatchingUp;
@@ -41,6 +49,11 @@ public final class DiskBacklog {
         private OfGroup(String group) {
             this.group = group;
             name = group.isEmpty() ? "" : SharedFilter.nameOf(group);
+        }
+
+        /** No delayed job is due before this second. */
+        int firstDueSecond() {
+            return withDelayed.isEmpty() ? Integer.MAX_VALUE : withDelayed.first().firstDueSecond;
         }
 
         /** The waiting jobs without an order key. */
@@ -71,10 +84,18 @@ public final class DiskBacklog {
         }
     }
 
+    private static final Comparator<OwnedSegment> OLDEST_FIRST =
+            Comparator.<OwnedSegment>comparingLong(owned -> owned.position).thenComparingLong(owned -> owned.serial);
+
     private static final OfGroup NONE = new OfGroup("");
 
     private final MeshClock clock;
     private final Map<String, OfGroup> byGroup = new LinkedHashMap<>();
+    private final Map<String, List<OfGroup>> byName = new HashMap<>();
+
+    /** The groups that may have jobs to read now, in the order of their turns. */
+    private final Set<OfGroup> active = new LinkedHashSet<>();
+
     private final PrincipalBytes byPrincipal = new PrincipalBytes();
 
     /** The ordered jobs for which a later job of their key waits in memory. */
@@ -97,9 +118,13 @@ public final class DiskBacklog {
 
     /** Gives the other groups their turn first. */
     void moveToEnd(OfGroup group) {
-        if (byGroup.remove(group.group, group)) {
-            byGroup.put(group.group, group);
+        if (active.remove(group)) {
+            active.add(group);
         }
+    }
+
+    Set<OfGroup> active() {
+        return active;
     }
 
     public long jobs() {
@@ -124,7 +149,12 @@ public final class DiskBacklog {
 
     void add(OwnedSegment owned, int slot) {
         Segment segment = owned.segment;
-        OfGroup group = byGroup.computeIfAbsent(segment.group(), OfGroup::new);
+        OfGroup group = byGroup.computeIfAbsent(segment.group(), key -> {
+            OfGroup added = new OfGroup(key);
+            byName.computeIfAbsent(added.name, name -> new ArrayList<>(1)).add(added);
+            return added;
+        });
+        active.add(group);
         if (!owned.hasUnloaded()) {
             owned.position = segment.isOrdered()
                     ? segment.index().firstOrder()
@@ -134,14 +164,22 @@ public final class DiskBacklog {
         int dueSecond = segment.index().dueSecond(slot);
         if (segment.index().isFailed(slot)) {
             owned.failed.set(slot);
+            group.withFailed.add(owned);
         } else if (!segment.isOrdered() && dueSecond >= SegmentIndex.second(clock.nowNs())) {
             owned.delayed.set(slot);
-            owned.firstDueSecond = Math.min(owned.firstDueSecond, dueSecond);
-            group.firstDueSecond = Math.min(group.firstDueSecond, dueSecond);
+            if (dueSecond < owned.firstDueSecond) {
+                group.withDelayed.remove(owned);
+                owned.firstDueSecond = dueSecond;
+                group.withDelayed.add(owned);
+            }
         } else {
             owned.waiting.set(slot);
+            group.withWaiting.add(owned);
         }
         owned.doubtful.set(slot, segment.wasOffered(slot) && !owned.known.get(slot) && !owned.failed.get(slot));
+        if (owned.doubtful.get(slot)) {
+            group.withDoubtful.add(owned);
+        }
         count(group, owned, slot, 1);
     }
 
@@ -159,48 +197,66 @@ public final class DiskBacklog {
     void remove(OwnedSegment owned, int slot) {
         OfGroup group = byGroup.get(owned.segment.group());
         count(group, owned, slot, -1);
-        owned.waiting.clear(slot);
-        owned.delayed.clear(slot);
-        owned.failed.clear(slot);
-        owned.doubtful.clear(slot);
+        clear(owned, owned.waiting, slot, group.withWaiting);
+        clear(owned, owned.delayed, slot, group.withDelayed);
+        clear(owned, owned.failed, slot, group.withFailed);
+        clear(owned, owned.doubtful, slot, group.withDoubtful);
+        owned.firstDueSecond = owned.delayed.isEmpty() ? Integer.MAX_VALUE : owned.firstDueSecond;
         if (!owned.hasUnloaded()) {
             group.segments.remove(owned);
             owned.byPrincipal.moveOutOf(byPrincipal);
             if (group.segments.isEmpty()) {
                 byGroup.remove(group.group);
+                active.remove(group);
+                byName.computeIfPresent(group.name, (name, all) -> all.remove(group) && all.isEmpty() ? null : all);
             }
         }
     }
 
-    /** Counts the delayed jobs whose time has passed as waiting, and finds the next due time of each segment. */
-    void wake(OfGroup group, int throughSecond) {
+    private static void clear(OwnedSegment owned, BitSet slots, int slot, Set<OwnedSegment> withSlots) {
+        if (slots.get(slot)) {
+            slots.clear(slot);
+            if (slots.isEmpty()) {
+                withSlots.remove(owned);
+            }
+        }
+    }
+
+    /** Counts the delayed jobs whose time has passed as waiting, and returns the segments that have other delayed jobs up to a second. */
+    List<OwnedSegment> wake(OfGroup group, int throughSecond) {
         int nowSecond = SegmentIndex.second(clock.nowNs());
-        group.firstDueSecond = Integer.MAX_VALUE;
-        for (OwnedSegment owned : group.segments) {
-            if (owned.firstDueSecond <= throughSecond) {
-                owned.firstDueSecond = Integer.MAX_VALUE;
-                for (int slot = owned.delayed.nextSetBit(0); slot >= 0; slot = owned.delayed.nextSetBit(slot + 1)) {
-                    int dueSecond = owned.segment.index().dueSecond(slot);
-                    if (dueSecond < nowSecond) {
-                        owned.delayed.clear(slot);
-                        owned.waiting.set(slot);
-                        group.delayed--;
-                        group.plain++;
-                    } else {
-                        owned.firstDueSecond = Math.min(owned.firstDueSecond, dueSecond);
-                    }
+        List<OwnedSegment> due = new ArrayList<>();
+        while (group.firstDueSecond() <= throughSecond) {
+            due.add(group.withDelayed.pollFirst());
+        }
+        for (OwnedSegment owned : due) {
+            owned.firstDueSecond = Integer.MAX_VALUE;
+            for (int slot = owned.delayed.nextSetBit(0); slot >= 0; slot = owned.delayed.nextSetBit(slot + 1)) {
+                int dueSecond = owned.segment.index().dueSecond(slot);
+                if (dueSecond < nowSecond) {
+                    owned.delayed.clear(slot);
+                    owned.waiting.set(slot);
+                    group.withWaiting.add(owned);
+                    group.delayed--;
+                    group.plain++;
+                } else {
+                    owned.firstDueSecond = Math.min(owned.firstDueSecond, dueSecond);
                 }
             }
-            group.firstDueSecond = Math.min(group.firstDueSecond, owned.firstDueSecond);
+            if (!owned.delayed.isEmpty()) {
+                group.withDelayed.add(owned);
+            }
         }
+        due.removeIf(owned -> owned.firstDueSecond > throughSecond);
+        return due;
     }
 
     /** The groups under a name that have ordered jobs on the disk. */
     List<OfGroup> withOrderedJobs(String name) {
         return byGroup.isEmpty()
                 ? List.of()
-                : byGroup.values().stream()
-                        .filter(group -> group.ordered > 0 && group.name.equals(name))
+                : byName.getOrDefault(name, List.of()).stream()
+                        .filter(group -> group.ordered > 0)
                         .toList();
     }
 

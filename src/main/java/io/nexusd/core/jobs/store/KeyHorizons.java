@@ -55,7 +55,7 @@ final class KeyHorizons {
             lastOrder = Math.max(lastOrder, search.horizon);
         }
         for (DiskBacklog.OfGroup group : backlog.withOrderedJobs(name)) {
-            for (OwnedSegment owned : group.segments) {
+            for (OwnedSegment owned : group.withWaiting) {
                 SegmentIndex index = owned.segment.index();
                 if (owned.segment.isOrdered() && index.firstOrder() <= lastOrder && index.mayHaveKeys(keyBits)) {
                     search(owned, byHash, keyBits, sharesScope);

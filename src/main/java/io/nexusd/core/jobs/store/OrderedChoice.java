@@ -51,7 +51,7 @@ final class OrderedChoice {
         // A key is refilled from half of its part on, so that a read brings several of its jobs.
         bytes.replaceAll((key, size) -> size > quota / 2 ? quota : size);
         long looked = bytes.size();
-        for (OwnedSegment owned : group.segments) {
+        for (OwnedSegment owned : group.withWaiting) {
             BitSet slots = owned.segment.isOrdered() ? owned.waiting : new BitSet();
             for (int slot = slots.nextSetBit(0);
                     slot >= 0 && !page.isFull();

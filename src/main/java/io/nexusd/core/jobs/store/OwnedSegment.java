@@ -1,10 +1,10 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.jobs.segment.Segment;
-import java.util.Arrays;
+import io.nexusd.core.jobs.segment.SlotArray;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 
 /** Which jobs of a segment its owner has in memory, and what the others wait for. Not thread-safe. */
 final class OwnedSegment {
@@ -40,8 +40,7 @@ final class OwnedSegment {
     /** Its place among the segments of its group, which is fixed while it has jobs on disk. */
     long position;
 
-    private Job[] jobs = {};
-    private int loaded;
+    private final SlotArray<Job> jobs = new SlotArray<>();
 
     OwnedSegment(Segment segment, long serial) {
         this.segment = segment;
@@ -50,23 +49,22 @@ final class OwnedSegment {
 
     /** Null for a job that is not in memory. */
     Job job(int slot) {
-        return slot < jobs.length ? jobs[slot] : null;
+        return jobs.get(slot);
     }
 
     /** Sets a job, or with null removes it. */
     void put(int slot, Job job) {
-        jobs = slot < jobs.length ? jobs : Arrays.copyOf(jobs, Math.max(4, 2 * Integer.highestOneBit(slot)));
-        loaded += (job == null ? 0 : 1) - (jobs[slot] == null ? 0 : 1);
-        jobs[slot] = job;
-        jobs = loaded == 0 && segment.size() == Segment.JOBS ? new Job[0] : jobs;
+        jobs.set(slot, job);
     }
 
     List<Job> loaded() {
-        return Arrays.stream(jobs).filter(Objects::nonNull).toList();
+        List<Job> loaded = new ArrayList<>();
+        jobs.forEach(loaded::add);
+        return loaded;
     }
 
     boolean isInUse() {
-        return loaded > 0 || !reserved.isEmpty();
+        return !jobs.isEmpty() || !reserved.isEmpty();
     }
 
     boolean isUnloaded(int slot) {

@@ -36,7 +36,7 @@ public final class OwnedSegments implements Ownership {
 
     private BooleanSupplier awaitsAnswers = () -> false;
     private Predicate<String> awaitsClaims = group -> false;
-    private Consumer<String> onOrderedJobs = name -> {};
+    private Consumer<String> onKeyedJobs = name -> {};
     private boolean needsInquiry;
     private long serial;
 
@@ -53,9 +53,9 @@ public final class OwnedSegments implements Ownership {
         awaitsClaims = forClaims;
     }
 
-    /** Sets what gets the name of the group of each ordered segment that this node begins to own. */
-    public void onOrderedJobs(Consumer<String> action) {
-        onOrderedJobs = action;
+    /** Sets what gets the name of the group of each segment with ordered jobs or ids that this node begins to own. */
+    public void onKeyedJobs(Consumer<String> action) {
+        onKeyedJobs = action;
     }
 
     /** Has the nodes with workers asked which jobs they have. */
@@ -113,8 +113,8 @@ public final class OwnedSegments implements Ownership {
             groups.obtain(segment.group(), peers.clock().next(), 0);
             update(owned);
         }
-        if (segment.isOrdered()) {
-            onOrderedJobs.accept(SharedFilter.nameOf(segment.group()));
+        if (segment.isOrdered() || segment.mayHaveIds()) {
+            onKeyedJobs.accept(SharedFilter.nameOf(segment.group()));
         }
     }
 

@@ -25,6 +25,9 @@ public final class Paging {
     /** Several ticks, and enough for a read and a commit. */
     private static final int LEAD_SECONDS = 4;
 
+    /** A group whose first job is due later is looked at only once in each tick. */
+    private static final int REST_SECONDS = 60;
+
     /** Each segment of a page takes a request to the disk. */
     private static final int MAX_SEGMENTS = 64;
 
@@ -84,9 +87,14 @@ public final class Paging {
         }
         Page page = new Page(room.pageBytes());
         chooseDemanded(page);
-        for (DiskBacklog.OfGroup group : List.copyOf(backlog.groups())) {
-            if (!page.isFull() && choose(group, page)) {
+        for (DiskBacklog.OfGroup group : List.copyOf(backlog.active())) {
+            if (page.isFull()) {
+                break;
+            }
+            if (choose(group, page)) {
                 backlog.moveToEnd(group);
+            } else if (isResting(group)) {
+                backlog.active().remove(group);
             }
         }
         openReads = page.slots.size();
@@ -95,9 +103,15 @@ public final class Paging {
         return ordered.takeIsWaiting() || (openReads == 0 && !page.isEmpty() && !hasFailed);
     }
 
+    /** Whether a group has nothing to read before the next tick. */
+    private boolean isResting(DiskBacklog.OfGroup group) {
+        return group.plain() + group.ordered() + group.doubtful() == 0
+                && group.firstDueSecond() > SegmentIndex.second(clock.nowNs()) + REST_SECONDS;
+    }
+
     private void onRead(OwnedSegment owned, Optional<List<Item>> items) {
         if (--openReads == 0) {
-            backlog.groups().forEach(group -> group.isCatchingUp = false);
+            backlog.active().forEach(group -> group.isCatchingUp = false);
         }
         hasFailed |= items.isEmpty();
         for (Item item : items.orElse(List.of())) {
@@ -125,7 +139,7 @@ public final class Paging {
         if (group.doubtful() > 0) {
             // Their workers may want to report, so they are read beyond the limit.
             if (room.hasMemoryForPage() || shed()) {
-                add(group, page, owned -> owned.doubtful, (owned, slot) -> true);
+                add(group.withDoubtful, page, owned -> owned.doubtful, (owned, slot) -> true);
             }
             return page.roomBytes < before;
         }
@@ -137,7 +151,7 @@ public final class Paging {
             }
             if (group.plain() > 0) {
                 add(
-                        group,
+                        group.withWaiting,
                         page,
                         owned -> owned.segment.isOrdered() ? new BitSet() : owned.waiting,
                         (owned, slot) -> true);
@@ -148,33 +162,32 @@ public final class Paging {
             group.isCatchingUp = page.roomBytes < before && !page.isFull() && group.ordered() == 0;
         }
         if (group.failed() > 0 && room.hasRoomForFailed()) {
-            add(group, page, owned -> owned.failed, (owned, slot) -> true);
+            add(group.withFailed, page, owned -> owned.failed, (owned, slot) -> true);
         }
         return page.roomBytes < before;
     }
 
     private void chooseDue(DiskBacklog.OfGroup group, Page page) {
         int nowSecond = SegmentIndex.second(clock.nowNs());
-        if (group.delayed() == 0 || group.firstDueSecond > nowSecond + LEAD_SECONDS) {
+        if (group.delayed() == 0 || group.firstDueSecond() > nowSecond + LEAD_SECONDS) {
             return;
         }
         int throughSecond = nowSecond + (room.hasRoomForDelayed(group.group, false) ? LEAD_SECONDS : 1);
-        if (group.firstDueSecond <= throughSecond && room.hasRoomForDelayed(group.group, true)) {
-            backlog.wake(group, throughSecond);
+        if (group.firstDueSecond() <= throughSecond && room.hasRoomForDelayed(group.group, true)) {
             add(
-                    group,
+                    backlog.wake(group, throughSecond),
                     page,
-                    owned -> owned.firstDueSecond <= throughSecond ? owned.delayed : new BitSet(),
+                    owned -> owned.delayed,
                     (owned, slot) -> owned.segment.index().dueSecond(slot) <= throughSecond);
         }
     }
 
     private static void add(
-            DiskBacklog.OfGroup group,
+            Iterable<OwnedSegment> segments,
             Page page,
             Function<OwnedSegment, BitSet> slotsOf,
             BiPredicate<OwnedSegment, Integer> isWanted) {
-        for (OwnedSegment owned : group.segments) {
+        for (OwnedSegment owned : segments) {
             BitSet slots = slotsOf.apply(owned);
             for (int slot = slots.nextSetBit(0); slot >= 0 && !page.isFull(); slot = slots.nextSetBit(slot + 1)) {
                 if (isWanted.test(owned, slot)) {
@@ -208,9 +221,10 @@ public final class Paging {
         hasFailed = false;
         int nowSecond = SegmentIndex.second(clock.nowNs());
         for (DiskBacklog.OfGroup group : backlog.groups()) {
-            if (group.firstDueSecond < nowSecond) {
+            if (group.firstDueSecond() < nowSecond) {
                 backlog.wake(group, nowSecond);
             }
+            backlog.active().add(group);
         }
 
         if (disk.isOn() && !disk.isFailing()) {

@@ -51,4 +51,14 @@ class KeyFencesTest extends JobFixture {
         }
         assertAfter(500, () -> passes(next));
     }
+
+    @Test
+    void shouldForgetNoKeyHoweverManyAreRefused() {
+        for (int key = 0; key < 5000; key++) {
+            Envelope other = message(ORDER_KEY, "key" + key, DEDUP_ID, "1");
+            fences.onRefused(other, JobOptions.of(other), new Acceptance.Refusal(Cause.NO_ROOM, "full"));
+        }
+        assertThat(passes(next)).isFalse();
+        assertThat(passes(message(ORDER_KEY, "key4999", DEDUP_ID, "2"))).isFalse();
+    }
 }

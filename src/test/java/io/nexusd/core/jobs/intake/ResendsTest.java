@@ -49,9 +49,12 @@ class ResendsTest extends JobFixture {
     }
 
     @Test
-    void shouldTakeHalfAsMuchMemoryAsTheIds() {
+    void shouldTakeHalfAsMuchMemoryAsTheIdsOnceNoClientSendsAgain() {
         IntStream.range(0, 9).forEach(i -> resends.begin(new UUID(0, i)).accept(first));
-        assertThat(resends.isKnown(ID)).isFalse();
+        assertAfter(30 * SECOND, () -> {
+            resends.trim();
+            return !resends.isKnown(ID);
+        });
         assertThat(store.memory()).isEqualTo(8 * IdTable.ENTRY_BYTES);
     }
 

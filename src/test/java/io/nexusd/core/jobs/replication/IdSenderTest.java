@@ -16,7 +16,7 @@ class IdSenderTest extends PartsFixture {
     private static final Stored TAKEN = Stored.newBuilder().setOnDisk(true).build();
     private static final Stored DECLINED = Stored.newBuilder().setDeclined(true).build();
 
-    private final IdSender sender = new IdSender();
+    private final IdSender sender = new IdSender(syncs, table.ids());
     private final IdStore ids = new IdStore(clock, disk, sender::add);
     private final PeerLink partner = links.to(server("partner"));
     private final PeerLink other = links.to(server("other"));

@@ -41,17 +41,17 @@ class OpenSegmentsTest extends JobFixture {
     }
 
     @Test
-    void shouldCloseASegmentAfterAnIdleMinute() {
+    void shouldCloseASegmentWithoutOpenJobsAfterAnIdleMinute() {
         Segment segment = admit(job()).place().segment();
         replication.tick(group -> true);
         pass(MINUTE - 1);
         admit(job());
+        store.select(any -> true).forEach(store::end);
         replication.tick(group -> true);
         assertAfter(MINUTE, () -> {
             replication.tick(group -> true);
             return segment.hasEnded(2);
         });
-        assertThat(segment.jobs()).isEqualTo(2);
         assertThat(segmentOf(job())).isEqualTo(new SegmentId(segment.id.series(), 1));
     }
 

@@ -488,9 +488,9 @@ class ReplicationTest extends ScriptedMeshFixture {
                                 .setGreeting(ServerGreeting.newBuilder().setDirectory("d"))),
                 List.of());
         replicate(owner, 1);
-        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 1000);
+        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 1500 + 700);
         admit(job());
-        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2000 + 200);
+        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2 * 1500 + 700 + 200);
     }
 
     @Test
@@ -666,13 +666,16 @@ class ReplicationTest extends ScriptedMeshFixture {
     }
 
     @Test
-    void shouldCloseASegmentThatIsIdleForAMinute() {
-        Segment segment = confirm(job()).place().segment();
+    void shouldCloseAnIdleSegmentOnlyWhenItsJobsHaveEnded() {
+        Job job = confirm(job());
+        Segment segment = job.place().segment();
         tick();
-        assertAfter(MINUTE, () -> {
-            tick();
-            return segment.hasEnded(1);
-        });
+        pass(MINUTE);
+        tick();
+        assertThat(segment.hasEnded(1)).isFalse();
+        store.end(job);
+        tick();
+        assertThat(segment.hasEnded(1)).isTrue();
     }
 
     @Test

@@ -20,6 +20,12 @@ class WhereaboutsTest extends PartsFixture {
     private final NodeId peer = server("peer");
     private final Whereabouts whereabouts = new Whereabouts(state, null, rules);
 
+    /** The tests set the state of segments directly, so all are counted again. */
+    private Whereabouts whereabouts() {
+        syncs.all().forEach(syncs::touch);
+        return whereabouts;
+    }
+
     private static Report report(SegmentSync sync, boolean hasMore) {
         return new Report(sync.segment.assignment(), 0, hasMore, true, true, false);
     }
@@ -49,61 +55,59 @@ class WhereaboutsTest extends PartsFixture {
     @Test
     void shouldCallOwnJobsMovingUntilTheyMayBeGranted() {
         SegmentSync sync = copy(SELF, null, 1);
-        assertThat(whereabouts.isMoving(GROUP)).isTrue();
-        assertThat(whereabouts.isMoving(OTHER)).isFalse();
-        assertThat(whereabouts.orderedNames()).isEmpty();
+        assertThat(whereabouts().isMoving(GROUP)).isTrue();
+        assertThat(whereabouts().isMoving(OTHER)).isFalse();
+        assertThat(whereabouts().keyedNames()).isEmpty();
         sync.isCleared = true;
-        syncs.isReviewDue = false;
-        assertThat(whereabouts.isMoving(GROUP)).as("before the review").isTrue();
-        whereabouts.onReviewed();
-        assertThat(whereabouts.isMoving(GROUP)).isFalse();
+        assertThat(whereabouts.isMoving(GROUP)).as("before it is counted again").isTrue();
+        assertThat(whereabouts().isMoving(GROUP)).isFalse();
     }
 
     @Test
     void shouldCallReplicasMovingWhileTheirOwnerIsInDoubt() {
         SegmentSync sync = copy(peer, SELF, 1);
-        assertThat(whereabouts.isMoving(GROUP)).isFalse();
+        assertThat(whereabouts().isMoving(GROUP)).isFalse();
         TestPeers.setLinked(peers, peer, false);
-        assertThat(whereabouts.isMoving(GROUP)).isTrue();
+        assertThat(whereabouts().isMoving(GROUP)).isTrue();
         TestPeers.setLinked(peers, peer, true);
         sync.isInTransit = true;
-        assertThat(whereabouts.isMoving(GROUP)).isTrue();
+        assertThat(whereabouts().isMoving(GROUP)).isTrue();
         sync.isInTransit = false;
         TestPeers.remove(peers, peer);
-        assertThat(whereabouts.isMoving(GROUP)).isTrue();
+        assertThat(whereabouts().isMoving(GROUP)).isTrue();
         table.end(sync.segment, 0);
-        assertThat(whereabouts.isMoving(GROUP)).isFalse();
+        assertThat(whereabouts().isMoving(GROUP)).isFalse();
     }
 
     @Test
     void shouldIgnoreAHeadInWhichThisNodeHasNoPart() {
         lackOneJob(copy(ORDERED, GONE, null, 0));
-        assertThat(whereabouts.isMoving(GROUP)).isFalse();
-        assertThat(whereabouts.orderedNames()).isEmpty();
+        assertThat(whereabouts().isMoving(GROUP)).isFalse();
+        assertThat(whereabouts().keyedNames()).isEmpty();
         lackOneJob(copy(ORDERED, GONE, SELF, 0));
-        assertThat(whereabouts.orderedNames()).containsExactly("w");
-        assertThat(whereabouts.ordered("w").areHere()).isTrue();
-        assertThat(whereabouts.ordered("w").owners()).isEmpty();
+        assertThat(whereabouts().keyedNames()).containsExactly("w");
+        assertThat(whereabouts().ordered("w").areHere()).isTrue();
+        assertThat(whereabouts().ordered("w").owners()).isEmpty();
     }
 
     @Test
     void shouldSumUpTheOrderedSegmentsOfAName() {
         copy(ORDERED, peer, SELF, 2);
-        assertThat(whereabouts.ordered("w"))
+        assertThat(whereabouts().ordered("w"))
                 .extracting(Whereabouts.Ordered::areHere, Whereabouts.Ordered::lastNumber, Whereabouts.Ordered::owners)
                 .containsExactly(false, 11L, Set.of(peer));
         SegmentSync own = copy(ORDERED, SELF, null, 1);
-        assertThat(whereabouts.ordered("w").areIncomplete()).isTrue();
-        assertThat(whereabouts.ordered("w").isUnread()).isFalse();
+        assertThat(whereabouts().ordered("w").areIncomplete()).isTrue();
+        assertThat(whereabouts().ordered("w").isUnread()).isFalse();
         own.isCleared = true;
-        assertThat(whereabouts.ordered("w"))
+        assertThat(whereabouts().ordered("w"))
                 .extracting(
                         Whereabouts.Ordered::areHere,
                         Whereabouts.Ordered::areIncomplete,
                         Whereabouts.Ordered::lastNumber)
                 .containsExactly(true, false, 20L);
         table.end(own.segment, 0);
-        assertThat(whereabouts.ordered("w"))
+        assertThat(whereabouts().ordered("w"))
                 .extracting(Whereabouts.Ordered::areHere, Whereabouts.Ordered::lastNumber, Whereabouts.Ordered::owners)
                 .containsExactly(false, 20L, Set.of(peer));
     }
@@ -111,7 +115,7 @@ class WhereaboutsTest extends PartsFixture {
     @Test
     void shouldNotTrustTheLastNumberBeforeTheRowsAreRead() {
         unread(GONE);
-        assertThat(whereabouts.ordered("w").isUnread()).isTrue();
+        assertThat(whereabouts().ordered("w").isUnread()).isTrue();
     }
 
     @ParameterizedTest
@@ -121,14 +125,15 @@ class WhereaboutsTest extends PartsFixture {
         sync.isCleared = true;
         syncs.begin(sync, links.to(peer));
         lackOneJob(sync);
-        assertThat(whereabouts.ordered("w").areIncomplete()).isFalse();
+        assertThat(whereabouts().ordered("w").areIncomplete()).isFalse();
         pass(MINUTE);
         switch (source) {
             case "absent disk" -> awaitServer();
             case "silent replica" -> sync.isCompared = false;
             default -> sync.reports.put(peer, report(sync, true));
         }
-        assertAfter(rules.holderWaitMs - MINUTE, () -> !whereabouts.ordered("w").areIncomplete());
+        assertAfter(
+                rules.holderWaitMs - MINUTE, () -> !whereabouts().ordered("w").areIncomplete());
     }
 
     @Test
@@ -136,27 +141,27 @@ class WhereaboutsTest extends PartsFixture {
         awaitServer();
         SegmentSync own = copy(SELF, null, 1);
         lackOneJob(copy(peer, SELF, 1));
-        assertThat(whereabouts.away()).isEmpty();
+        assertThat(whereabouts().away()).isEmpty();
         links.setEnabled(false);
-        assertThat(whereabouts.away()).containsExactly("away");
+        assertThat(whereabouts().away()).containsExactly("away");
         links.setEnabled(true);
         lackOneJob(own);
-        assertThat(whereabouts.away()).containsExactly("away");
+        assertThat(whereabouts().away()).containsExactly("away");
     }
 
     @Test
     void shouldReportALossForTwentySecondsAfterARestart() {
         SegmentSync sync = copy(peer, SELF, 1);
         lackOneJob(sync);
-        assertThat(whereabouts.hasLost(GROUP)).as("with a new directory").isFalse();
+        assertThat(whereabouts().hasLost(GROUP)).as("with a new directory").isFalse();
         servers.onRestored(true);
-        assertThat(whereabouts.hasLost(OTHER)).isFalse();
+        assertThat(whereabouts().hasLost(OTHER)).isFalse();
         sync.reports.put(peer, report(sync, true));
-        assertThat(whereabouts.hasLost(GROUP))
+        assertThat(whereabouts().hasLost(GROUP))
                 .as("while another node has the job")
                 .isFalse();
         sync.reports.put(peer, report(sync, false));
-        assertAfter(20 * SECOND, () -> !whereabouts.hasLost(GROUP));
+        assertAfter(20 * SECOND, () -> !whereabouts().hasLost(GROUP));
     }
 
     @Test
@@ -165,10 +170,10 @@ class WhereaboutsTest extends PartsFixture {
         copy(SELF, null, 1);
         SegmentSync foreign = copy(peer, null, 1);
         lackOneJob(foreign);
-        assertThat(whereabouts.hasLost(GROUP)).isFalse();
+        assertThat(whereabouts().hasLost(GROUP)).isFalse();
         foreign.isRestored = true;
-        assertThat(whereabouts.hasLost(GROUP)).isTrue();
-        assertThat(whereabouts.unownedJobs()).isOne();
+        assertThat(whereabouts().hasLost(GROUP)).isTrue();
+        assertThat(whereabouts().unownedJobs()).isOne();
     }
 
     @Test
@@ -176,45 +181,45 @@ class WhereaboutsTest extends PartsFixture {
         SegmentSync own = copy(SELF, peer, 3);
         copy(peer, SELF, 7);
         syncs.begin(own, links.to(peer));
-        assertThat(whereabouts.singleCopies()).isEmpty();
+        assertThat(whereabouts().singleCopies()).isEmpty();
         own.setMissing(slots(0, 2));
-        assertThat(whereabouts.singleCopies()).containsExactly(entry(GROUP, 2L));
-        assertThat(whereabouts.unreplicatedBytes()).isEqualTo(bytes(2));
+        assertThat(whereabouts().singleCopies()).containsExactly(entry(GROUP, 2L));
+        assertThat(whereabouts().unreplicatedBytes()).isEqualTo(bytes(2));
         peers.onDraining(peer);
-        assertThat(whereabouts.onlyHere()).isEqualTo(3);
-        assertThat(whereabouts.remaining()).isEqualTo(3);
+        assertThat(whereabouts().onlyHere()).isEqualTo(3);
+        assertThat(whereabouts().remaining()).isEqualTo(3);
     }
 
     @Test
     void shouldCountHandedOverJobsWhoseNewOwnerIsOutOfReach() {
         copy(peer, SELF, 2).isInTransit = true;
         copy(peer, SELF, 5);
-        assertThat(whereabouts.onlyHere()).isZero();
+        assertThat(whereabouts().onlyHere()).isZero();
         TestPeers.setLinked(peers, peer, false);
-        assertThat(whereabouts.onlyHere()).isEqualTo(2);
+        assertThat(whereabouts().onlyHere()).isEqualTo(2);
     }
 
     @Test
     void shouldHaveReplicasOnlyWithTheJobsOfOthers() {
         copy(SELF, peer, 1);
         copy(peer, SELF, 0);
-        assertThat(whereabouts.hasReplicas()).isFalse();
+        assertThat(whereabouts().hasReplicas()).isFalse();
         copy(peer, SELF, 1);
-        assertThat(whereabouts.hasReplicas()).isTrue();
+        assertThat(whereabouts().hasReplicas()).isTrue();
     }
 
     @Test
     void shouldNotEndADrainWithOwnJobsOrUnsentEnds() {
         SegmentSync sync = copy(SELF, null, 1);
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
         table.end(sync.segment, 0);
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
         links.to(peer).areEndsDue = true;
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
         TestPeers.setLinked(peers, peer, false);
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
         syncs.onChanged(sync);
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
     }
 
     @ParameterizedTest
@@ -232,39 +237,41 @@ class WhereaboutsTest extends PartsFixture {
         if (retires) {
             peers.onRetiring();
         }
-        assertThat(whereabouts.isHandedOver()).isEqualTo(mayLeave);
+        assertThat(whereabouts().isHandedOver()).isEqualTo(mayLeave);
     }
 
     @Test
     void shouldWaitUntilTheOwnerHasAllOfACopy() {
         SegmentSync replica = acknowledged(SELF);
         SegmentSync spare = acknowledged(null);
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
         replica.setMissing(slots(0));
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
         replica.setMissing(slots());
         spare.reports.put(peer, new Report(Assignment.UNKNOWN, 0, false, true, true, false));
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
         spare.reports.clear();
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
     }
 
     @Test
     void shouldWaitForAThirdDiskUnlessTheBacklogIsLarge() {
         SegmentSync sync = acknowledged(SELF);
         server("memory");
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
         withDisk("third");
         rules.backlogBytes = bytes(2);
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
         rules.backlogBytes--;
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
         disk.setFailing(true);
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
         disk.setFailing(false);
         rules.backlogBytes++;
         sync.reports.put(peer, new Report(sync.segment.assignment(), 0, false, true, true, true));
-        assertThat(whereabouts.isHandedOver()).as("if the owner finds no room").isTrue();
+        assertThat(whereabouts().isHandedOver())
+                .as("if the owner finds no room")
+                .isTrue();
     }
 
     @Test
@@ -272,24 +279,24 @@ class WhereaboutsTest extends PartsFixture {
         disk.isOn = false;
         rules.backlogBytes = 1;
         acknowledged(null);
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
         acknowledged(SELF);
-        assertThat(whereabouts.isHandedOver()).isFalse();
+        assertThat(whereabouts().isHandedOver()).isFalse();
         peers.onDraining(peer);
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
     }
 
     @Test
     void shouldRetireOnlyWhenTheOwnerHasTheJobsOnItsDiskAndNoThirdDiskCanTakeThem() {
         SegmentSync sync = acknowledged(SELF);
         peers.onRetiring();
-        assertThat(whereabouts.remaining()).isZero();
+        assertThat(whereabouts().remaining()).isZero();
         sync.reports.put(peer, new Report(sync.segment.assignment(), 0, false, false, true, false));
-        assertThat(whereabouts.remaining()).isEqualTo(2);
+        assertThat(whereabouts().remaining()).isEqualTo(2);
         sync.reports.put(peer, report(sync, false));
         withDisk("third");
-        assertThat(whereabouts.remaining()).isEqualTo(2);
+        assertThat(whereabouts().remaining()).isEqualTo(2);
         links.setEnabled(false);
-        assertThat(whereabouts.isHandedOver()).isTrue();
+        assertThat(whereabouts().isHandedOver()).isTrue();
     }
 }

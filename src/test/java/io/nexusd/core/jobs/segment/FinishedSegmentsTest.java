@@ -32,8 +32,8 @@ class FinishedSegmentsTest extends JobFixture {
     @Test
     void shouldUniteWhatNodesHaveFinishedAndStoreOnlyNews() {
         finished.add(segment(0));
-        assertThat(finished.merge(stated(2, 0))).isTrue();
-        assertThat(finished.merge(stated(2, 0))).isFalse();
+        assertThat(finished.merge(stated(2, 0))).containsExactly(2);
+        assertThat(finished.merge(stated(2, 0))).isEmpty();
         assertThat(disk.writes).isEqualTo(2);
         assertThat(IntStream.range(0, 3).mapToObj(index -> finished.contains(segment(index))))
                 .containsExactly(true, false, true);

@@ -33,11 +33,11 @@ class SegmentIndexTest {
     @Test
     void shouldTakeTwelveBytesForEachOrderedSlot() {
         index.addOrdered(3, 77, 5);
-        assertThat(index.bytes()).isEqualTo(4 * 12);
+        assertThat(index.bytes()).isEqualTo(2 * 36 + 32 * 12);
         assertThat(index.keyHash(4)).isZero();
         assertThat(index.order(4)).isZero();
         index.addOrdered(4, 88, 6);
-        assertThat(index.bytes()).isEqualTo(8 * 12);
+        assertThat(index.bytes()).isEqualTo(2 * 36 + 32 * 12);
         assertThat(List.of(index.keyHash(3), index.keyHash(4))).containsExactly(77, 88);
         assertThat(List.of(index.order(3), index.order(4))).containsExactly(5L, 6L);
     }
@@ -55,7 +55,7 @@ class SegmentIndexTest {
         index.setStatus(3, JobStatus.due(0, 2999, "", 0));
         index.setStatus(4, JobStatus.due(0, 1, "", -SECOND_NS));
         assertThat(List.of(index.dueSecond(3), index.dueSecond(4))).containsExactly(2, -1);
-        assertThat(index.bytes()).isEqualTo(8 * 4);
+        assertThat(index.bytes()).isEqualTo(36 + 32 * 4);
         index.setStatus(3, JobStatus.NEW);
         assertThat(index.dueSecond(3)).isEqualTo(Integer.MIN_VALUE);
     }

@@ -218,7 +218,7 @@ class SegmentMergeTest extends JobFixture {
         notes.subList(cut, notes.size()).forEach(result::merge);
         relay.changedWithin(0).forEach(result::merge);
 
-        assertThat(notes).noneMatch(result::merge);
+        assertThat(notes).allMatch(note -> result.merge(note).isEmpty());
         for (FinishedSegments copy : List.of(result, new Restarted(clock, disk).table.finished())) {
             assertThat(ids).filteredOn(copy::contains).containsExactlyInAnyOrderElementsOf(expected);
         }

@@ -12,11 +12,9 @@ import org.junit.jupiter.api.Test;
 
 /** What a copy knows of its own size and rows. {@link SegmentMergeTest} covers the merging. */
 class SegmentTest extends JobFixture {
-    private long memory;
-    private final Segment segment = new Segment(
-            new SegmentId(new Series(GROUP, "p1"), 3),
-            new Assignment(1, SELF, Optional.empty()),
-            change -> memory += change);
+    private final SegmentMemory memory = new SegmentMemory();
+    private final Segment segment =
+            new Segment(new SegmentId(new Series(GROUP, "p1"), 3), new Assignment(1, SELF, Optional.empty()), memory);
 
     private void add(int slot) {
         segment.add(new Item(slot, 0, job()));
@@ -24,15 +22,31 @@ class SegmentTest extends JobFixture {
 
     @Test
     void shouldChargeItsSetsRevisionsIndexAndErrors() {
-        assertThat(segment.overheadBytes(true)).isEqualTo(1000);
+        long empty = segment.overheadBytes(false);
         add(15);
-        assertThat(segment.overheadBytes(true)).isEqualTo(1000 + 24);
+        long page = 20 + 16 + 32 * 4;
+        assertThat(segment.overheadBytes(false)).isEqualTo(empty + 24 + page);
         segment.update(15, 1, JobStatus.due(1, SECOND, "error", nowNs));
-        long withoutErrors = 1000 + 24 + 16 * 4 + 16 * 8;
-        assertThat(segment.overheadBytes(false)).isEqualTo(withoutErrors);
-        assertThat(segment.overheadBytes(true)).isEqualTo(withoutErrors + 5);
+        long withStatus = empty + 24 + 3 * page + 32 * 4;
+        assertThat(segment.overheadBytes(false)).isEqualTo(withStatus + "error".length());
+        assertThat(segment.overheadBytes(true)).isEqualTo(withStatus + page);
         segment.end(15);
-        assertThat(segment.overheadBytes(true)).isEqualTo(withoutErrors);
+        assertThat(segment.overheadBytes(true)).isEqualTo(empty + 24);
+    }
+
+    @Test
+    void shouldKeepNoArraysForTheJobsThatHaveEnded() {
+        for (int slot = 0; slot < Segment.JOBS; slot++) {
+            add(slot);
+            segment.update(slot, 1, JobStatus.due(1, SECOND, "", nowNs));
+        }
+        long full = segment.overheadBytes(true);
+
+        IntStream.range(0, Segment.JOBS - 1).forEach(segment::end);
+
+        assertThat(segment.overheadBytes(true)).isLessThan(full / 5);
+        assertThat(segment.revision(Segment.JOBS - 1)).isOne();
+        assertThat(segment.inMemory(Segment.JOBS - 1)).isNotNull();
     }
 
     @Test
@@ -40,9 +54,9 @@ class SegmentTest extends JobFixture {
         assertThat(segment.jobBytes()).isZero();
         add(0);
         segment.add(new Item(1, 0, large(3)));
-        assertThat(memory).isEqualTo(bytes(4));
+        assertThat(memory.bodyBytes).isEqualTo(bytes(4));
         segment.hold(1, null);
-        assertThat(memory).isEqualTo(bytes(1));
+        assertThat(memory.bodyBytes).isEqualTo(bytes(1));
         assertThat(segment.addedBytes()).isEqualTo(bytes(4));
         assertThat(segment.jobBytes()).isEqualTo(bytes(2));
     }

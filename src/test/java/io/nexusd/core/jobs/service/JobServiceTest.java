@@ -597,4 +597,33 @@ class JobServiceTest {
         router.run(() -> router.bus.publish(Jobs.KEPT, new Jobs.Kept(List.of(OTHER))));
         assertThat(publish("j/1").jobs).hasSize(2);
     }
+
+    @Test
+    void shouldCorrectEarlierRowsWhenTheClockOfTheStartIsSetBack() {
+        Disk disk = router.disk(true);
+        DirectoryClock first = router.call(() -> new DirectoryClock(disk));
+        router.run(() -> first.takeStepMs(true));
+        long earlierMs = router.call(first::nowMs);
+        router.host.stepWallClock(Duration.ofHours(2));
+        DirectoryClock wrong = router.call(() -> new DirectoryClock(disk));
+        router.run(() -> wrong.restore(router.rows.first()));
+        router.pass(100);
+        long laterMs = router.call(wrong::nowMs);
+        assertThat(wrong.correctionMs(earlierMs)).isZero();
+
+        router.host.stepWallClock(Duration.ofHours(-2));
+        router.run(() -> wrong.takeStepMs(true));
+
+        DirectoryClock next = router.call(() -> new DirectoryClock(disk));
+        router.run(() -> next.restore(router.rows.first()));
+        for (DirectoryClock clock : List.of(wrong, next)) {
+            assertThat(clock.correctionMs(earlierMs)).isBetween(2 * HOUR - 2, 2 * HOUR + 2);
+            assertThat(clock.correctionMs(laterMs)).isZero();
+        }
+        router.host.stepWallClock(Duration.ofDays(-1));
+        router.run(() -> next.takeStepMs(true));
+        assertThat(next.correctionMs(earlierMs))
+                .as("a step to before the last process")
+                .isZero();
+    }
 }
