@@ -107,14 +107,25 @@ class Connector:
     def acquire(self, is_needed: Callable[[], object]) -> Link | None:
         """Waits for the connection, which the caller has to release. None if it is closed or no longer needed."""
         self.is_used = True
-        while is_needed() and not self._closed.is_set:
-            with self._lock:
-                if self._current is not None:
-                    return self._current.acquire()
-                was_dialing, self._is_dialing = self._is_dialing, True
-            if not was_dialing:
-                start_thread("dial", self._dial)
+        while is_needed() and not self.is_closed:
+            if link := self.try_acquire():
+                return link
             self._changed.block(lambda: not self._is_dialing, monotonic() + _CHECK_NEED_S)
+        return None
+
+    @property
+    def is_closed(self) -> bool:
+        return self._closed.is_set
+
+    def try_acquire(self) -> Link | None:
+        """As `acquire`. Without a connection it begins to dial, and returns None at once."""
+        self.is_used = True
+        with self._lock:
+            if self._current is not None:
+                return self._current.acquire()
+            was_dialing, self._is_dialing = self._is_dialing, True
+        if not was_dialing:
+            start_thread("dial", self._dial)
         return None
 
     def confirm(self, link: Link) -> None:

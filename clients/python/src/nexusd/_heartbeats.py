@@ -1,11 +1,12 @@
 """Ends the streams whose heartbeats have stopped behind a proxy, which answers pings itself."""
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import cast
 
 import grpc
 
+from ._polling import poll
 from ._waiting import Latch, start_thread
 
 HEARTBEATS = ("nexusd-heartbeats", "1")
@@ -33,9 +34,19 @@ class WatchedStream:
         self._silent_checks = 0
 
     def __iter__(self) -> Iterator[bytes]:
+        return cast(Iterator[bytes], self._filtered(cast(Iterator[bytes], self._call)))
+
+    def poll(self, wake: Callable[[], object]) -> Iterator[bytes | None]:
+        """Yields None instead of waiting, and calls `wake` when it can continue."""
+        return self._filtered(poll(self._call, wake))
+
+    def _filtered(self, responses: Iterator[bytes | None]) -> Iterator[bytes | None]:
         self._is_receiving = True
         try:
-            for response in cast(Iterator[bytes], self._call):
+            for response in responses:
+                if response is None:
+                    yield None
+                    continue
                 if self._node is None:
                     self._node = _node_of(self._call)
                 if len(response) == _HEARTBEAT_BYTES and response.startswith(_TAG):

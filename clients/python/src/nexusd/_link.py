@@ -12,7 +12,7 @@ from . import _host
 from ._credentials import Credentials, Metadata
 from ._direct import DirectCall
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
-from ._heartbeats import HEARTBEATS, StreamWatch
+from ._heartbeats import HEARTBEATS, StreamWatch, WatchedStream
 from ._renewal import Renewal
 
 _SERVICE = "/nexusd.sidecar.SidecarService/"
@@ -169,7 +169,7 @@ class Link:
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream("/grpc.health.v1.Health/Watch")
         return _without_polling(begin(b"", metadata=self._credentials.of_call()))
 
-    def read(self, method: str, request: bytes) -> Stream:
+    def read(self, method: str, request: bytes) -> WatchedStream:
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_SERVICE + method)
         return self._renewal.open(lambda named: self._watched(begin(request, metadata=(*named, HEARTBEATS))))
 
@@ -215,7 +215,7 @@ class Link:
         self._channel.close()
         _host.links.discard(self)
 
-    def _watched(self, call: object) -> Stream:
+    def _watched(self, call: object) -> WatchedStream:
         return self._streams.add(_without_polling(call))
 
     def _call(self, path: str, request: bytes, timeout_s: float) -> bytes:

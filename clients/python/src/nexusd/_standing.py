@@ -2,7 +2,7 @@
 
 import logging
 import random
-from collections.abc import Callable
+from collections.abc import Callable, Generator, Iterator
 from time import monotonic
 
 from grpc import StatusCode
@@ -10,12 +10,20 @@ from grpc import StatusCode
 from ._connector import Connector
 from ._errors import ClosedError, NexusdError, UnavailableError, fresh
 from ._link import CALL_ERRORS, OK, Link, Status, Stream
-from ._waiting import Latch, Signal, Steps, new_lock, start_thread
+from ._steps import StepRunner
+from ._waiting import Latch, Steps
 
 log = logging.getLogger("nexusd")
 
 _FIRST_DELAY_S = 0.05
 _MAX_DELAY_S = 2.0
+
+# The pauses between two looks for a connection.
+_FIRST_POLL_S = 0.002
+_MAX_POLL_S = 0.2
+
+_SHARED_LINGER_S = 1.0
+_OWN_LINGER_S = 0.005
 
 # After an answer these may pass: a limit, or a renewed token.
 _LATER = (StatusCode.RESOURCE_EXHAUSTED, StatusCode.ABORTED, StatusCode.UNAUTHENTICATED)
@@ -25,7 +33,11 @@ Receiver = Callable[[bytes, bool], object]
 
 
 class StandingCall:
-    """Has a thread from `start` until it is cancelled or refused for good."""
+    """Lasts from `start` until it is cancelled or refused for good, and has no thread while it waits.
+
+    Its steps are a generator, which yields the seconds after which it continues, or None to wait until it is woken.
+    It may always be woken earlier.
+    """
 
     def __init__(self, connector: Connector, method: str, request: bytes, receiver: Receiver) -> None:
         self.method = method
@@ -42,8 +54,9 @@ class StandingCall:
         self._is_answered = False
         self._settled = Latch()
         self._closing = Latch()
-        self._lock = new_lock()
-        self._resumed = Signal(self._lock)
+        # A listener may block, and make other calls, so it has a runner of its own.
+        self._runner = self._timer = StepRunner(_OWN_LINGER_S)
+        self._steps: Iterator[float | None] = self._run()
         self._is_suspended = False
         self._stream: Stream | None = None
         self._delay_s = 0.0
@@ -53,9 +66,12 @@ class StandingCall:
     def is_cancelled(self) -> bool:
         return self._closing.is_set or self.is_forked
 
-    def start(self, timeout_s: float) -> Steps[None]:
+    def start(self, timeout_s: float, shared: StepRunner) -> Steps[None]:
         """Waits for the first response. The call ends without one, also if the wait is interrupted."""
-        start_thread("state", self._run)
+        self._timer = shared
+        if self.method != "WatchRetained":
+            self._runner = shared
+        self._wake()
         is_confirmed = False
         try:
             if not (yield from self._settled.wait(monotonic() + timeout_s)):
@@ -70,9 +86,8 @@ class StandingCall:
 
     def suspend(self, suspends: bool) -> None:
         """While the call is suspended, an attempt that ends is not replaced."""
-        with self._lock:
-            self._is_suspended = suspends
-            self._resumed.wake_all()
+        self._is_suspended = suspends
+        self._wake()
 
     def cancel(self) -> None:
         if self.is_forked:
@@ -82,31 +97,55 @@ class StandingCall:
         if (stream := self._stream) is not None:
             stream.cancel()
 
-    def _run(self) -> None:
+    def _wake(self) -> None:
+        if not self.ended.is_set:
+            self._runner.submit(self._step)
+
+    def _step(self) -> None:
+        if (delay_s := next(self._steps, None)) is not None:
+            self._timer.submit(self._wake, delay_s)
+
+    def _run(self) -> Iterator[float | None]:
         try:
-            self._repeat()
+            yield from self._repeat()
         except NexusdError as error:
             self.failure = error
-        except Exception as error:
+        except (Exception, SystemExit) as error:
             log.exception("the call %s has failed", self.method)
             self.failure = NexusdError(f"the call has failed: {error!r}")
         self.on_end()
         self.ended.set()
         self._settled.set()
 
-    def _repeat(self) -> None:
-        while link := self._connector.acquire(lambda: not self._closing.is_set):
+    def _repeat(self) -> Iterator[float | None]:
+        while link := (yield from self._acquire()):
             try:
-                status = None if self._is_suspended else self._attempt(link)
+                status = None if self._is_suspended else (yield from self._attempt(link))
             finally:
                 link.release()
             if self._closing.is_set or (self.is_single and self._is_answered):
                 return
             if status is not None:
                 self._judge(link, status)
-                self._closing.sleep(random.uniform(self._delay_s / 2, self._delay_s))
+                yield from self._sleep(random.uniform(self._delay_s / 2, self._delay_s))
                 self._delay_s = min(_MAX_DELAY_S, max(_FIRST_DELAY_S, 2 * self._delay_s))
-            self._resumed.block(lambda: not self._is_suspended or self._closing.is_set)
+            while self._is_suspended and not self._closing.is_set:
+                yield None
+
+    def _acquire(self) -> Generator[float | None, None, Link | None]:
+        pause_s = _FIRST_POLL_S
+        while not (self._closing.is_set or self._connector.is_closed):
+            if link := self._connector.try_acquire():
+                return link
+            yield from self._sleep(pause_s)
+            pause_s = min(_MAX_POLL_S, 1.5 * pause_s)
+        return None
+
+    def _sleep(self, seconds: float) -> Iterator[float | None]:
+        until = monotonic() + seconds
+        yield seconds
+        while monotonic() < until and not self._closing.is_set:
+            yield None
 
     def _judge(self, link: Link, status: Status) -> None:
         """Raises the reason unless another attempt may succeed."""
@@ -116,7 +155,7 @@ class StandingCall:
         elif not (self._is_answered and status.code in _LATER):
             raise status.error()
 
-    def _attempt(self, link: Link) -> Status:
+    def _attempt(self, link: Link) -> Generator[None, None, Status]:
         carrier = None
         is_first = True
         try:
@@ -124,7 +163,10 @@ class StandingCall:
             self._stream = stream = carrier.read(self.method, self.request)
             if self._closing.is_set:
                 stream.cancel()
-            for response in stream:
+            for response in stream.poll(self._wake):
+                if response is None:
+                    yield None
+                    continue
                 if is_first:
                     self._connector.confirm(link)
                     self._delay_s = 0.0
@@ -158,6 +200,7 @@ class StandingCalls:
         self._timeout_s = timeout_s
         self._check_open = check_open
         self._open: set[StandingCall] = set()
+        self._runner = StepRunner(_SHARED_LINGER_S)
 
     def after_fork(self, reason: NexusdError) -> None:
         """The threads of the calls are gone, and may have held their locks."""
@@ -175,7 +218,7 @@ class StandingCalls:
 
         call.on_end = forget
         self._open.add(call)
-        yield from call.start(self._timeout_s)
+        yield from call.start(self._timeout_s, self._runner)
 
     def ask(self, method: str, request: bytes) -> Steps[bytes]:
         """Makes a call with one response."""

@@ -414,6 +414,25 @@ public final class Access {
         return Optional.empty();
     }
 
+    /**
+     * As {@link #subscription}, for a subscriber from which denied messages are withheld: a filter needs only some allowed topics. That does
+     * not hold for a group, whose messages would be lost, nor on a restricted sidecar, whose servers refuse a wider interest.
+     */
+    public Optional<Refusal> partialSubscription(Caller caller, List<String> filters, String group) {
+        Optional<AccessRules.Rights> rights = rights(caller);
+        if (rights.isEmpty()
+                || !group.isEmpty()
+                || sidecar.flatMap(SidecarAccess::principal).isPresent()) {
+            return subscription(caller, filters, group);
+        }
+        return subscription(
+                caller,
+                filters.stream()
+                        .filter(filter -> !rights.get().mayReadPartOf(filter))
+                        .toList(),
+                "");
+    }
+
     /** Returns the refusal of watching messages; empty if it is allowed. Without filters, all messages are watched. */
     public Optional<Refusal> watching(Caller caller, List<String> filters) {
         for (String filter : filters.isEmpty() ? List.of("#") : filters) {

@@ -185,6 +185,16 @@ public final class AccessRules {
             return decide(Action.SUBSCRIBE, filter, group);
         }
 
+        /** Whether a rule allows subscribing to some topics of a filter, and no rule denies all of them. */
+        boolean mayReadPartOf(String filter) {
+            return topics(Action.SUBSCRIBE).stream().anyMatch(pattern -> FilterRelations.overlap(pattern, filter))
+                    && denying.stream()
+                            .filter(rule -> rule.actions().contains(Action.SUBSCRIBE))
+                            .flatMap(rule -> rule.topics().stream())
+                            .noneMatch(pattern -> FilterRelations.contains(pattern, filter))
+                    && (limit == null || limit.mayReadPartOf(filter));
+        }
+
         /**
          * Decides about a request for a reply on a topic, which a responder publishes with its own rights. The requester needs the right to
          * publish there itself, or to subscribe to the topic as an inbox. That it may read a topic which others rely on is not enough.

@@ -37,7 +37,7 @@ public record Explanation(String route, String engine, String target, String key
     private static Explanation of(BridgeSettings settings, RouteSettings route, String topic) {
         MeshMessage sample =
                 new MeshMessage("example", topic, NOTHING, "", "", Map.of(), System.currentTimeMillis(), "");
-        Decision<OutboundRecord> decision = new SinkMapper(settings.bridge(), route).map(sample);
+        Decision<OutboundRecord> decision = SinkMapper.of(settings, route).map(sample);
         if (decision instanceof Decision.Forward<OutboundRecord> forward) {
             OutboundRecord record = forward.value();
             return new Explanation(

@@ -77,6 +77,8 @@ class NatsBridgeIT {
                       - from: sensors/internal/#
                       - from: sensors/+/temp
                         to: "plant.{1}"
+                      - from: sensors/unnamed
+                        to: "plant.{header:room}"
                       - from: sensors/#
                         to: "plant.raw.{1}"
                     dead-letter: dead/sensors
@@ -93,15 +95,16 @@ class NatsBridgeIT {
         try (TestDaemon process = bridge.start().awaitReady();
                 Connection connection = nats.connect()) {
             client.publish("sensors/internal/1", "left out");
-            client.publish("sensors/two words", "no subject");
+            client.publish("sensors/unnamed", "no subject");
             client.publish(Message.of("sensors/kitchen/temp", "21")
                     .correlationId("c-1")
                     .header("unit", "C"));
             client.publish("sensors/küche/temp", "22");
+            client.publish("sensors/two words", "23");
             connection.jetStream().publish("commands.kitchen.heat", new Headers().put("unit", "K"), "5".getBytes());
             connection.jetStream().publish("commands.küche.heat", "6".getBytes());
 
-            await().atMost(PATIENCE).until(() -> nats.size("PLANT") == 2 && commands.size() == 2 && dead.size() == 1);
+            await().atMost(PATIENCE).until(() -> nats.size("PLANT") == 3 && commands.size() == 2 && dead.size() == 1);
             io.nats.client.Message record = nats.records("PLANT").get(0);
             assertThat(record.getSubject()).isEqualTo("plant.kitchen");
             assertThat(record.getData()).asString().isEqualTo("21");
@@ -114,6 +117,8 @@ class NatsBridgeIT {
             assertThat(other.getSubject()).isEqualTo("plant.küche");
             assertThat(other.getHeaders().getFirst("nexusd-topic*")).isEqualTo("UTF-8''sensors%2Fk%C3%BCche%2Ftemp");
 
+            assertThat(nats.records("PLANT").get(2).getSubject()).isEqualTo("plant.raw./two=20words");
+
             ReceivedMessage command = commands.get(0);
             assertThat(command.topic()).isEqualTo("do/kitchen/heat");
             assertThat(command.text()).isEqualTo("5");
@@ -121,15 +126,15 @@ class NatsBridgeIT {
                     .containsEntry("unit", "K")
                     .containsEntry("nexusd-record", "commands.kitchen.heat COMMANDS 1");
             assertThat(commands.get(1).topic()).isEqualTo("do/küche/heat");
-            assertThat(dead.get(0).header("nexusd-dead-letter-topic")).isEqualTo("sensors/two words");
-            assertThat(dead.get(0).header("nexusd-dead-letter-reason")).contains("not a subject");
+            assertThat(dead.get(0).header("nexusd-dead-letter-topic")).isEqualTo("sensors/unnamed");
+            assertThat(dead.get(0).header("nexusd-dead-letter-reason")).contains("no header room");
 
             await().atMost(PATIENCE).until(() -> ledger(process, "out").getLong("in_flight") == 0);
             JsonObject ledger = ledger(process, "out");
-            assertThat(ledger.getLong("matched")).isEqualTo(4);
+            assertThat(ledger.getLong("matched")).isEqualTo(5);
             assertThat(ledger.getLong("unaccounted")).isZero();
             assertThat(process.metric("nexusd_bridge_confirmed_total", "route=\"out\""))
-                    .isEqualTo(2);
+                    .isEqualTo(3);
             process.terminate();
             assertThat(process.exitCode(PATIENCE)).isZero();
         }

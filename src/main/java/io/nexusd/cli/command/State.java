@@ -6,6 +6,7 @@ import io.nexusd.cli.render.Output;
 import io.nexusd.cli.render.PayloadText;
 import io.nexusd.cli.render.Text;
 import io.nexusd.client.Message;
+import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Presence;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.RetainedChange;
@@ -17,7 +18,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -116,7 +122,8 @@ final class State {
             hintAt(List.of(filter));
             EventQueue events = new EventQueue();
             Semaphore space = new Semaphore(MAX_WAITING);
-            CompletionStage<RetainedMap> map = context().resumingMessages().watchRetainedAsync(filter, change -> {
+            NexusdClient client = context().resumingMessages();
+            CompletionStage<RetainedMap> map = client.watchRetainedAsync(filter, change -> {
                 space.acquireUninterruptibly();
                 events.add(() -> {
                     space.release();
@@ -124,7 +131,16 @@ final class State {
                 });
             });
             try {
-                stop.check(follow(context(), events, map.thenCompose(RetainedMap::ended), stop.timeoutMs()));
+                EventQueue.End end =
+                        follow(context(), client, events, map.thenCompose(RetainedMap::ended), stop.timeoutMs());
+                RetainedMap loaded = map.toCompletableFuture().getNow(null);
+                if (end == EventQueue.End.TIMED_OUT && (loaded == null || !loaded.isLive())) {
+                    throw new CliException(
+                            CliException.FAILED,
+                            "the watch was not live at the end of --timeout: the daemon is"
+                                    + " out of reach, or has not caught up with its mesh; see MESH HEALTH");
+                }
+                stop.check(end);
             } finally {
                 space.release(Integer.MAX_VALUE / 2);
                 context().closeMessages();
@@ -179,7 +195,8 @@ final class State {
                 throw new CliException(CliException.USAGE, "the payload is empty; a present value needs a payload");
             }
             EventQueue events = new EventQueue();
-            CompletionStage<Presence> presence = context().resumingMessages().announceAsync(Message.of(topic, bytes));
+            NexusdClient client = context().resumingMessages();
+            CompletionStage<Presence> presence = client.announceAsync(Message.of(topic, bytes));
             try {
                 CompletionStage<Void> ended = presence.thenCompose(held -> {
                     events.add(() -> {
@@ -188,7 +205,7 @@ final class State {
                     });
                     return held.ended();
                 });
-                follow(context(), events, ended, timeoutMs);
+                follow(context(), client, events, ended, timeoutMs);
             } finally {
                 context().closeMessages();
             }
@@ -196,7 +213,11 @@ final class State {
     }
 
     private static EventQueue.End follow(
-            CommandContext context, EventQueue events, CompletionStage<Void> ended, long timeoutMs) {
+            CommandContext context,
+            NexusdClient client,
+            EventQueue events,
+            CompletionStage<Void> ended,
+            long timeoutMs) {
         ended.whenComplete((closed, failure) -> {
             if (failure != null) {
                 events.fail(CliException.of(
@@ -204,9 +225,31 @@ final class State {
             }
         });
         context.onInterrupt(events::interrupt);
+        ScheduledExecutorService checks = Executors.newSingleThreadScheduledExecutor();
+        AtomicBoolean wasLive = new AtomicBoolean(true);
+        Future<?> checking = checks.scheduleWithFixedDelay(
+                () -> {
+                    boolean isLive = client.connection().isConnected()
+                            && client.sharedStateProblems().isEmpty();
+                    if (wasLive.getAndSet(isLive) != isLive) {
+                        events.add(() -> {
+                            context.output()
+                                    .note(
+                                            isLive
+                                                    ? "live again"
+                                                    : "not live: the daemon is out of reach, or behind its mesh");
+                            return false;
+                        });
+                    }
+                },
+                1,
+                1,
+                TimeUnit.SECONDS);
         try {
             return events.process(context.output(), () -> {}, timeoutMs);
         } finally {
+            checking.cancel(false);
+            checks.shutdown();
             context.onInterrupt(null);
         }
     }

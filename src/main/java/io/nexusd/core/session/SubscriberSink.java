@@ -39,6 +39,11 @@ public interface SubscriberSink {
         return false;
     }
 
+    /** Whether this sink checks the rights for each message, so that its filters may be wider than those. */
+    default boolean withholdsDenied() {
+        return false;
+    }
+
     /** Whether the subscriber is not connected, although the sink stays. Publishers do not wait for such a subscriber. */
     default boolean isAway() {
         return false;

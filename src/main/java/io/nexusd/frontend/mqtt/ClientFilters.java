@@ -89,7 +89,7 @@ final class ClientFilters {
                 .filter(filter -> !unsubscribed.contains(filter.text().hashCode()))
                 .filter(filter -> session.node()
                         .access()
-                        .subscription(session.caller(), List.of(filter.topics()), filter.group())
+                        .partialSubscription(session.caller(), List.of(filter.topics()), filter.group())
                         .isEmpty())
                 .forEach(this::inherit);
         setAbsent(session.connection() == null);
@@ -266,7 +266,7 @@ final class ClientFilters {
     private void join(Filter filter) {
         FilterSet single = new FilterSet();
         single.put(filter);
-        int window = filter.qos() == 0 ? 0 : session.connection().window();
+        int window = filter.qos() == 0 ? 0 : session.connection().request().window();
         members.put(
                 filter.text(),
                 new Feed(

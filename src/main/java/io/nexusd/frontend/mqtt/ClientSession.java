@@ -87,7 +87,7 @@ final class ClientSession {
     boolean isAllowedTo(Caller returning) {
         return filters.all().stream()
                 .allMatch(filter -> node.access()
-                        .subscription(returning, List.of(filter.topics()), filter.group())
+                        .partialSubscription(returning, List.of(filter.topics()), filter.group())
                         .isEmpty());
     }
 

@@ -20,6 +20,8 @@ import java.util.UUID;
  * @param keepAliveS 0 for none
  * @param askedExpiryS the expiry without the limit of the node
  * @param window the number of QoS 1 and 2 messages that the client gets before it acknowledges one
+ * @param isWindowStated whether the client has a Receive Maximum; otherwise {@link SendWindow} lowers the window
+ * @param wantsCopies whether a message comes once for each subscription identifier
  * @param wantsProblems whether refusals of single packets may have a text
  * @param will null for none
  * @param granted the properties of the CONNACK
@@ -33,6 +35,8 @@ record ConnectRequest(
         long expiryS,
         long askedExpiryS,
         int window,
+        boolean isWindowStated,
+        boolean wantsCopies,
         long maxPacketBytes,
         int topicAliases,
         boolean wantsProblems,
@@ -95,6 +99,11 @@ record ConnectRequest(
                 expiryS,
                 askedExpiryS,
                 (int) Math.min(WINDOW, Properties.number(asked, MqttProperties.RECEIVE_MAXIMUM, WINDOW)),
+                Properties.number(asked, MqttProperties.RECEIVE_MAXIMUM, 0) > 0,
+                // The standard allows both forms. Node-RED, which always sets this property, ignores a packet with
+                // several
+                // identifiers, and the conformance tests of Eclipse Paho accept only that form.
+                Properties.number(asked, MqttProperties.REQUEST_RESPONSE_INFORMATION, 0) == 1,
                 Properties.number(asked, MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE),
                 (int) Math.min(TOPIC_ALIASES, Properties.number(asked, MqttProperties.TOPIC_ALIAS_MAXIMUM, 0)),
                 Properties.number(asked, MqttProperties.REQUEST_PROBLEM_INFORMATION, 1) == 1,

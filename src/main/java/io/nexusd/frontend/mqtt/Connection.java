@@ -33,6 +33,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private static final long NS_PER_S = 1_000_000_000L;
 
     private final MqttNode node;
+    private final SendWindow window = new SendWindow(System.nanoTime());
     private final MqttFrontend frontend;
     private final Wire wire;
     private final PacketWriter writer;
@@ -214,6 +215,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         if (packet.state == PacketIds.State.SENT) {
             packet.feed.acknowledge(packet.deliveryId);
+            window.onAcknowledged(System.nanoTime());
         }
         hasAcknowledgements = true;
         if (type == MqttMessageType.PUBREC && !isFailure) {
@@ -428,7 +430,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     int window() {
-        return request.window();
+        return request.isWindowStated() || request.keepAliveS() == 0
+                ? request.window()
+                : window.size(System.nanoTime());
     }
 
     ConnectRequest request() {

@@ -27,6 +27,7 @@ final class Feed implements SubscriberSink {
     private final boolean isShared;
     private final List<Long> acknowledged = new ArrayList<>();
     private final EarlyMessages early = new EarlyMessages();
+    private final ReadableTopics readable = new ReadableTopics();
     private final HeldSubscription subscription;
 
     /** Opens the subscription. */
@@ -110,6 +111,9 @@ final class Feed implements SubscriberSink {
         if (begun != null && begun.match != null) {
             return begun.match;
         }
+        if (begun == null && !mayRead(message.envelope().topic())) {
+            return null;
+        }
         FilterSet.Match match = filters.match(message, session.sender());
         // While the subscription opens, its journal asks about the messages that it has brought.
         if (match == null && (subscription == null || subscription.precedesStart(message))) {
@@ -124,6 +128,15 @@ final class Feed implements SubscriberSink {
         return match == null
                 ? new FilterSet.Match(begun.qos, message.kind() == QueuedMessage.Kind.RETAINED, List.of())
                 : new FilterSet.Match(begun.qos, match.retain(), match.identifiers());
+    }
+
+    @Override
+    public boolean withholdsDenied() {
+        return !isShared;
+    }
+
+    private boolean mayRead(String topic) {
+        return isShared || readable.includes(session.node().access(), session.caller(), topic);
     }
 
     @Override
@@ -198,6 +211,7 @@ final class Feed implements SubscriberSink {
         FilterSet.Match match =
                 filters.match(new QueuedMessage(cleared, 0, QueuedMessage.Kind.LIVE, false, nowNs), session.sender());
         if (match != null
+                && mayRead(topic)
                 && !isAway()
                 && !session.connection().isClosed()
                 && session.connection().writer().problemWith(cleared, match) == null) {

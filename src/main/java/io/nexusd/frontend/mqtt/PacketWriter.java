@@ -168,6 +168,22 @@ final class PacketWriter {
      * @param packet null for QoS 0
      */
     void publish(Envelope message, FilterSet.Match match, PacketIds.Packet packet, boolean isRepeated, long nowNs) {
+        List<Integer> identifiers = match.identifiers();
+        if (identifiers.size() < 2 || !request.wantsCopies()) {
+            write(message, match, packet, isRepeated, nowNs);
+            return;
+        }
+        // The last copy has the packet id, so its acknowledgement shows that the others have arrived.
+        List<Integer> distinct = identifiers.stream().distinct().toList();
+        for (int i = 0; i < distinct.size(); i++) {
+            boolean isLast = i == distinct.size() - 1;
+            FilterSet.Match one = new FilterSet.Match(match.qos(), match.retain(), List.of(distinct.get(i)));
+            write(message, one, isLast ? packet : null, isLast && isRepeated, nowNs);
+        }
+    }
+
+    private void write(
+            Envelope message, FilterSet.Match match, PacketIds.Packet packet, boolean isRepeated, long nowNs) {
         String topic = MqttTopics.fromMesh(message.topic());
         MqttProperties properties = MqttProperties.NO_PROPERTIES;
         Bytes payload = message.payload();

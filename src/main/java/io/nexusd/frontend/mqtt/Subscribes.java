@@ -95,7 +95,7 @@ final class Subscribes {
                 handling != RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE,
                 identifier);
         node.access()
-                .subscription(connection.caller(), List.of(filter.topics()), filter.group())
+                .partialSubscription(connection.caller(), List.of(filter.topics()), filter.group())
                 .ifPresent(refusal -> {
                     node.audit().refused(connection.caller(), refusal);
                     // The interoperability tests of Eclipse Paho require this code, which both versions have.

@@ -109,7 +109,7 @@ class MqttSecurityIT {
     @Test
     void shouldApplyTheRulesToMessagesFiltersWillsAndResponseTopics() {
         try (Device alice = as("alice", "rules").connect().subscribe("devices/alice/#", 1)) {
-            assertThatThrownBy(() -> alice.subscribe("devices/#", 1)).hasMessageContaining("Error Codes");
+            assertThatThrownBy(() -> alice.subscribe("devices/bob/#", 1)).hasMessageContaining("Error Codes");
             assertThatThrownBy(() -> alice.publish("devices/bob/x", "", 1)).hasMessageContaining("Error Code");
             assertThatThrownBy(() -> alice.client
                             .publishWith()

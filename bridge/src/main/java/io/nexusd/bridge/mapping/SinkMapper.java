@@ -4,6 +4,7 @@ import io.nexusd.bridge.engine.OutboundRecord;
 import io.nexusd.bridge.mapping.Decision.Forward;
 import io.nexusd.bridge.mapping.Decision.Reject;
 import io.nexusd.bridge.mapping.Decision.Skip;
+import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.Direction;
 import io.nexusd.bridge.model.BridgeSettings.Identity;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
@@ -34,12 +35,25 @@ public final class SinkMapper {
     private final RouteSettings route;
     private final String routeName;
     private final boolean isBucket;
+    private final boolean makesSubjects;
     /** The way of a message that comes from the mesh itself. */
     private final String firstVia;
     /** The rules of the last topics. */
     private final Map<String, Match> matches = new BoundedMap<>(MAX_TOPICS);
 
+    /** The mapper of a route, by the rules of its engine. */
+    public static SinkMapper of(BridgeSettings settings, RouteSettings route) {
+        boolean isNats = settings.engines().get(route.engine()).type() == BridgeSettings.EngineType.NATS;
+        return new SinkMapper(settings.bridge(), route, isNats && route.direction() == Direction.SINK);
+    }
+
+    /** A mapper that escapes nothing. */
     public SinkMapper(Identity bridge, RouteSettings route) {
+        this(bridge, route, false);
+    }
+
+    private SinkMapper(Identity bridge, RouteSettings route, boolean makesSubjects) {
+        this.makesSubjects = makesSubjects;
         this.bridge = bridge;
         this.route = route;
         isBucket = route.direction() == Direction.RETAINED && route.table().startsWith(Subjects.BUCKETS);
@@ -76,8 +90,9 @@ public final class SinkMapper {
     private Decision<OutboundRecord> forward(MeshMessage message, NameTemplate to, List<String> wildcards, Via via) {
         String key = route.key().keyOf(message.topic(), message.source(), message.correlationId(), message.headers());
         try {
-            String target = to.fill(new NameTemplate.Parts(
-                    wildcards, message.topic(), isBucket ? Subjects.keyOf(key) : key, message.headers()));
+            NameTemplate.Parts parts = new NameTemplate.Parts(
+                    wildcards, message.topic(), isBucket ? Subjects.keyOf(key) : key, message.headers());
+            String target = makesSubjects ? to.fill(parts, Subjects::ofLevels, Subjects::ofText) : to.fill(parts);
             boolean isClearing = route.direction() == Direction.RETAINED && message.payload().length == 0;
             return new Forward<>(new OutboundRecord(
                     target,

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Turns records into messages for the mesh, by the rules of a route. Immutable. */
 public final class SourceMapper {
@@ -48,7 +49,10 @@ public final class SourceMapper {
     private Decision<Message> forward(InboundRecord record, NameTemplate to, List<String> wildcards, Via via) {
         String topic;
         try {
-            topic = to.fill(new NameTemplate.Parts(wildcards, record.name(), record.key(), record.headers()));
+            topic = to.fill(
+                    new NameTemplate.Parts(wildcards, record.name(), record.key(), record.headers()),
+                    Subjects::toLevels,
+                    UnaryOperator.identity());
         } catch (UnmappableException e) {
             return new Reject<>(e.getMessage());
         }

@@ -2,7 +2,9 @@ package io.nexusd.bridge.mapping;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The rules for subjects of NATS, and for the keys of its buckets. */
 public final class Subjects {
@@ -41,6 +43,37 @@ public final class Subjects {
         }
         String topic = new String(Escapes.decode(key.substring(1), '='), StandardCharsets.UTF_8);
         return keyOf(topic).equals(key) ? topic : key;
+    }
+
+    /**
+     * Returns levels of a topic as levels of a subject. One that a subject cannot have, or that has a dot, gets a form such as {@code
+     * /living=20room}. No level of a topic has a slash, so different topics stay different.
+     */
+    static String ofLevels(String levels) {
+        return levels.isEmpty()
+                ? levels
+                : Arrays.stream(levels.split("/", -1)).map(Subjects::ofLevel).collect(Collectors.joining("."));
+    }
+
+    private static String ofLevel(String level) {
+        return isValid(level) && level.indexOf('.') < 0 ? level : ENCODED + Escapes.encode(level, '=', "-_");
+    }
+
+    /** The reverse of {@link #ofLevels}. */
+    static String toLevels(String subject) {
+        return Arrays.stream(levels(subject)).map(Subjects::toLevel).collect(Collectors.joining("/"));
+    }
+
+    private static String toLevel(String token) {
+        String level = token.startsWith(ENCODED)
+                ? new String(Escapes.decode(token.substring(1), '='), StandardCharsets.UTF_8)
+                : token;
+        return ofLevel(level).equals(token) ? level : token;
+    }
+
+    /** Returns a key or a header as a part of a subject: as it is where possible, otherwise as one level. */
+    static String ofText(String text) {
+        return isValid(text) && !text.startsWith(ENCODED) ? text : ENCODED + Escapes.encode(text, '=', "-_");
     }
 
     /** Whether a filter matches every subject that another filter, or a subject, matches. */

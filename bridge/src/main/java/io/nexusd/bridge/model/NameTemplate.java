@@ -4,6 +4,7 @@ import io.nexusd.model.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -110,9 +111,21 @@ public final class NameTemplate {
      * @throws UnmappableException if there is no key or header for a placeholder
      */
     public String fill(Parts values) throws UnmappableException {
+        return fill(values, target::adopt, UnaryOperator.identity());
+    }
+
+    /**
+     * As {@link #fill(Parts)}, for a target with rules of its own.
+     *
+     * @param ofLevels translates levels of the name
+     * @param ofText translates a key or a header
+     */
+    public String fill(Parts values, UnaryOperator<String> ofLevels, UnaryOperator<String> ofText)
+            throws UnmappableException {
         StringBuilder name = new StringBuilder(parts.get(0));
         for (int i = 1; i < parts.size(); i += 2) {
-            String value = value(parts.get(i), values);
+            boolean isText = parts.get(i).equals(KEY) || parts.get(i).startsWith(HEADER);
+            String value = (isText ? ofText : ofLevels).apply(value(parts.get(i), values));
             int last = name.length() - 1;
             if (value.isEmpty() && last >= 0 && name.charAt(last) == target.separator()) {
                 name.setLength(last);
@@ -124,7 +137,7 @@ public final class NameTemplate {
 
     private String value(String placeholder, Parts values) throws UnmappableException {
         if (placeholder.equals(TOPIC)) {
-            return target.adopt(values.name());
+            return values.name();
         }
         if (placeholder.equals(KEY)) {
             return required(values.key(), "the record has no key, which '" + text + "' needs");
@@ -134,7 +147,7 @@ public final class NameTemplate {
             return required(
                     values.headers().get(header), "there is no header " + header + ", which '" + text + "' needs");
         }
-        return target.adopt(values.wildcards().get(Integer.parseInt(placeholder) - 1));
+        return values.wildcards().get(Integer.parseInt(placeholder) - 1);
     }
 
     private static String required(String value, String problem) throws UnmappableException {

@@ -55,7 +55,7 @@ public final class RetainedRoute implements Route, TableReader.Listener {
         writer = new RecordWriter(
                 thread,
                 settings,
-                new SinkMapper(bridge.bridge(), settings),
+                SinkMapper.of(bridge, settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
                 window,

@@ -45,7 +45,7 @@ public final class SinkRoute implements Route {
         writer = new RecordWriter(
                 thread,
                 settings,
-                new SinkMapper(bridge.bridge(), settings),
+                SinkMapper.of(bridge, settings),
                 engine,
                 MeshDeadLetters.of(client, name, settings),
                 window,

@@ -18,6 +18,7 @@ import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Sender;
 import io.nexusd.model.Settings.BacklogPolicy;
+import io.nexusd.model.ShellWord;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -210,7 +211,7 @@ public final class Admissions {
         if (!key.isEmpty() && !room.spills() && room.isKeyFull(group, key)) {
             return Optional.of("the jobs with the order key '" + SafeText.excerpt(key)
                     + "' have their share of jobs.backlog-bytes; publish later, or see with JOBS LIST "
-                    + group.shared.group() + " what holds them up");
+                    + ShellWord.first(group.shared.group()) + " what holds them up");
         }
         boolean isKeyed = hasId || !key.isEmpty();
         boolean fits = diskRoom.reserve(group, bytes)

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.operations;
 
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.ShellWord;
 import io.nexusd.proto.notes.Wire.Figures;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ final class GroupAdvice {
         List<String> filters = Stream.of(group.filter(), otherFilter).sorted().toList();
         return "the filters '" + filters.get(0) + "' and '" + filters.get(1) + "' of the group '" + group.group()
                 + "' overlap, so a job that matches both runs twice; give all workers the same filters, then end the unused one with GROUPS DELETE "
-                + group.group() + " FILTER";
+                + ShellWord.first(group.group()) + " FILTER";
     }
 
     static String plainMember(SharedFilter group, String member) {

@@ -471,7 +471,10 @@ public final class Sessions {
             Session session = waiting.poll();
             if (registry.has(session)) {
                 SubscribeOptions options = session.options();
-                access.subscription(session.caller(), options.filters(), options.group())
+                boolean mayBeWider = session.sink() != null && session.sink().withholdsDenied();
+                (mayBeWider
+                                ? access.partialSubscription(session.caller(), options.filters(), options.group())
+                                : access.subscription(session.caller(), options.filters(), options.group()))
                         .ifPresent(refusal -> revoke(session, refusal));
             }
         }
