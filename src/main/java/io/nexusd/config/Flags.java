@@ -3,6 +3,7 @@ package io.nexusd.config;
 import io.nexusd.config.keys.DiscoveryKeys;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.Removal;
 import io.nexusd.config.schema.SafeValue;
 import io.nexusd.config.schema.Suggestion;
 import io.nexusd.config.source.Problem;
@@ -113,6 +114,15 @@ final class Flags {
             keysByFlag.forEach((flag, keys) -> group.addArg(option(flag, keys)));
             spec.addArgGroup(group.build());
         });
+        for (Removal removal : Keys.TABLE.removals()) {
+            if (removal.value().isEmpty()) {
+                removal.key()
+                        .flags()
+                        .forEach(flag -> spec.addOption(option(flag, List.of(removal.key())).toBuilder()
+                                .hidden(true)
+                                .build()));
+            }
+        }
         return spec;
     }
 
@@ -152,7 +162,7 @@ final class Flags {
 
     private static Map<String, String> values(ParseResult result) {
         Map<String, String> values = new LinkedHashMap<>();
-        for (Key<?> key : Keys.ALL) {
+        for (Key<?> key : Keys.TABLE.withRemovedKeys().all()) {
             for (String flag : key.flags()) {
                 if (result.hasMatchedOption(flag)) {
                     List<String> texts = result.matchedOption(flag).stringValues();

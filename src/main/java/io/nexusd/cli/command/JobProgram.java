@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -167,6 +168,13 @@ final class JobProgram implements AutoCloseable {
     }
 
     private Process start(ReceivedMessage job) throws Failure {
+        // Windows passes variables as UTF-16.
+        if (File.separatorChar == '/'
+                && JobVariables.wouldGarble(job, Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8")))) {
+            String reason =
+                    "the topic or a header has characters that the locale of this worker lacks; start it with LC_ALL=C.UTF-8";
+            throw new Failure(reason, reason);
+        }
         ProcessBuilder program = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
         if (!JobVariables.set(job, program.environment())) {
             errors.println("warning: the command does not get the headers of job " + job.id() + ", which exceed "

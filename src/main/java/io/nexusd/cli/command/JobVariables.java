@@ -3,11 +3,14 @@ package io.nexusd.cli.command;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.model.JobHeaders;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The environment variables that describe a job to the program of {@link Work}. */
 final class JobVariables {
@@ -25,6 +28,11 @@ final class JobVariables {
     /** Sets the variables of a job, and removes inherited ones that would pass for them. Returns false if its headers are too large to be set. */
     static boolean set(ReceivedMessage job, Map<String, String> environment) {
         environment.keySet().removeIf(name -> name.equals(HEADERS) || name.startsWith(HEADER_PREFIX));
+        // bin/nexusd-cli has changed the locale for this process alone.
+        String formerLocale = environment.remove("NEXUSD_FORMER_LC_ALL");
+        if (formerLocale != null) {
+            environment.compute("LC_ALL", (name, own) -> formerLocale.isEmpty() ? null : formerLocale);
+        }
         Map<String, String> headers = new TreeMap<>(job.headers());
         Map<String, String> variables = new TreeMap<>(Map.of(
                 "NEXUSD_TOPIC", job.topic(),
@@ -48,6 +56,14 @@ final class JobVariables {
         }
         variables.forEach((name, value) -> environment.put(name, value.replace('\0', ' ')));
         return fits;
+    }
+
+    /** Whether the JVM would replace characters of the topic or of a header, because its locale lacks them. */
+    static boolean wouldGarble(ReceivedMessage job, Charset ofLocale) {
+        CharsetEncoder encoder = ofLocale.newEncoder();
+        return !Stream.concat(
+                        Stream.of(job.topic(), job.contentType(), job.correlationId()), job.headers().values().stream())
+                .allMatch(encoder::canEncode);
     }
 
     private static String variableName(String header) {

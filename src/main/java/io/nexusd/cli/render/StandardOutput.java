@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -52,9 +51,8 @@ public final class StandardOutput extends OutputStream {
      */
     static CliException failureOf(IOException e) {
         String text = String.valueOf(e.getMessage());
-        // The text may be localized; writing to a pipe has no other failure.
-        boolean closed = text.toLowerCase(Locale.ROOT).contains("broken pipe") || isPipe();
-        return closed
+        // Writing to a pipe has no other failure.
+        return isPipe()
                 ? new CliException(CliException.PIPE_CLOSED, "standard output was closed by its reader")
                 : new CliException(CliException.FAILED, "standard output cannot be written: " + text);
     }

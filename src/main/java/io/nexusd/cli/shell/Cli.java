@@ -39,6 +39,14 @@ public final class Cli {
      *     reader of standard output has closed it
      */
     public static int run(String[] args, InputStream in, OutputStream out, PrintStream err, JobBackup.Opener backups) {
+        for (int i = 0; i < args.length; i++) {
+            if (args[i].indexOf(0xFFFD) >= 0) {
+                err.println(
+                        "nexusd-cli: argument " + (i + 1)
+                                + " has characters that the locale of this process cannot decode; write it in UTF-8, and start with a UTF-8 locale, such as LC_ALL=C.UTF-8");
+                return CliException.USAGE;
+            }
+        }
         disableUnusedFeatures();
         CompletableFuture<Void> libraries = ClientClasses.initialize();
         Screen screen = Screen.detect();

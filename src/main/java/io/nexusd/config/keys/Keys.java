@@ -265,7 +265,7 @@ public final class Keys {
             DiscoveryKeys.MULTICAST_INTERFACE,
             DiscoveryKeys.PEERS_STATIC);
 
-    public static final KeyTable TABLE = KeyTable.of("nexusd.yaml", ALL);
+    public static final KeyTable TABLE = KeyTable.of("nexusd.yaml", ALL).withRemovals(RemovedSettings.all());
 
     public static final Map<String, Key<?>> BY_PATH = TABLE.byPath();
 

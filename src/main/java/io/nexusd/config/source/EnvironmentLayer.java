@@ -32,6 +32,7 @@ public final class EnvironmentLayer {
             "NEXUSD_BRIDGE_JAR",
             "NEXUSD_JAVA_OPTS",
             "NEXUSD_CLI_HISTORY",
+            "NEXUSD_FORMER_LC_ALL",
             "NEXUSD_TOKEN_FILE",
             "NEXUSD_MESSAGE_ID",
             "NEXUSD_ATTEMPT",

@@ -39,12 +39,14 @@ public final class Layers {
             valueFiles.put(file.name(), file.text());
             pathsByName.put(file.name(), file.path());
         }
-        layers.add(FlagLayer.read(keys, sources.flags()));
-        layers.add(EnvironmentLayer.read(keys, sources.environment()));
-        layers.add(EnvironmentLayer.readFiles(keys, valueFiles, name -> "file " + pathsByName.get(name)));
+        KeyTable readable = keys.withRemovedKeys();
+        layers.add(FlagLayer.read(readable, sources.flags()));
+        layers.add(EnvironmentLayer.read(readable, sources.environment()));
+        layers.add(EnvironmentLayer.readFiles(readable, valueFiles, name -> "file " + pathsByName.get(name)));
         for (TextFile file : snapshot.yaml()) {
-            layers.add(YamlLayer.read(keys, file.text(), file.path()));
+            layers.add(YamlLayer.read(readable, file.text(), file.path()));
         }
+        layers.replaceAll(layer -> layer.without(keys.removals()));
         layers.forEach(layer -> problems.addAll(layer.problems()));
     }
 

@@ -19,7 +19,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -217,7 +216,7 @@ final class DialScheduler {
     }
 
     private void reportRefusal(Endpoint endpoint, Throwable e) {
-        if (String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("connection refused")) {
+        if (e instanceof ConnectionRefused) {
             bus.publish(Links.DIAL_REFUSED, endpoint);
         }
     }

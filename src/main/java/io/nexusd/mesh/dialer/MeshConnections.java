@@ -92,7 +92,14 @@ final class MeshConnections {
         return plainPeers.remove(endpoint) != null;
     }
 
+    /** Fails with {@link ConnectionRefused} if nothing listens at the endpoint. */
     Future<Opened> connect(Endpoint endpoint) {
+        long startedMs = MonotonicClock.nowMs();
+        return connectByMode(endpoint)
+                .recover(e -> Future.failedFuture(ConnectionRefused.classify(e, MonotonicClock.nowMs() - startedMs)));
+    }
+
+    private Future<Opened> connectByMode(Endpoint endpoint) {
         TlsMode mode = tls.mesh();
         if (mode == TlsMode.OFF || mode == TlsMode.OPTIONAL && isKnownPlain(endpoint)) {
             return connectPlain(endpoint);

@@ -8,6 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.datagram.DatagramPacket;
 import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.datagram.DatagramSocketOptions;
+import java.net.BindException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -212,7 +213,7 @@ final class BeaconSockets {
 
     /** Whether the system still holds the membership of an earlier address of the interface. */
     private static boolean isJoinedAlready(Throwable e) {
-        return String.valueOf(e.getMessage()).contains("Address already in use");
+        return e instanceof BindException;
     }
 
     private void updateSenders(List<MulticastInterface> networks) {

@@ -15,7 +15,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
-import java.net.BindException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -137,7 +136,7 @@ public final class RebindableListener {
     /** As {@link #open}, but a port that another process uses is no failure: the listener stays off, reports it and retries. */
     public Future<Void> openWhenFree(String host, int port) {
         return open(host, port).recover(e -> {
-            if (!isTaken(e.getCause())) {
+            if (!TakenPorts.isTaken(e.getCause())) {
                 return Future.failedFuture(e);
             }
             isOptional = true;
@@ -202,7 +201,7 @@ public final class RebindableListener {
         BoundSocket before = socket;
         boolean samePort = before != null && next.port() == before.port();
         bind(next)
-                .recover(e -> samePort && isTaken(e) ? takeOver(before, next) : Future.failedFuture(e))
+                .recover(e -> samePort && TakenPorts.isTaken(e) ? takeOver(before, next) : Future.failedFuture(e))
                 .onComplete(result -> {
                     moving = false;
                     if (result.failed()) {
@@ -260,13 +259,9 @@ public final class RebindableListener {
     private Future<BoundSocket> bindWhenFree(BindAddress address, int triesLeft) {
         return vertx.timer(PORT_FREE_POLL_MS, TimeUnit.MILLISECONDS)
                 .compose(tick -> bind(address))
-                .recover(e ->
-                        isTaken(e) && triesLeft > 1 ? bindWhenFree(address, triesLeft - 1) : Future.failedFuture(e));
-    }
-
-    /** The same exception is thrown for a port in use and for an address that this host does not have. */
-    private static boolean isTaken(Throwable e) {
-        return e instanceof BindException && String.valueOf(e.getMessage()).contains("in use");
+                .recover(e -> TakenPorts.isTaken(e) && triesLeft > 1
+                        ? bindWhenFree(address, triesLeft - 1)
+                        : Future.failedFuture(e));
     }
 
     private Future<BoundSocket> bind(BindAddress address) {

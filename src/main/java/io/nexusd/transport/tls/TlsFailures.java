@@ -2,9 +2,11 @@ package io.nexusd.transport.tls;
 
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.nexusd.security.Identity;
 import io.vertx.core.http.HttpClosedException;
 import java.io.IOException;
+import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Instant;
 import java.util.Locale;
@@ -36,9 +38,15 @@ public final class TlsFailures {
             String text = String.valueOf(cause.getMessage());
             return cause instanceof ClosedChannelException
                     || text.contains("closed while SSL/TLS handshake")
-                    || text.contains("handshake timed out")
-                    || (cause instanceof IOException && text.contains("reset"));
+                    || cause instanceof SslHandshakeTimeoutException
+                    || isReset(cause);
         });
+    }
+
+    /** The JDK reports a reset during a read or a write with one of these two types, and with a text in the language of the system. */
+    private static boolean isReset(Throwable cause) {
+        return cause.getCause() == null
+                && (cause.getClass() == SocketException.class || cause.getClass() == IOException.class);
     }
 
     /** Whether a call without TLS has failed because its server requires TLS. The HTTP client reports that only as text. */
