@@ -68,7 +68,6 @@ class ArchitectureRulesTest {
     void shouldFindSessionsThatKnowRoutingAndFlowThatKnowsSessions() throws ClassNotFoundException {
         assertViolated(ArchitectureTest.SESSIONS_DO_NOT_KNOW_ROUTING, "core.session.KnowsRouting");
         assertViolated(ArchitectureTest.FLOW_DOES_NOT_KNOW_SESSIONS, "core.flow.KnowsSessions");
-        assertViolated(ArchitectureTest.ONLY_WIRING_KNOWS_THE_COMPAT_CLASSES_OF_THE_CORE, "core.session.KnowsCompat");
     }
 
     @Test

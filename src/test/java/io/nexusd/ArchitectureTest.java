@@ -31,8 +31,6 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.SecurityOptions;
 import io.nexusd.core.jobs.JobNode;
-import io.nexusd.core.routing.RouterVerticle;
-import io.nexusd.launch.sidecar.SidecarVerticle;
 import io.nexusd.proto.views.MeshReport;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.VerticleBase;
@@ -162,17 +160,6 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching("io.nexusd.proto.*\\.(JobGroup|GroupLoad|Durable|MqttClient)\\$Builder");
-
-    /** The message path does not name what only released nodes and clients without positions need. */
-    @ArchTest
-    static final ArchRule ONLY_WIRING_KNOWS_THE_COMPAT_CLASSES_OF_THE_CORE = noClasses()
-            .that()
-            .resideOutsideOfPackage("io.nexusd.core.compat..")
-            .and()
-            .doNotBelongToAnyOf(RouterVerticle.class, SidecarVerticle.class)
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.nexusd.core.compat..");
 
     /** The rest of the jobs reaches rows of format 1 only through what {@code JobNode} wires. */
     @ArchTest

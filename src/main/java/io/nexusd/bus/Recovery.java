@@ -6,9 +6,7 @@ import static io.nexusd.bus.Component.FRONTEND_GRPC;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
-import io.nexusd.proto.notes.Wire.Bookmark;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** How subscriptions get the messages that they have missed from the logs of the origins. */
@@ -28,14 +26,6 @@ public final class Recovery {
     /** The position before which every message was routed, or announced by INTERRUPTED. Sent every few seconds. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Position> FLOOR = new Address<>("recovery.floor");
-
-    /** The drain has ended a subscription at this position. */
-    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<Bookmark> BOOKMARK = new Address<>("recovery.bookmark");
-
-    /** Asks all members for the bookmark of a subscription. */
-    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Query<LookUp, LookedUp> LOOK_UP = Query.patient("recovery.look-up");
 
     private Recovery() {}
 
@@ -169,17 +159,4 @@ public final class Recovery {
         }
     }
 
-    /**
-     * A request for a bookmark, with what the application states to have received.
-     *
-     * @param awaitsPeers whether a node that has just started waits until another one dials it
-     */
-    public record LookUp(String key, String lastMessageId, Map<String, Long> lastSequences, boolean awaitsPeers) {
-        public LookUp {
-            lastSequences = Map.copyOf(lastSequences);
-        }
-    }
-
-    /** The newest bookmark, if a member has one. */
-    public record LookedUp(Optional<Bookmark> bookmark) {}
 }

@@ -5,7 +5,6 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Storage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.Position;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.Hint;
@@ -71,11 +70,6 @@ public final class NoteRules {
             case STATUS -> note.getStatus().getFactsList().forEach(NoteRules::fact);
             case FETCH -> filters(note.getFetch().getFiltersList());
             case BEQUEST -> logPart(note.getBequest());
-            case CLAIMED -> {
-                if (note.getClaimed().hasBookmark()) {
-                    bookmark(note.getClaimed().getBookmark());
-                }
-            }
             case GROUPS -> groups(note.getGroups());
             case REPORT -> outcomes(note.getReport().getOutcomesList());
             case HOLDING -> outcomes(note.getHolding().getOutcomesList());
@@ -114,16 +108,6 @@ public final class NoteRules {
         for (Wire.Bequest.Jump jump : part.getJumpsList()) {
             require(jump.getAgoNs() >= 0 && jump.getByNs() > 0, "a jump of a clock must be forward and in the past");
         }
-        part.getBookmarksList().forEach(NoteRules::bookmark);
-        for (Wire.Step step : part.getTrailList()) {
-            topic(step.getTopic());
-            node(step.getOrigin());
-        }
-    }
-
-    private static void bookmark(Wire.Bookmark bookmark) {
-        filters(bookmark.getFiltersList());
-        Position.parse(bookmark.getPosition());
     }
 
     private static void groups(Wire.Groups groups) {

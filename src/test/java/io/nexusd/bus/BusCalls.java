@@ -141,10 +141,6 @@ final class BusCalls {
             // Netty calls a handler on behalf of the component that has created it.
             type.methods.forEach(callback -> addCaller(key(type.name, callback.name, callback.desc), caller));
         }
-        if (type.name.startsWith(root + "core/compat/")) {
-            // The core calls these classes through its own interfaces.
-            type.interfaces.forEach(implemented -> addCaller(caller, key(implemented, method.name, method.desc)));
-        }
         for (AbstractInsnNode each : method.instructions) {
             if (each instanceof MethodInsnNode call && call.owner.startsWith(root)) {
                 addCaller(key(call.owner, call.name, call.desc), caller);

@@ -51,8 +51,6 @@ class NoteRulesTest {
                 "retained { changes { topic: '#' } }",
                 "status { facts { origin: 'a' heirs: '' } }",
                 "fetch { filters: '#/a' }",
-                "bequest { origin: 'a' trail { topic: 't' } }",
-                "claimed { bookmark { position: 'x' } }",
                 "groups { rosters { node: 'a' groups { group: 'x' } } }",
                 "report { outcomes { result: 9 } }",
                 "keys { note { submissions { jobs {} } } }",

@@ -23,7 +23,7 @@ record ReleasedApplication(String name, String queue, Program program) implement
     static final int SERIES_LENGTH = 20;
     private static final Path SOURCES = Path.of("src", "test", "resources", "upgrade");
     private static final String CLASSES =
-            "target/compat-" + ProcessHandle.current().pid();
+            "target/upgrade-" + ProcessHandle.current().pid();
     private static boolean isCompiled;
 
     /** The client library of the process. The Java program is always compiled against the released one. */

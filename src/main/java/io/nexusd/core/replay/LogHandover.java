@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Logs and their {@link Attachment} as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
+ * Logs as the cargo of a draining node, and their arrival at an heir. A node that drains itself inherits nothing more; the
  * sender learns of its drain and starts again with another one. Does no I/O. Not thread-safe.
  */
 final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
@@ -30,7 +30,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private static final int PART_BYTES = 512 * 1024;
 
     /** What goes to one heir. The confirmation of an earlier parcel with the same log does not count for an update. */
-    record Parcel(List<Bequest> attachment, List<OriginLog> logs, boolean isUpdate) {}
+    record Parcel( List<OriginLog> logs, boolean isUpdate) {}
 
     /** The logs of a parcel that is not complete. */
     private static final class Arriving {
@@ -45,7 +45,6 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private final NotePeers peers;
     private final Origins origins;
     private final LogStore logs;
-    private final Attachment attachment;
     private final Supplier<ReplayLimits> ownLimits;
     private final Transfer<Parcel> transfer;
     private final Map<NodeId, Arriving> arriving = new HashMap<>();
@@ -61,26 +60,21 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private boolean hasSentLogs;
 
     LogHandover(
-            NotePeers peers, Origins origins, LogStore logs, Attachment attachment, Supplier<ReplayLimits> ownLimits) {
+            NotePeers peers, Origins origins, LogStore logs,  Supplier<ReplayLimits> ownLimits) {
         this.ownLimits = ownLimits;
         this.peers = peers;
         this.origins = origins;
         this.logs = logs;
-        this.attachment = attachment;
         transfer = new Transfer<>(peers, this);
     }
 
     /** Sends the logs, once. This may precede {@link #handOver}, since the last deliveries can outlast the heirs. */
     void sendLogs() {
         if (!hasSentLogs) {
-            sendLogs(List.of());
+            hasSentLogs = true;
+offer(new Parcel(ownLog(), false));
+logs.inherited().values().forEach(log -> offer(new Parcel(List.of(log), false)));
         }
-    }
-
-    private void sendLogs(List<Bequest> attached) {
-        hasSentLogs = true;
-        offer(new Parcel(attached, ownLog(), false));
-        logs.inherited().values().forEach(log -> offer(new Parcel(List.of(), List.of(log), false)));
     }
 
     boolean hasSentLogs() {
@@ -89,14 +83,12 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     /** Sends all that is left. An own log that {@code hasGrown} since it was sent goes to the same heirs again, so that none has an outdated one. */
     void handOver(boolean hasGrown) {
-        List<Bequest> attached = attachment.parts(peers.self().value(), PART_BYTES);
         if (!hasSentLogs) {
-            sendLogs(attached);
+            sendLogs();
             return;
         }
-        offer(new Parcel(attached, List.of(), false));
         if (hasGrown && !ownLog().isEmpty()) {
-            Parcel update = new Parcel(List.of(), ownLog(), true);
+            Parcel update = new Parcel(ownLog(), true);
             heirsOfOwn.removeIf(heir -> !peers.canStandBy(heir));
             heirsOfOwn.forEach(heir -> transfer.send(heir, update));
             if (heirsOfOwn.isEmpty()) {
@@ -112,7 +104,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     }
 
     private void offer(Parcel parcel) {
-        if (!parcel.attachment().isEmpty() || !parcel.logs().isEmpty()) {
+        if ( !parcel.logs().isEmpty()) {
             unsent.add(parcel);
             unplaced.add(parcel);
         }
@@ -176,9 +168,6 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
         }
         origins.news().introduce(receiver, inheritedIn(parcel));
         Deque<Iterator<Bequest>> sources = new ArrayDeque<>();
-        if (!parcel.attachment().isEmpty()) {
-            sources.add(parcel.attachment().iterator());
-        }
         // On the wire, each message repeats its topic.
         parcel.logs().forEach(log -> sources.add(log.parts(PART_BYTES / 2, peers.clock()::nowNs)));
         return new Iterator<>() {
@@ -283,7 +272,8 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
             return;
         }
 
-        if (!attachment.inherit(part)) {
+        // A node of release 0.6 also sends parts that belong to no log.
+if (part.getBookmarksCount() + part.getTrailCount() == 0) {
             // A log that comes again is extended, since there may be no room for two.
             OriginLog log = logs.inherited().containsKey(part.getOrigin())
                     ? logs.inherited().get(part.getOrigin())

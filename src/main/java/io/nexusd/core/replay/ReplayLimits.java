@@ -23,7 +23,7 @@ public record ReplayLimits(long logBytes, long inheritedBytes, long lingerNs) {
         return logAgeNs() + DETECTION_NS;
     }
 
-    /** How long an origin that has ended, and a bookmark, are remembered. */
+    /** How long an origin that has ended is remembered. */
     long memoryNs() {
         return Math.max(MIN_MEMORY_NS, 2 * floorLagNs());
     }

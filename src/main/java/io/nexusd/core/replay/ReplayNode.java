@@ -1,5 +1,6 @@
 package io.nexusd.core.replay;
 
+import io.nexusd.proto.notes.Wire.Claimed;
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Read;
@@ -61,7 +62,6 @@ public final class ReplayNode {
     private final UnheardOrigins unheard;
     private final LogStore logs;
     private final LogReads reads;
-    private final Attachment attachment;
     private final LogHandover handover;
     /** The members whose interest is known. */
     private final Set<NodeId> routed = new HashSet<>();
@@ -95,7 +95,6 @@ public final class ReplayNode {
     public ReplayNode(
             NotePeers peers,
             Store store,
-            Attachment attachment,
             String clusterId,
             ReplayLimits limits,
             BiPredicate<NodeId, List<String>> isRouted,
@@ -110,8 +109,7 @@ public final class ReplayNode {
         merge = new OriginMerge(peers, origins, unheard, interruptions);
         logs = new LogStore(peers, store, isRouted);
         reads = new LogReads(peers, origins, logs, () -> this.limits);
-        this.attachment = attachment;
-        handover = new LogHandover(peers, origins, logs, attachment, () -> this.limits);
+        handover = new LogHandover(peers, origins, logs, () -> this.limits);
         readings = new ClockReadings(peers);
         trimmedNs = clock.nowNs();
         aloneNs = trimmedNs;
@@ -130,7 +128,6 @@ public final class ReplayNode {
             cluster = clusterId.hashCode();
             logs.clear();
             origins.clear();
-            attachment.removeBefore(Long.MAX_VALUE);
         }
     }
 
@@ -263,11 +260,6 @@ public final class ReplayNode {
         reads.read(read, reply);
     }
 
-    /** Whether a running node that is not reachable yet will probably be so in a moment. */
-    public boolean expectsPeers() {
-        return origins.expectsPeers();
-    }
-
     public void onUp(NodeIdentity peer) {
         origins.onUp(peer);
     }
@@ -356,6 +348,8 @@ public final class ReplayNode {
                                 origins.silences().onPage(origin, note.getPage().getId()));
                 reads.onPage(from, note.getPage());
             }
+            // A node of release 0.6 would wait for this answer.
+            case CLAIM -> peers.waves().answer(from, note, Note.newBuilder().setClaimed(Claimed.newBuilder().setId(note.getClaim().getId())));
             case BEQUEST -> handover.onPart(from, note.getBequest());
             case INHERITED -> handover.onTaken(from, note.getInherited());
             default -> {}
@@ -404,7 +398,7 @@ public final class ReplayNode {
                 .count();
     }
 
-    /** Begins to hand the logs and their attachment to other members. */
+    /** Begins to hand the logs to other members. */
     public void handOver() {
         // Dead letters can follow the seal.
         boolean hasGrown = lastNumber >= origins.own().sealedAt;
@@ -417,7 +411,7 @@ public final class ReplayNode {
         isHandingOver = true;
     }
 
-    /** Whether logs or their attachment are left, and a member can take them or may need them. */
+    /** Whether logs are left, and a member can take them or may need them. */
     public boolean isHandingOver() {
         return isHandingOver
                 && !handover.isPlaced()
@@ -479,7 +473,6 @@ public final class ReplayNode {
         }
         logs.inherited().keySet().removeIf(id -> origins.get(id) == null);
         trim();
-        attachment.removeBefore(clock.ago(limits.memoryNs()));
         ungreeted.values().removeIf(sinceNs -> clock.nowNs() - sinceNs > 2 * NotePeers.PATIENCE_NS);
         if (readings.isDue()) {
             announceClock();

@@ -34,22 +34,18 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayService.class);
 
     private static final int TICKS_PER_FLOOR = 5;
-    /** The subscribers of a draining node get this time to resume elsewhere, before a large handover keeps both nodes busy. */
-    private static final int RESUME_MS = 1000;
 
     private final Bus bus;
     private final Meters meters;
     private final NoteExchange notes;
     private final ReplayNode node;
     private final Runnable balance;
-    private final Attachment attachment;
     /** Read by metrics scrapes on other threads. */
     private final AtomicLong coveredSeconds = new AtomicLong();
 
     private final AtomicLong bytes = new AtomicLong();
     private long maxEventBytes;
     private long ticks;
-    private boolean isHandoverDue;
 
     /** Creates the service. {@code balance} sets the limits of its logs, and charges them to the budget. */
     public ReplayService(
@@ -58,18 +54,15 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
             NoteExchange notes,
             BiPredicate<NodeId, List<String>> isRouted,
             Store store,
-            Attachment attachment,
             Settings settings,
             Runnable balance) {
         this.balance = balance;
         this.bus = bus;
         this.meters = meters;
         this.notes = notes;
-        this.attachment = attachment;
         node = new ReplayNode(
                 notes.peers(),
                 store,
-                attachment,
                 settings.cluster().id(),
                 new ReplayLimits(0, 0, settings.history().lingerMs() * 1_000_000L),
                 isRouted,
@@ -160,25 +153,14 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
 
     @Override
     public void handOver(int withinMs) {
-        long delayMs = attachment.hasOwn()
-                        && notes.peers().joining().hasMet()
-                        && node.bytes() > ReplayNode.SMALL_LOG_BYTES
-                        && withinMs >= 2 * RESUME_MS
-                ? RESUME_MS
-                : 0;
-        isHandoverDue = true;
-        long dueNs = System.nanoTime() + delayMs * 1_000_000;
-        notes.when(() -> System.nanoTime() - dueNs >= 0).onSuccess(v -> {
-            isHandoverDue = false;
-            node.handOver();
-            notes.wake();
-        });
+        node.handOver();
+notes.wake();
     }
 
     @Override
     public Optional<String> pending(boolean mayGetHeir) {
         return Optional.of("a member to take over the origin logs")
-                .filter(text -> isHandoverDue || node.isHandingOver());
+                .filter(text ->  node.isHandingOver());
     }
 
     @Override

@@ -24,9 +24,6 @@ import io.nexusd.core.cluster.Latecomers;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.UnreachablePeers;
 import io.nexusd.core.cluster.rights.SidecarGate;
-import io.nexusd.core.compat.BookmarkService;
-import io.nexusd.core.compat.Bookmarks;
-import io.nexusd.core.compat.ReplayQuery;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.jobs.service.JobDrain;
@@ -153,9 +150,7 @@ public final class RouterVerticle extends VerticleBase {
         confirmations = new Confirmations(
                 vertx, bus, notes.peers(), () -> settings.node().name());
         confirmations.listen();
-        Bookmarks bookmarks = new Bookmarks();
-        replay = new ReplayService(bus, meters, notes, routes::isRouted, store, bookmarks, settings, this::balance);
-        BookmarkService bookmarking = new BookmarkService(notes, bookmarks, replay.node()::expectsPeers);
+        replay = new ReplayService(bus, meters, notes, routes::isRouted, store, settings, this::balance);
         storeMemory = new StoreMemory(bus.memory(), store, history, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(
                 bus,
@@ -174,11 +169,10 @@ public final class RouterVerticle extends VerticleBase {
         RoamingService roaming = new RoamingService(bus, notes, disk);
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
         notes.listen(
-                List.of(jobs, replay, bookmarking, roaming, new CallService(bus, notes), retained, state, unreachable));
+                List.of(jobs, replay,  roaming, new CallService(bus, notes), retained, state, unreachable));
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx);
-        bookmarking.listen(bus, history);
         dispatch = new Dispatch(routes, history, new OriginLog(), jobs, startupReplay, retained, this::onRouted);
 
         subscriptions.listen();

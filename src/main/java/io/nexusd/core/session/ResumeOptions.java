@@ -1,7 +1,6 @@
 package io.nexusd.core.session;
 
 import io.nexusd.model.Position;
-import io.nexusd.proto.notes.Wire.Bookmark;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -54,20 +53,6 @@ public record ResumeOptions(
     public Optional<Position> replayedFrom() {
         return position.filter(any ->
                 recovery == GapRecovery.REPLAY || options.acknowledgement().isPresent());
-    }
-
-    /** The request with the filters and the position that a drained node has left. */
-    public ResumeOptions at(Bookmark bookmark) {
-        return new ResumeOptions(
-                id,
-                recovery,
-                lastMessageId,
-                lastSequences,
-                retained,
-                bookmark.getFiltersList(),
-                options,
-                position.or(() -> Optional.of(Position.parse(bookmark.getPosition()))),
-                unstated);
     }
 
     /** The messages that a resumed subscription receives before live ones. */

@@ -2,7 +2,6 @@ package io.nexusd.core.store;
 
 import io.nexusd.bus.Interests.Numbered;
 import io.nexusd.model.Envelope;
-import io.nexusd.proto.notes.Wire.Step;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -240,33 +239,6 @@ public final class History {
                 .filter(topic -> topic.historySize() > 0)
                 .forEach(topic -> byLastPosition.put(topic.position(topic.historyEnd - 1), topic));
         return byLastPosition.values();
-    }
-
-    /** The last messages that have a number of their origin, in the order of their arrival. */
-    public List<Step> trail(int limit) {
-        Map<Long, Step> steps = new TreeMap<>();
-        for (StoredTopic topic : topics.all()) {
-            for (int i = topic.historyEnd - 1;
-                    i != topic.historyFirst - 1 && topic.position(i) > positions - limit;
-                    i--) {
-                Envelope message = records.peek(topic, i);
-                long sequence = topic.sequence(i);
-                if (message.number() != 0) {
-                    boolean isAfterCut = sequence > 1 && i == topic.historyFirst;
-                    steps.put(
-                            topic.position(i),
-                            Step.newBuilder()
-                                    .setMessageId(message.messageId())
-                                    .setTopic(topic.name)
-                                    .setSequence(sequence)
-                                    .setOrigin(message.source())
-                                    .setNumber(message.number())
-                                    .setAfterCut(isAfterCut)
-                                    .build());
-                }
-            }
-        }
-        return List.copyOf(steps.values());
     }
 
     /** Removes expired messages, and returns the memory that evicted ones have left. */

@@ -8,7 +8,6 @@ import io.nexusd.bus.Calls;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.core.session.Acknowledgement;
-import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.registry.SessionKeys;
 import io.nexusd.core.session.registry.SessionKeys.Name;
@@ -20,10 +19,8 @@ import io.nexusd.proto.notes.Wire.Call;
 import io.nexusd.proto.notes.Wire.Call.Method;
 import io.nexusd.proto.notes.Wire.CallOutcome;
 import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
-import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.AckResponse;
-import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.UnsubscribeRequest;
 import io.nexusd.proto.sidecar.UnsubscribeResponse;
 import io.nexusd.security.Caller;
@@ -127,17 +124,6 @@ final class NamedCalls {
                 .compose(outcome -> attempt(() -> isForHere(caller, id, outcome)
                         ? unsubscribeHere(caller, request)
                         : response(outcome, UnsubscribeResponse.parser())));
-    }
-
-    /** Completes when no other node has the subscription any more, if a resume needs its bookmark; empty if there is nothing to wait for. */
-    Optional<Future<CallOutcome>> release(Caller caller, ResumeOptions request) {
-        if (!keys.needsRelease(caller, request)) {
-            return Optional.empty();
-        }
-        AckMode mode = request.options().acknowledgement().isPresent() ? AckMode.ACK_EXPLICIT : AckMode.ACK_NONE;
-        SubscribeRequest options =
-                SubscribeRequest.newBuilder().setAckMode(mode).build();
-        return Optional.of(forward(caller, request.id(), Method.RELEASE, options));
     }
 
     AckResponse acknowledgeHere(Caller caller, AckRequest request, Binding binding) {
@@ -247,12 +233,7 @@ final class NamedCalls {
                                 request.setSubscriptionId(name.id()).build())
                         .toByteString();
             }
-            case RELEASE -> {
-                keys.release(
-                        name,
-                        parsed(call.getRequest(), SubscribeRequest.parser()).getAckMode() == AckMode.ACK_EXPLICIT);
-                yield ByteString.EMPTY;
-            }
+            case RELEASE -> ByteString.EMPTY;
         };
     }
 

@@ -1,6 +1,5 @@
 package io.nexusd.frontend.grpc;
 
-import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.service.Sessions;
 import io.nexusd.frontend.SessionStatus;
@@ -11,9 +10,7 @@ import io.nexusd.proto.sidecar.UnsubscribeRequest;
 import io.nexusd.proto.sidecar.UnsubscribeResponse;
 import io.nexusd.security.Caller;
 import io.nexusd.transport.grpc.ServerCall;
-import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.core.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The calls of the SidecarService that concern subscriptions. Translates requests and refusals; the rest is up to {@link Sessions}. */
 final class SubscriptionCalls {
@@ -32,29 +29,7 @@ final class SubscriptionCalls {
     }
 
     void resume(Caller caller, ResumeSubscribeRequest request, ServerCall call) {
-        refusing(() -> {
-            ResumeOptions options = SubscriptionRequests.options(request);
-            named.release(caller, options)
-                    .ifPresentOrElse(
-                            released -> resumeAfter(released, caller, options, call),
-                            () -> sessions.resume(caller, options, sink(call)));
-        });
-    }
-
-    private void resumeAfter(Future<?> released, Caller caller, ResumeOptions options, ServerCall call) {
-        AtomicBoolean isClosed = new AtomicBoolean();
-        call.onClosed(reason -> isClosed.set(true));
-        released.onComplete(done -> {
-            try {
-                if (sessions.isDraining()) {
-                    call.end(StatusTexts.draining());
-                } else if (!isClosed.get() && !call.isOver()) {
-                    sessions.resume(caller, options, sink(call));
-                }
-            } catch (SessionException e) {
-                call.end(SessionStatus.of(e));
-            }
-        });
+        refusing(() -> sessions.resume(caller, SubscriptionRequests.options(request), sink(call)));
     }
 
     Future<UnsubscribeResponse> unsubscribe(Caller caller, UnsubscribeRequest request) {

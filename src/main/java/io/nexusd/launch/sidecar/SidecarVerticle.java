@@ -6,7 +6,6 @@ import io.nexusd.bus.Lifecycle.Flush;
 import io.nexusd.bus.Lifecycle.Flushed;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
-import io.nexusd.core.compat.SessionBookmarks;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.Publisher;
@@ -81,7 +80,7 @@ public final class SidecarVerticle extends VerticleBase {
         AtomicLong newestId = new AtomicLong();
         SessionRules rules = new SessionRules(() -> settings, () -> access, audit);
         sessions =
-                new Sessions(vertx, bus, self, meters, rules, new SessionBookmarks(bus), random, grpc.flushListener());
+                new Sessions(vertx, bus, self, meters, rules,  random, grpc.flushListener());
         sessions.start();
         MessageIds ids = new MessageIds(newestId, random.nextLong());
         mqtt = new MqttFrontend(

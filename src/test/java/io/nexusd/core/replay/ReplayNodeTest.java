@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.TestPeers;
-import io.nexusd.core.compat.Bookmarks;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -36,7 +35,6 @@ class ReplayNodeTest {
         ReplayNode node = new ReplayNode(
                 peers,
                 new Store("self"),
-                new Bookmarks(),
                 "c",
                 new ReplayLimits(1 << 20, 0, 30 * SECOND_NS),
                 (peer, filters) -> true,

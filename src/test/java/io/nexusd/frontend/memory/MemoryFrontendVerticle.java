@@ -3,7 +3,6 @@ package io.nexusd.frontend.memory;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
 import io.nexusd.core.session.FlushListener;
-import io.nexusd.core.session.NoBookmarks;
 import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.service.Sessions;
 import io.nexusd.model.NodeId;
@@ -36,7 +35,7 @@ final class MemoryFrontendVerticle extends VerticleBase {
     public Future<?> start() {
         SessionRules rules = new SessionRules(() -> settings, () -> access, new Audit(meters.security()));
         sessions = new Sessions(
-                vertx, bus, new NodeId("n"), meters, rules, new NoBookmarks(), new SecureRandom(), FlushListener.NONE);
+                vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
         sessions.start();
         return Future.succeededFuture();
     }

@@ -6,7 +6,6 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
-import io.nexusd.core.session.NoBookmarks;
 import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.service.Sessions;
 import io.nexusd.frontend.admin.AdminCalls;
@@ -90,7 +89,6 @@ class ApplicationMethodsTest {
                 new NodeId("self"),
                 new Meters(new SimpleMeterRegistry()),
                 rules,
-                new NoBookmarks(),
                 new SecureRandom(),
                 grpc.flushListener());
         List<GrpcMethod> methods =

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The rules for notes about origin logs, bookmarks and retained messages. */
+/** The rules for notes about origin logs and retained messages. */
 final class LogNotes {
     private LogNotes() {}
 
@@ -64,8 +64,7 @@ final class LogNotes {
         Wire.Bequest part = note.getBequest();
         Wire.Bequest.Builder allowed = part.toBuilder()
                 .clearBlocks()
-                .clearBookmarks()
-                .addAllBookmarks(Sidecar.only(part.getBookmarksList(), bookmark -> mayRead(sidecar, bookmark)));
+                ;
         allowed.addAllBlocks(Sidecar.messages(part.getBlocksList(), block -> {
             boolean isAdmitted = sidecar.admitsPublishing(block);
             if (!isAdmitted) {
@@ -78,30 +77,6 @@ final class LogNotes {
         return sidecar.require(
                 sidecar.is(part.getOrigin()),
                 Note.newBuilder().setBequest(allowed).build());
-    }
-
-    /** With the key, it could read the bookmark of another principal. */
-    static Optional<Note> claimTo(Sidecar sidecar, Note note) {
-        return Optional.of(
-                sidecar.rights().isSibling()
-                        ? note
-                        : Note.newBuilder()
-                                .setClaim(Wire.Claim.newBuilder()
-                                        .setId(note.getClaim().getId()))
-                                .build());
-    }
-
-    static Optional<Note> claimed(Sidecar sidecar, Note note) {
-        return Optional.of(
-                mayRead(sidecar, note.getClaimed().getBookmark())
-                        ? note
-                        : Note.newBuilder()
-                                .setClaimed(note.getClaimed().toBuilder().clearBookmark())
-                                .build());
-    }
-
-    private static boolean mayRead(Sidecar sidecar, Wire.Bookmark bookmark) {
-        return bookmark.getFiltersList().stream().allMatch(sidecar.rights()::mayRead);
     }
 
     static Optional<Note> storeFrom(Sidecar sidecar, Note note) {

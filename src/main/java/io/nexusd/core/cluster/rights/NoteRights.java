@@ -39,8 +39,8 @@ final class NoteRights {
         rule(KindCase.PAGE, LogNotes::pageFrom, LogNotes::pageTo);
         rule(KindCase.BEQUEST, LogNotes::bequestFrom, REFUSE);
         rule(KindCase.INHERITED, REFUSE, PASS);
-        rule(KindCase.CLAIM, PASS, LogNotes::claimTo);
-        rule(KindCase.CLAIMED, LogNotes::claimed, LogNotes::claimed);
+        rule(KindCase.CLAIM, PASS, PASS);
+        rule(KindCase.CLAIMED, PASS, PASS);
         rule(KindCase.STORE_RETAINED, LogNotes::storeFrom, REFUSE);
         rule(KindCase.RETAINED_STORED, REFUSE, PASS);
         rule(KindCase.RETAINED, LogNotes::retainedFrom, LogNotes::retainedTo);

@@ -5,7 +5,6 @@ import io.nexusd.bus.Interests;
 import io.nexusd.bus.Interests.Replay;
 import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Jobs;
-import io.nexusd.core.session.Bookmarks;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.ResumeOptions;
@@ -38,10 +37,8 @@ public final class Resumptions {
     private final Bus bus;
     private final SessionRegistry registry;
     private final SessionLifecycle lifecycle;
-    private final Bookmarks bookmarks;
 
-    public Resumptions(Bus bus, SessionRegistry registry, SessionLifecycle lifecycle, Bookmarks bookmarks) {
-        this.bookmarks = bookmarks;
+    public Resumptions(Bus bus, SessionRegistry registry, SessionLifecycle lifecycle) {
         this.bus = bus;
         this.registry = registry;
         this.lifecycle = lifecycle;
@@ -119,27 +116,15 @@ public final class Resumptions {
                 options.retained() || request.recovery() == GapRecovery.REPLAY);
         lifecycle
                 .route(session)
-                .compose(subscribed -> {
-                    // Before the search, which can take seconds: the history holds less of that time than the queue.
-                    Future<Replayed> replayed = options.isShared()
-                            ? Future.succeededFuture(NOTHING_REPLAYED)
-                            : bus.request(Interests.REPLAY, replay);
-                    return position(caller, request).onSuccess(position -> {
-                        if (session.sink() == sink || session.sink() == null) {
-                            // At once, so that the position outlasts a stream that breaks meanwhile.
-                            position.ifPresent(session.mailbox()::moveTo);
-                        }
-                        start(session, request, false, sink, position, replayed);
-                    });
-                })
+                .onSuccess(subscribed -> {
+Future<Replayed> replayed = options.isShared() ? Future.succeededFuture(NOTHING_REPLAYED) : bus.request(Interests.REPLAY, replay);
+if (session.sink() == sink || session.sink() == null) {
+// At once, so that the position outlasts a stream that breaks meanwhile.
+request.replayedFrom().ifPresent(session.mailbox()::moveTo);
+}
+start(session, request, false, sink, request.replayedFrom(), replayed);
+})
                 .onFailure(e -> sink.end(EndReason.NOT_READY));
-    }
-
-    /** The position that the request states, or else the one that a drain has left for it. */
-    private Future<Optional<Position>> position(Caller caller, ResumeOptions request) {
-        return request.position().isPresent()
-                ? Future.succeededFuture(request.replayedFrom())
-                : bookmarks.find(caller, request).map(found -> found.map(one -> Position.parse(one.getPosition())));
     }
 
     private void start(
@@ -171,7 +156,7 @@ public final class Resumptions {
         }
     }
 
-    public static SessionException withoutFilters(ResumeOptions request) {
+    private static SessionException withoutFilters(ResumeOptions request) {
         return SessionException.unknown(request.id(), "; give topics to start a new subscription under this id");
     }
 

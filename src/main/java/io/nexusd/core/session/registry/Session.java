@@ -5,7 +5,6 @@ import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.flow.BoundedQueue;
 import io.nexusd.core.session.Acknowledgement;
-import io.nexusd.core.session.Bookmarks;
 import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
@@ -155,15 +154,12 @@ public final class Session {
         }
     }
 
-    /** Writes the position for the last time, and leaves it as a bookmark. A member of a group has none. */
-    public void leave(Bookmarks bookmarks, long nowNs) {
-        String lastId = mailbox.keepsMessages() ? "" : writer.lastMessageId();
+    /** Writes the position for the last time. A member of a group has none. */
+    public void leave( long nowNs) {
         if (state instanceof SessionState.Streaming streaming
                 && streaming.sink().writable()) {
             writer.checkpoint(streaming.sink(), nowNs);
         }
-        writer.position()
-                .ifPresent(position -> bookmarks.leave(caller(), id(), options().filters(), position, lastId));
     }
 
     /**

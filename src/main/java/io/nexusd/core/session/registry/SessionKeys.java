@@ -1,10 +1,5 @@
 package io.nexusd.core.session.registry;
 
-import io.nexusd.core.session.Bookmarks;
-import io.nexusd.core.session.EndReason;
-import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.SubscriberSink;
-import io.nexusd.core.session.SubscriptionIds;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.proto.notes.Wire.CallOutcome.Presence;
 import io.nexusd.security.Caller;
@@ -26,12 +21,10 @@ public final class SessionKeys {
     public record Name(Caller caller, String id) {}
 
     private final SessionRegistry registry;
-    private final Bookmarks bookmarks;
     private final Map<String, Name> found = BoundedMap.leastRecentlyUsed(MAX_REMEMBERED);
 
-    public SessionKeys(SessionRegistry registry, Bookmarks bookmarks) {
+    public SessionKeys(SessionRegistry registry) {
         this.registry = registry;
-        this.bookmarks = bookmarks;
     }
 
     public static String of(Caller caller, String id) {
@@ -83,32 +76,4 @@ public final class SessionKeys {
         return null;
     }
 
-    /** Whether a request to resume would gain from the bookmark of another node that still has the subscription. */
-    public boolean needsRelease(Caller caller, ResumeOptions request) {
-        return request.position().isEmpty()
-                && !request.options().isNamed()
-                && request.hasIssuedId()
-                && !SubscriptionIds.isOfMember(request.id())
-                && presence(caller, request.id()) == Presence.ABSENT
-                && bookmarks.mayServe(request);
-    }
-
-    /**
-     * Ends a subscription that is being resumed on another node, and leaves its bookmark.
-     *
-     * @param isAcknowledged whether it is resumed with acknowledgements; a bookmark does not have the options
-     */
-    public void release(Name name, boolean isAcknowledged) {
-        Session session = registry.get(name.caller(), name.id());
-        if (session != null
-                && !registry.isHeld(session)
-                && session.options().acknowledgement().isPresent() == isAcknowledged) {
-            SubscriberSink sink = session.sink();
-            session.leave(bookmarks, System.nanoTime());
-            registry.remove(session);
-            if (sink != null) {
-                sink.end(EndReason.RESUMED_ELSEWHERE);
-            }
-        }
-    }
 }

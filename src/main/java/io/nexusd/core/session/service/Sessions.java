@@ -8,7 +8,6 @@ import io.nexusd.bus.Recovery;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.session.Acknowledgement;
 import io.nexusd.core.session.AcknowledgementRules;
-import io.nexusd.core.session.Bookmarks;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.FlushListener;
@@ -36,7 +35,6 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
-import io.nexusd.proto.notes.Wire.Bookmark;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.security.Refusal;
@@ -73,7 +71,6 @@ public final class Sessions {
     private final SessionRegistry registry;
     private final SessionLifecycle lifecycle;
     private final Resumptions resumptions;
-    private final Bookmarks bookmarks;
     private final SessionKeys keys;
     private final NamedSubscriptions names;
     private final SessionStore store;
@@ -93,7 +90,6 @@ public final class Sessions {
             NodeId self,
             Meters meters,
             SessionRules rules,
-            Bookmarks bookmarks,
             SecureRandom random,
             FlushListener flushListener) {
         this.vertx = vertx;
@@ -106,9 +102,8 @@ public final class Sessions {
                 vertx, bus, meters, rules, flushListener, new DeadLetters(vertx, bus, self, meters, rules));
         lifecycle = new SessionLifecycle(bus, meters, settings, registry, registry.outlet());
         this.self = self;
-        this.bookmarks = bookmarks;
-        resumptions = new Resumptions(bus, registry, lifecycle, bookmarks);
-        keys = new SessionKeys(registry, bookmarks);
+        resumptions = new Resumptions(bus, registry, lifecycle);
+        keys = new SessionKeys(registry);
         store = new SessionStore(bus);
         names = new NamedSubscriptions(
                 new NamedSubscription.Services(vertx, bus, self, store, this::hold), registry, settings, meters);
@@ -250,10 +245,6 @@ public final class Sessions {
         checkRights(caller, known);
         boolean hasFilters =
                 !request.filters().isEmpty() || !request.options().filters().isEmpty();
-        if (session == null && !hasFilters && bookmarks.mayServe(request)) {
-            bookmarks.find(caller, request).onSuccess(found -> resumeAt(found, caller, request, stream));
-            return;
-        }
         SubscriberSink sink = InterestWait.before(stream, request.options(), bus);
         boolean wasElsewhere = hasFilters
                 && request.position()
@@ -275,7 +266,7 @@ public final class Sessions {
         }
     }
 
-    /** An id that no node has made is that of a new holder. A client asks in this way if it also serves daemons without names. */
+    /** An id that no node has made is that of a new holder.  */
     private void resumeNamed(Caller caller, ResumeOptions request, SubscriberSink stream) {
         SubscribeOptions options = request.options()
                 .with(
@@ -332,24 +323,6 @@ public final class Sessions {
         registry.remove(session, Meters.Dropped.SUPERSEDED);
         if (before != null) {
             before.end(EndReason.RESUMED_ELSEWHERE);
-        }
-    }
-
-    private void resumeAt(Optional<Bookmark> bookmark, Caller caller, ResumeOptions request, SubscriberSink stream) {
-        try {
-            if (isDraining) {
-                stream.end(EndReason.DRAINING);
-            } else {
-                resume(caller, request.at(bookmark.orElseThrow(() -> Resumptions.withoutFilters(request))), stream);
-            }
-        } catch (SessionException e) {
-            stream.end(
-                    switch (e.reason()) {
-                        case DENIED -> EndReason.ACCESS_DENIED;
-                        case LIMIT -> EndReason.NOT_READY;
-                        default -> EndReason.NOT_FOUND;
-                    },
-                    e.getMessage());
         }
     }
 
@@ -561,7 +534,7 @@ public final class Sessions {
         for (Session session : registry.all().stream().filter(condition).toList()) {
             SubscriberSink sink = session.sink();
             session.mailbox().leaveRunningJobs(System.nanoTime());
-            session.leave(bookmarks, System.nanoTime());
+            session.leave( System.nanoTime());
             registry.remove(session);
             if (sink != null) {
                 ended.add(sink.end(reason));

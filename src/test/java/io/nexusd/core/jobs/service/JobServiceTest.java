@@ -27,7 +27,6 @@ import io.nexusd.core.jobs.intake.Intake;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.core.memory.Holder;
-import io.nexusd.core.replay.Attachment;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.core.store.History;
@@ -49,7 +48,6 @@ import io.nexusd.model.Sender;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.Pause;
 import io.nexusd.proto.jobs.WorkerTerms;
-import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.sim.load.Simulated;
@@ -164,26 +162,6 @@ class JobServiceTest {
         }
     }
 
-    private static final class NoAttachment implements Attachment {
-        @Override
-        public boolean hasOwn() {
-            return false;
-        }
-
-        @Override
-        public List<Wire.Bequest> parts(String self, int partBytes) {
-            return List.of();
-        }
-
-        @Override
-        public boolean inherit(Wire.Bequest part) {
-            return false;
-        }
-
-        @Override
-        public void removeBefore(long reading) {}
-    }
-
     @BeforeEach
     void start() {
         router = new RouterFixture();
@@ -193,7 +171,6 @@ class JobServiceTest {
             replay = new ReplayNode(
                     router.peers,
                     store,
-                    new NoAttachment(),
                     "c",
                     new ReplayLimits(1 << 20, 0, 30_000_000_000L),
                     routes::isRouted,

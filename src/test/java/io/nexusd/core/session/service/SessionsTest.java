@@ -16,7 +16,6 @@ import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.FlushListener;
 import io.nexusd.core.session.MemorySink;
-import io.nexusd.core.session.NoBookmarks;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.QueuedMessage.Kind;
@@ -113,7 +112,6 @@ class SessionsTest {
                     new NodeId("n"),
                     meters,
                     rules,
-                    new NoBookmarks(),
                     new SecureRandom(),
                     FlushListener.NONE);
             sessions.start();

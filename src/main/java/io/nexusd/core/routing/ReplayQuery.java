@@ -1,4 +1,4 @@
-package io.nexusd.core.compat;
+package io.nexusd.core.routing;
 
 import io.nexusd.bus.Interests.Numbered;
 import io.nexusd.bus.Interests.Replay;

@@ -1,4 +1,4 @@
-package io.nexusd.core.compat;
+package io.nexusd.core.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
