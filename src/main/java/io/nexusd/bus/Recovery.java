@@ -158,5 +158,4 @@ public final class Recovery {
             filters = List.copyOf(filters);
         }
     }
-
 }

@@ -25,6 +25,7 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.Security;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -78,6 +79,13 @@ public final class Main {
         avoidFlightRecorder();
         avoidLeakDetection();
         avoidEncryptionOfKeys();
+        avoidCachingOfNames();
+    }
+
+    /** The addresses behind a name change with each restart of a pod, and the JVM would keep them for 30 s. */
+    private static void avoidCachingOfNames() {
+        Security.setProperty("networkaddress.cache.ttl", "0");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
     }
 
     /**

@@ -44,6 +44,25 @@ class StartScriptIT {
                 .contains("InitialHeapSize=" + (64 << 20));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"bin/nexusd", "bin/nexusd-cli"})
+    void shouldFindJavaByItsHomeAlone(String script, @TempDir Path tools) {
+        ShellCommand.run(
+                "sh",
+                "-c",
+                "for tool in dirname readlink grep locale; do ln -s \"$(command -v $tool)\" \"$0\"; done",
+                tools.toString());
+
+        assertThat(ShellCommand.run(
+                        "env",
+                        "PATH=" + tools,
+                        "JAVA_HOME=" + System.getProperty("java.home"),
+                        "NEXUSD_JAR=" + TestDaemon.jar(),
+                        script,
+                        "--version"))
+                .containsPattern("\\d+\\.\\d+\\.\\d+");
+    }
+
     private static String start(String variable) {
         // nproc reports the number of threads as that of the processors.
         return ShellCommand.run(

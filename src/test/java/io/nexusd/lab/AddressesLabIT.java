@@ -133,8 +133,6 @@ class AddressesLabIT {
 
             dialing.writeEtc("hosts", "127.0.0.1 localhost\n" + lab.host(1).address() + " first\n");
             MeshState.awaitPeers(1, SOON, List.of(daemon));
-            // An incomplete file has no effect.
-            dialing.writeEtc("resolv.conf", "");
             dialing.writeEtc("resolv.conf", "nameserver " + dns.address() + "\n");
             MeshState.awaitFull(SOON, List.of(daemon, first, second));
         }

@@ -38,7 +38,7 @@ class NetworkLabIT {
         }
     }
 
-    /** Queries the name server directly, as the daemon does, since the behaviour of the C library depends on the machine. */
+    /** Queries the name server directly, since the behaviour of the C library depends on the machine. */
     private static final String ASK = """
             import socket, sys
             s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)

@@ -76,14 +76,17 @@ class ResumeSimulationTest {
                 .toList();
 
         for (SimNode node : sim.select(1, 2, 3, 4)) {
-            GrpcSubscription before = node.client().subscribe("load/+").awaitMessages(1);
+            SubscribeRequest.Builder options = awaiting("load/+").setAcceptPositions(true);
+            GrpcSubscription before = node.client().subscribe(options).awaitMessages(1);
             node.stop();
             assertThat(before.awaitEnd().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
             sim.run(ofSeconds(2));
             node.start();
             sim.await("its readiness", () -> node.isStarted() && node.isReady());
             GrpcSubscription after = node.client()
-                    .resume(before.resumption().addTopics("load/+"))
+                    .resume(before.resumption()
+                            .setOptions(options)
+                            .setPosition(before.info().getPosition()))
                     .awaitMessages(1);
             assertThat(after.hasGap()).isFalse();
             assertThat(node.client().unsubscribe(after.id()).getSuccess()).isTrue();
@@ -92,6 +95,21 @@ class ResumeSimulationTest {
         sim.checkNothingLost();
         publishers.forEach(Publisher::awaitConfirmed);
         assertThat(stays.gaps()).isEmpty();
+    }
+
+    @Test
+    void shouldReportAGapToAClientWithoutAPositionOnAnotherNode() {
+        Simulation sim = new Simulation(1, 2).up();
+        GrpcSubscription before = sim.node(0).client().subscribe(awaiting("moved"));
+        sim.node(0).stop();
+        sim.node(1).client().publish("moved", "0");
+
+        assertThat(sim.node(1)
+                        .client()
+                        .resume(before.resumption().addTopics("moved"))
+                        .info()
+                        .getGapDetected())
+                .isTrue();
     }
 
     @Test

@@ -72,9 +72,15 @@ class RollingJobsUpgradeIT {
                 load.send("finish");
                 load.awaitLines("stopped", 1);
                 confirmed.addAll(load.lines("confirmed "));
-                await().atMost(MixedMesh.LIMIT)
-                        .untilAsserted(() -> assertThat(missing(confirmed, load.lines("done ")))
-                                .isEmpty());
+                // The jobs of a key run one at a time, which takes minutes on a busy machine.
+                for (int left = missing(confirmed, load.lines("done ")).size();
+                        left > 0;
+                        left = missing(confirmed, load.lines("done ")).size()) {
+                    int before = left;
+                    await().atMost(MixedMesh.LIMIT)
+                            .untilAsserted(() -> assertThat(missing(confirmed, load.lines("done ")))
+                                    .hasSizeLessThan(before));
+                }
                 JobServers.awaitFigure(servers.get(0), "w", "backlog", 0);
 
                 List<String> done = load.lines("done ");

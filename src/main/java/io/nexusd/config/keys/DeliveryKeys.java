@@ -157,7 +157,7 @@ public final class DeliveryKeys {
     static final Key<Long> RETAINED_MAX_BYTES = Key.of(
                     "retained.max-bytes",
                     longInteger(0, ONE_TIB),
-                    "config, core.routing, frontend.admin, frontend.grpc",
+                    "config, core.routing, frontend.grpc",
                     "Maximum size of all retained messages.")
             .defaultsTo(64 * MIB)
             .in("bytes")

@@ -30,7 +30,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     private static final int PART_BYTES = 512 * 1024;
 
     /** What goes to one heir. The confirmation of an earlier parcel with the same log does not count for an update. */
-    record Parcel( List<OriginLog> logs, boolean isUpdate) {}
+    record Parcel(List<OriginLog> logs, boolean isUpdate) {}
 
     /** The logs of a parcel that is not complete. */
     private static final class Arriving {
@@ -59,8 +59,7 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
 
     private boolean hasSentLogs;
 
-    LogHandover(
-            NotePeers peers, Origins origins, LogStore logs,  Supplier<ReplayLimits> ownLimits) {
+    LogHandover(NotePeers peers, Origins origins, LogStore logs, Supplier<ReplayLimits> ownLimits) {
         this.ownLimits = ownLimits;
         this.peers = peers;
         this.origins = origins;
@@ -72,8 +71,8 @@ final class LogHandover implements Transfer.Cargo<LogHandover.Parcel> {
     void sendLogs() {
         if (!hasSentLogs) {
             hasSentLogs = true;
-offer(new Parcel(ownLog(), false));
-logs.inherited().values().forEach(log -> offer(new Parcel(List.of(log), false)));
+            offer(new Parcel(ownLog(), false));
+            logs.inherited().values().forEach(log -> offer(new Parcel(List.of(log), false)));
         }
     }
 
@@ -104,7 +103,7 @@ logs.inherited().values().forEach(log -> offer(new Parcel(List.of(log), false)))
     }
 
     private void offer(Parcel parcel) {
-        if ( !parcel.logs().isEmpty()) {
+        if (!parcel.logs().isEmpty()) {
             unsent.add(parcel);
             unplaced.add(parcel);
         }
@@ -273,7 +272,7 @@ logs.inherited().values().forEach(log -> offer(new Parcel(List.of(log), false)))
         }
 
         // A node of release 0.6 also sends parts that belong to no log.
-if (part.getBookmarksCount() + part.getTrailCount() == 0) {
+        if (part.getBookmarksCount() + part.getTrailCount() == 0) {
             // A log that comes again is extended, since there may be no room for two.
             OriginLog log = logs.inherited().containsKey(part.getOrigin())
                     ? logs.inherited().get(part.getOrigin())

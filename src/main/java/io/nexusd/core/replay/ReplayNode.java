@@ -1,6 +1,5 @@
 package io.nexusd.core.replay;
 
-import io.nexusd.proto.notes.Wire.Claimed;
 import io.nexusd.bus.Recovery.Found;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Recovery.Read;
@@ -19,6 +18,7 @@ import io.nexusd.model.Position;
 import io.nexusd.model.Rank;
 import io.nexusd.model.RemovalReason;
 import io.nexusd.model.TopicCover;
+import io.nexusd.proto.notes.Wire.Claimed;
 import io.nexusd.proto.notes.Wire.Fetch;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Status.Occasion;
@@ -349,7 +349,14 @@ public final class ReplayNode {
                 reads.onPage(from, note.getPage());
             }
             // A node of release 0.6 would wait for this answer.
-            case CLAIM -> peers.waves().answer(from, note, Note.newBuilder().setClaimed(Claimed.newBuilder().setId(note.getClaim().getId())));
+            case CLAIM ->
+                peers.waves()
+                        .answer(
+                                from,
+                                note,
+                                Note.newBuilder()
+                                        .setClaimed(Claimed.newBuilder()
+                                                .setId(note.getClaim().getId())));
             case BEQUEST -> handover.onPart(from, note.getBequest());
             case INHERITED -> handover.onTaken(from, note.getInherited());
             default -> {}

@@ -154,13 +154,12 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
     @Override
     public void handOver(int withinMs) {
         node.handOver();
-notes.wake();
+        notes.wake();
     }
 
     @Override
     public Optional<String> pending(boolean mayGetHeir) {
-        return Optional.of("a member to take over the origin logs")
-                .filter(text ->  node.isHandingOver());
+        return Optional.of("a member to take over the origin logs").filter(text -> node.isHandingOver());
     }
 
     @Override

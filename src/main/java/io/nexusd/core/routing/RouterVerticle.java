@@ -168,8 +168,7 @@ public final class RouterVerticle extends VerticleBase {
                 notes.peers(), new UnreachableReports(meters, replay.node(), subscriptions.interest()));
         RoamingService roaming = new RoamingService(bus, notes, disk);
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
-        notes.listen(
-                List.of(jobs, replay,  roaming, new CallService(bus, notes), retained, state, unreachable));
+        notes.listen(List.of(jobs, replay, roaming, new CallService(bus, notes), retained, state, unreachable));
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx);

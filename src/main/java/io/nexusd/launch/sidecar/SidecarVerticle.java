@@ -79,8 +79,7 @@ public final class SidecarVerticle extends VerticleBase {
         SecureRandom random = new SecureRandom();
         AtomicLong newestId = new AtomicLong();
         SessionRules rules = new SessionRules(() -> settings, () -> access, audit);
-        sessions =
-                new Sessions(vertx, bus, self, meters, rules,  random, grpc.flushListener());
+        sessions = new Sessions(vertx, bus, self, meters, rules, random, grpc.flushListener());
         sessions.start();
         MessageIds ids = new MessageIds(newestId, random.nextLong());
         mqtt = new MqttFrontend(

@@ -6,16 +6,14 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.dns.DefaultDnsQuestion;
+import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRawRecord;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
-import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.NoopAuthoritativeDnsServerCache;
-import io.netty.resolver.dns.NoopDnsCache;
 import io.netty.resolver.dns.NoopDnsCnameCache;
-import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -23,22 +21,23 @@ import io.nexusd.model.Endpoint;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.WorkerExecutor;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
- * Resolves names to all their addresses. Nothing is cached, neither addresses nor failures. Uses the hosts file, the name servers
- * and the search domains of the system, as they are at each look-up. Runs queries on a thread of its own and completes on the
- * event loop of the given context.
+ * Resolves host names by the library of the system, and SRV records by Netty. Nothing is cached, neither addresses nor failures. Completes on
+ * the event loop of the given context.
  */
 final class Resolver {
-    private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
 
     /** Timeout after which a query is repeated or sent to the next name server. */
     private static final int QUERY_TIMEOUT_MS = 1_000;
@@ -46,11 +45,17 @@ final class Resolver {
     /** The most queries of one look-up, over all name servers and search domains. */
     private static final int MAX_QUERIES = 16;
 
-    /** How long a replaced resolver stays open for its outstanding queries. */
-    private static final long RETIRE_AFTER_MS = 10_000;
+    /** A look-up blocks its thread for as long as a name server is silent. */
+    private static final int THREADS = 16;
 
     private final Context context;
-    private NameFiles files = NameFiles.UNREAD;
+
+    /** One look-up for each host, however many dials wait for it. */
+    private final Map<String, Future<List<String>>> running = new HashMap<>();
+
+    /** Null until a name is resolved; a node that uses only multicast needs none. */
+    private WorkerExecutor threads;
+
     /** One thread with sockets of NIO. The event loops of Vert.x accept only those of its transport, which may be another one. */
     private EventLoopGroup group;
 
@@ -65,55 +70,23 @@ final class Resolver {
         if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
             return Future.succeededFuture(List.of(host));
         }
-        return refreshed().compose(v -> {
-            List<InetAddress> known = files.addressesOf(host);
-            return known.isEmpty() ? ask(host) : Future.succeededFuture(texts(known));
-        });
-    }
-
-    private static List<String> texts(List<InetAddress> addresses) {
-        return addresses.stream().map(InetAddress::getHostAddress).distinct().toList();
-    }
-
-    /** Reads the files of the system. Changed name servers are used from the next query on. */
-    private Future<Void> refreshed() {
-        NameFiles before = files;
-        return context.executeBlocking(before::refreshed)
-                .onSuccess(read -> {
-                    if (read == before) {
-                        return;
-                    }
-                    if (!read.servers().equals(files.servers())) {
-                        retire();
-                    }
-                    files = read;
-                })
-                .mapEmpty();
-    }
-
-    private void retire() {
-        DnsNameResolver retired = resolver;
-        resolver = null;
-        if (retired != null) {
-            LOG.info("name servers changed");
-            context.owner().setTimer(RETIRE_AFTER_MS, timer -> retired.close());
+        if (threads == null) {
+            threads = context.owner().createSharedWorkerExecutor("nexusd-names", THREADS, 10, TimeUnit.MINUTES);
         }
+        Future<List<String>> lookup =
+                running.computeIfAbsent(host, first -> threads.executeBlocking(() -> addresses(host), false));
+        return lookup.andThen(done -> running.remove(host, lookup));
     }
 
-    private Future<List<String>> ask(String host) {
-        Promise<List<String>> addresses = Promise.promise();
-        resolver()
-                .resolveAll(host)
-                .addListener(result -> context.runOnContext(v -> {
-                    if (result.isSuccess()) {
-                        @SuppressWarnings("unchecked")
-                        List<InetAddress> found = (List<InetAddress>) result.getNow();
-                        addresses.complete(texts(found));
-                    } else {
-                        addresses.fail(new UnresolvedException(host, result.cause()));
-                    }
-                }));
-        return addresses.future();
+    private static List<String> addresses(String host) {
+        try {
+            return Stream.of(InetAddress.getAllByName(host))
+                    .map(InetAddress::getHostAddress)
+                    .distinct()
+                    .toList();
+        } catch (UnknownHostException e) {
+            throw new UnresolvedException(host, e);
+        }
     }
 
     /**
@@ -121,7 +94,7 @@ final class Resolver {
      * no endpoint.
      */
     Future<Set<Endpoint>> resolveService(String name) {
-        return refreshed().compose(v -> records(searched(name), 0, name)).compose(records -> {
+        return records(name).compose(records -> {
             List<Future<List<String>>> lookups =
                     records.stream().map(record -> resolve(record.host())).toList();
             return Future.join(lookups).transform(done -> {
@@ -139,25 +112,28 @@ final class Resolver {
         });
     }
 
-    private Future<List<ServiceRecord>> records(List<String> names, int index, String original) {
+    private Future<List<ServiceRecord>> records(String name) {
         Promise<List<ServiceRecord>> promise = Promise.promise();
-        DnsNameResolver current = resolver();
-        current.resolveAll(new DefaultDnsQuestion(names.get(index), DnsRecordType.SRV))
-                .addListener(result -> {
-                    @SuppressWarnings("unchecked")
-                    List<DnsRecord> answer = result.isSuccess() ? (List<DnsRecord>) result.getNow() : List.of();
-                    List<ServiceRecord> read = read(answer);
-                    context.runOnContext(v -> {
-                        if (read.isEmpty()) {
-                            promise.fail(new UnresolvedException(original, result.cause()));
-                        } else {
-                            promise.complete(read);
-                        }
-                    });
-                });
-        return index + 1 < names.size()
-                ? promise.future().recover(e -> records(names, index + 1, original))
-                : promise.future();
+        // Netty adds a final dot to the name of a question, and would then not try the search domains.
+        DnsQuestion question = new DefaultDnsQuestion(name, DnsRecordType.SRV) {
+            @Override
+            public String name() {
+                return name;
+            }
+        };
+        resolver().resolveAll(question).addListener(result -> {
+            @SuppressWarnings("unchecked")
+            List<DnsRecord> answer = result.isSuccess() ? (List<DnsRecord>) result.getNow() : List.of();
+            List<ServiceRecord> read = read(answer);
+            context.runOnContext(v -> {
+                if (read.isEmpty()) {
+                    promise.fail(new UnresolvedException(name, result.cause()));
+                } else {
+                    promise.complete(read);
+                }
+            });
+        });
+        return promise.future();
     }
 
     private static List<ServiceRecord> read(List<DnsRecord> answer) {
@@ -171,16 +147,10 @@ final class Resolver {
         return read;
     }
 
-    /** The name itself and within each search domain. A name that ends in a dot is complete. */
-    private List<String> searched(String name) {
-        List<String> names = new ArrayList<>(List.of(name));
-        if (!name.endsWith(".")) {
-            files.servers().searchDomains().forEach(domain -> names.add(name + "." + domain));
-        }
-        return names;
-    }
-
     void close() {
+        if (threads != null) {
+            threads.close();
+        }
         if (resolver != null) {
             resolver.close();
         }
@@ -189,28 +159,16 @@ final class Resolver {
         }
     }
 
-    /** Created at the first look-up; a node that uses only multicast needs none. */
+    /** Created for the first SRV record. */
     private DnsNameResolver resolver() {
         if (resolver == null) {
-            if (group == null) {
-                group = new MultiThreadIoEventLoopGroup(
-                        1, new DefaultThreadFactory("nexusd-dns", true), NioIoHandler.newFactory());
-            }
-            NameFiles.Servers servers = files.servers();
+            group = new MultiThreadIoEventLoopGroup(
+                    1, new DefaultThreadFactory("nexusd-dns", true), NioIoHandler.newFactory());
             resolver = new DnsNameResolverBuilder(group.next())
                     .datagramChannelType(NioDatagramChannel.class)
                     .socketChannelType(NioSocketChannel.class)
-                    .nameServerProvider(new SequentialDnsServerAddressStreamProvider(servers.addresses()))
-                    .searchDomains(servers.searchDomains())
-                    .ndots(servers.ndots())
                     .maxQueriesPerResolve(MAX_QUERIES)
-                    // The hosts file is read at each look-up; this resolver would read it only once.
-                    .hostsFileEntriesResolver((name, types) -> null)
                     .queryTimeoutMillis(QUERY_TIMEOUT_MS)
-                    .resolvedAddressTypes(ResolvedAddressTypes.IPV4_PREFERRED)
-                    // A host may be reachable only at addresses of the other family.
-                    .completeOncePreferredResolved(false)
-                    .resolveCache(NoopDnsCache.INSTANCE)
                     .cnameCache(NoopDnsCnameCache.INSTANCE)
                     .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE)
                     .build();

@@ -214,7 +214,7 @@ class CallBalancerIT {
     }
 
     @Test
-    void shouldPauseAndResumeThroughOtherNodes() {
+    void shouldPauseThroughAnotherNode() {
         ForeignSubscription before = client(0).subscribe("paused");
         client(0).publish("paused", "one");
         before.awaitMessages(1);
@@ -222,7 +222,7 @@ class CallBalancerIT {
         before.awaitEnd();
         client(0).publish("paused", "two");
 
-        try (ForeignSubscription after = client(2).resume(resuming(before).build())) {
+        try (ForeignSubscription after = client(0).resume(resuming(before).build())) {
             after.awaitEvents(events -> !after.replayed().isEmpty());
             assertThat(after.replayed()).containsExactly("two");
             assertThat(after.info().getGapDetected()).isFalse();

@@ -34,8 +34,7 @@ final class MemoryFrontendVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         SessionRules rules = new SessionRules(() -> settings, () -> access, new Audit(meters.security()));
-        sessions = new Sessions(
-                vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
+        sessions = new Sessions(vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
         sessions.start();
         return Future.succeededFuture();
     }

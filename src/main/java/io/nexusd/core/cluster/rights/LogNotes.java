@@ -62,9 +62,7 @@ final class LogNotes {
 
     static Optional<Note> bequestFrom(Sidecar sidecar, Note note) {
         Wire.Bequest part = note.getBequest();
-        Wire.Bequest.Builder allowed = part.toBuilder()
-                .clearBlocks()
-                ;
+        Wire.Bequest.Builder allowed = part.toBuilder().clearBlocks();
         allowed.addAllBlocks(Sidecar.messages(part.getBlocksList(), block -> {
             boolean isAdmitted = sidecar.admitsPublishing(block);
             if (!isAdmitted) {

@@ -117,13 +117,15 @@ public final class Resumptions {
         lifecycle
                 .route(session)
                 .onSuccess(subscribed -> {
-Future<Replayed> replayed = options.isShared() ? Future.succeededFuture(NOTHING_REPLAYED) : bus.request(Interests.REPLAY, replay);
-if (session.sink() == sink || session.sink() == null) {
-// At once, so that the position outlasts a stream that breaks meanwhile.
-request.replayedFrom().ifPresent(session.mailbox()::moveTo);
-}
-start(session, request, false, sink, request.replayedFrom(), replayed);
-})
+                    Future<Replayed> replayed = options.isShared()
+                            ? Future.succeededFuture(NOTHING_REPLAYED)
+                            : bus.request(Interests.REPLAY, replay);
+                    if (session.sink() == sink || session.sink() == null) {
+                        // At once, so that the position outlasts a stream that breaks meanwhile.
+                        request.replayedFrom().ifPresent(session.mailbox()::moveTo);
+                    }
+                    start(session, request, false, sink, request.replayedFrom(), replayed);
+                })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));
     }
 

@@ -155,7 +155,7 @@ public final class Session {
     }
 
     /** Writes the position for the last time. A member of a group has none. */
-    public void leave( long nowNs) {
+    public void leave(long nowNs) {
         if (state instanceof SessionState.Streaming streaming
                 && streaming.sink().writable()) {
             writer.checkpoint(streaming.sink(), nowNs);

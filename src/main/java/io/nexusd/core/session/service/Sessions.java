@@ -534,7 +534,7 @@ public final class Sessions {
         for (Session session : registry.all().stream().filter(condition).toList()) {
             SubscriberSink sink = session.sink();
             session.mailbox().leaveRunningJobs(System.nanoTime());
-            session.leave( System.nanoTime());
+            session.leave(System.nanoTime());
             registry.remove(session);
             if (sink != null) {
                 ended.add(sink.end(reason));

@@ -106,14 +106,7 @@ class SessionsTest {
         @Override
         public Future<?> start() {
             SessionRules rules = new SessionRules(() -> settings, () -> Access.OPEN, new Audit(meters.security()));
-            sessions = new Sessions(
-                    vertx,
-                    bus,
-                    new NodeId("n"),
-                    meters,
-                    rules,
-                    new SecureRandom(),
-                    FlushListener.NONE);
+            sessions = new Sessions(vertx, bus, new NodeId("n"), meters, rules, new SecureRandom(), FlushListener.NONE);
             sessions.start();
             bus.answer(Membership.AWAIT_INTEREST, this::awaitInterest);
             vertx.runOnContext(v -> step(STEPS));
