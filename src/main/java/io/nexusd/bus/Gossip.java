@@ -38,7 +38,7 @@ public final class Gossip {
     public static final Address<KnownMember> LOCATED = new Address<>("gossip.located");
 
     /**
-     * A frame for a member . The dialer writes it to its link ahead of waiting messages, and opens a link
+     * A frame for a member. The dialer writes it to its link ahead of waiting messages, and opens a link
      * if there is none. Frames keep their order. They are lost when the dial fails, the link breaks or too many of them wait.
      */
     @Flow(from = MESH_GOSSIP, to = MESH_DIALER)

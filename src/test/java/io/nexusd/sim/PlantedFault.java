@@ -43,10 +43,9 @@ enum PlantedFault {
             "core/session/resume/CatchUp",
             "!cursor.isReported(origin, isLost ? found.lostSince() : found.evictedThrough())",
             "!isLost"),
-    DRAIN_DROPS_INHERITED_LOGS(
-            "core/replay/LogHandover", "offer(new Parcel(List.of(), List.of(log), false))", "unsent.size()"),
+    DRAIN_DROPS_INHERITED_LOGS("core/replay/LogHandover", "offer(new Parcel(List.of(log), false))", "unsent.size()"),
     LOGS_LAST_15_SECONDS("core/replay/LogStore", ".ago(limits.logAgeNs())", ".ago(15_000_000_000L)"),
-    DRAIN_DROPS_ITS_OWN_LOG("core/replay/LogHandover", "offer(new Parcel(attached, ownLog(), false));", ""),
+    DRAIN_DROPS_ITS_OWN_LOG("core/replay/LogHandover", "offer(new Parcel(ownLog(), false));", ""),
     TOPIC_HAS_NO_WITNESS("core/replay/OriginNews", "witnesses.onAnnounced();", ""),
     RECOVERY_REPEATS_MESSAGES("core/replay/Cursor", "return isNew;", "return true;"),
     RECOVERY_REVERSES_MESSAGES(
@@ -58,8 +57,8 @@ enum PlantedFault {
     SESSION_MOVES_WITHOUT_MESSAGES("core/roaming/Parcels", "state, messages,", "state, List.of(),"),
     DRAIN_DROPS_SESSIONS(
             "core/roaming/Holdings",
-            "transfers.place(preferRoom(suits), () -> removeFirst(waiting.getValue()));",
-            "leaving.clear(); waiting.getValue().clear(); transfers.place(preferRoom(suits), () -> removeFirst(waiting.getValue()));"),
+            "transfers.place(preferRoom(this::suits), () -> removeFirst(orphans));",
+            "leaving.clear(); orphans.clear(); transfers.place(preferRoom(this::suits), () -> removeFirst(orphans));"),
 
     JOB_IS_CONFIRMED_BEFORE_ITS_COMMIT(
             "core/jobs/replication/Durability", "write.run();", "write.run(); hasDiskAnswered = true;"),

@@ -111,7 +111,7 @@ public final class Placement {
                                 !peers.isReachable(member) && !peers.isRefused(member) && !peers.isDraining(member));
     }
 
-    /** Whether this node is a sidecar that reaches no server . */
+    /** Whether this node is a sidecar that reaches no server. */
     public boolean lacksServer() {
         return isSidecar(peers.self()) && !peers.hasStandby(any -> true);
     }

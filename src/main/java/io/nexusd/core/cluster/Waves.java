@@ -126,7 +126,7 @@ public final class Waves {
         }
     }
 
-    /** Sends a note that needs no answer to all members . */
+    /** Sends a note that needs no answer to all members. */
     public void tell(Note note) {
         if (peers.isSparse()) {
             flood(note);

@@ -190,7 +190,7 @@ final class LogStore {
                 .toList();
     }
 
-    /** Takes these from the last holder, which states none up to release 0.4. */
+    /** Takes these from the last holder. */
     void setJumps(String origin, List<Jump> jumps) {
         if (!jumps.isEmpty()) {
             clocks.put(

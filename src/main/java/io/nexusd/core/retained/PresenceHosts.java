@@ -19,7 +19,7 @@ final class PresenceHosts {
     /** The time in which the clients of a drained host announce their values on another node. */
     static final long GRACE_NS = 10_000_000_000L;
 
-    /** The lifetime with which a value reaches nodes of older releases, which know no hosts. */
+    /** The lifetime with which a value of a running host reaches a node that may not know that host. */
     static final long LEASE_MS = 30_000;
 
     /** The successor of a restarted host is running already, and its clients are connecting. */

@@ -87,7 +87,7 @@ final class Parcels {
         return new Transfer.Piece(List.of(Note.newBuilder().setPiece(piece).build()), PIECE_OVERHEAD_BYTES + bytes);
     }
 
-    /** A record needs a number above 0, which retained messages and those of older nodes lack. */
+    /** A record needs a number above 0, which retained messages lack. */
     static Packed pack(Envelope message) {
         return Packed.of(message.numbered(message.number() + 1));
     }

@@ -24,7 +24,6 @@ final class Reception {
     private final NotePeers peers;
     private final RoamingNode.Frontend frontend;
     private final Holdings holdings;
-    private final RivalEpochs rivals;
     private final SessionReplication nameCopies;
     private final Parcels parcels;
     /** They wait until another copy has left this node, whose rows they would replace, or for a greeting. The windows of their senders bound them. */
@@ -32,16 +31,10 @@ final class Reception {
     /** They wait for a keeper or a standby, as long as their senders wait. */
     private final List<Unconfirmed> unconfirmed = new ArrayList<>();
 
-    Reception(
-            NotePeers peers,
-            RoamingNode.Frontend frontend,
-            Holdings holdings,
-            RivalEpochs rivals,
-            SessionReplication nameCopies) {
+    Reception(NotePeers peers, RoamingNode.Frontend frontend, Holdings holdings, SessionReplication nameCopies) {
         this.peers = peers;
         this.frontend = frontend;
         this.holdings = holdings;
-        this.rivals = rivals;
         this.nameCopies = nameCopies;
         parcels = new Parcels(peers);
     }

@@ -132,7 +132,7 @@ final class RivalEpochs {
                 // A kill has interrupted its move. The copies are merged when the client connects.
                 doubted.put(own.getKey(), own);
             } else if (own != null && movesTo(own, other)) {
-                offer(own, other, from);
+                offer(own, from);
             } else if (own != null) {
                 yieldTo(other);
             } else if (holdings.isLeaving(other.getKey())
@@ -158,7 +158,7 @@ final class RivalEpochs {
     }
 
     /** Sends a session to the node that has stated a later one. If that is not possible now, a new announcement leads here again. */
-    private void offer(Title own, Title later, NodeId to) {
+    private void offer(Title own, NodeId to) {
         if (peers.isMember(to)
                 && !peers.isDraining(to)
                 && offeredNs.putIfAbsent(own, peers.clock().nowNs()) == null) {

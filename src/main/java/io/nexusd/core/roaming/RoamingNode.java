@@ -215,7 +215,7 @@ public final class RoamingNode {
         rivals = new RivalEpochs(peers, holdings, endings);
         copies = new SessionReplication(peers, false);
         nameCopies = new SessionReplication(peers, true);
-        reception = new Reception(peers, frontend, holdings, rivals, nameCopies);
+        reception = new Reception(peers, frontend, holdings, nameCopies);
         wills = new InheritedWills(peers, frontend);
         startedNs = peers.clock().nowNs();
         servedNs = startedNs;

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Writes and reads the records of the history. One that the log has is shared with it. Any other ends with its source, as int32 length and
- * UTF-8, and then with its id if a packed record cannot hold that, as a peer with protocol 1 may send any text. Not thread-safe.
+ * UTF-8, and then with its id if a packed record cannot hold that. Not thread-safe.
  */
 final class HistoryRecords {
     private static final int MAX_PACKED_ID = 255;

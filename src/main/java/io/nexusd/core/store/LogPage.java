@@ -5,7 +5,6 @@ import io.nexusd.model.TopicTrie;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,20 +28,17 @@ final class LogPage {
     private final Records records;
     private final long after;
     private final int maxBytes;
-    private final boolean isOrdered;
     private final List<Packed> messages = new ArrayList<>();
     private long bytes;
 
     /** The number of the first message that did not fit, 0 for none. */
     private long nextNumber;
 
-    /** Creates an empty page. The messages of a log that is not in the order of its numbers have to be sorted. */
-    LogPage(Store store, long after, int maxBytes, boolean isOrdered) {
+    LogPage(Store store, long after, int maxBytes) {
         this.store = store;
         this.records = store.records;
         this.after = after;
         this.maxBytes = maxBytes;
-        this.isOrdered = isOrdered;
     }
 
     /** Copies the messages that match these filters. */
@@ -75,18 +71,7 @@ final class LogPage {
     }
 
     private void fill(Predicate<Batch> isSearched, IntPredicate isWanted) {
-        if (isOrdered) {
-            search(store.logged.above(after), isSearched, isWanted, this::add);
-            return;
-        }
-        List<Long> addresses = new ArrayList<>();
-        search(store.logged.above(Long.MIN_VALUE), isSearched, isWanted, addresses::add);
-        addresses.sort(Comparator.comparingLong(records::number));
-        for (long address : addresses) {
-            if (!add(address)) {
-                return;
-            }
-        }
+        search(store.logged.above(after), isSearched, isWanted, this::add);
     }
 
     /** Passes on the addresses of the missed messages, until one is refused. */

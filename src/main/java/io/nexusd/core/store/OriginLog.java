@@ -38,9 +38,6 @@ public final class OriginLog {
     private long highestEvicted;
     private long displacedThrough;
 
-    /** Whether the messages are in the order of the numbers. Nodes of release 0.2 hand a log over topic by topic. */
-    private boolean isOrdered = true;
-
     /** Creates the log of a store, which has only one. */
     public OriginLog(Store store) {
         this.store = store;
@@ -78,12 +75,11 @@ public final class OriginLog {
         topic.lastLogged = Math.max(topic.lastLogged, message.number());
         eviction.onAdded(topic, length);
         size++;
-        isOrdered &= message.number() > lastNumber;
         lastNumber = Math.max(lastNumber, message.number());
         return isNew;
     }
 
-    /** Adds the messages after a number from a part of a log that another node hands over. The messages of a topic come in order. */
+    /** Adds the messages after a number from a part of a log that another node hands over. The messages come in order. */
     public void inherit(Bequest part, long afterNumber, long maxBytes, long nowNs) {
         List<Packed> blocks = PackedCodec.decode(part.getBlocksList(), nowNs);
         part.getEvictedMap().forEach((filter, number) -> {
@@ -165,7 +161,7 @@ public final class OriginLog {
      * @param isLive whether the reader gets the messages after the head without another fetch
      */
     public Page read(Fetch fetch, long head, boolean isLive) {
-        LogPage page = new LogPage(store, fetch.getAfter(), fetch.getMaxBytes(), isOrdered);
+        LogPage page = new LogPage(store, fetch.getAfter(), fetch.getMaxBytes());
         page.fill(fetch.getFiltersList());
         return new Page(
                 page.messages(),
@@ -198,7 +194,7 @@ public final class OriginLog {
                 if (isComplete) {
                     throw new NoSuchElementException();
                 }
-                LogPage page = new LogPage(store, after, partBytes, isOrdered);
+                LogPage page = new LogPage(store, after, partBytes);
                 page.fillWithAll();
                 isComplete = page.isLast();
                 after = page.nextNumber() - 1;

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param session the session to which the number belongs, empty for none
  * @param number the number of the last message in that session
  * @param messageId the last message, for a node that does not know the session; may be empty
- * @param position the text of a position for every node, or empty. It follows the message after {@code %00}, where older nodes overlook it
+ * @param position the text of a position for every node, or empty. It follows the message after {@code %00}
  */
 record EventId(String subscription, String session, long number, String messageId, String position) {
     private static final Pattern WITH_POSITION =

@@ -151,7 +151,7 @@ public final class MeshClient {
         return new NodeInterest(id, valid, state.getTopicStateHash(), state.getInterestRevision());
     }
 
-    /** Fetches a page of the versions in the buckets whose hashes differ.  */
+    /** Fetches a page of the versions in the buckets whose hashes differ. */
     Future<Retention.Digest> retainedDigest(List<Long> bucketHashes, int fromBucket) {
         RetainedDigestRequest request = RetainedDigestRequest.newBuilder()
                 .addAllBucketHashes(bucketHashes)

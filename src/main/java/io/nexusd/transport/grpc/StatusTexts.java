@@ -12,7 +12,7 @@ public final class StatusTexts {
     /** The node no longer accepts calls. */
     public static final String DRAINING = "this node is draining; connect to another one or try again";
 
-    /** A part of each refusal of a job with too few copies. Clients up to 0.5 know no {@link RefusalCode}, and look for it. */
+    /** A part of each refusal of a job with too few copies. */
     public static final String MIN_COPIES = "jobs.min-copies";
 
     private StatusTexts() {}

@@ -13,7 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
 /**
- * Removes the zone from an authority such as {@code [fe80::1%eth0]:5671}, which Vert.x would refuse. Nodes and clients of version 0.1.0
+ * Removes the zone from an authority such as {@code [fe80::1%eth0]:5671}, which Vert.x would refuse. A client may
  * send it to link-local addresses.
  */
 public final class ZonedAuthorities extends Http2FrameListenerDecorator {

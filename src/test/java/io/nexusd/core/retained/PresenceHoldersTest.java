@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 
 @Simulated
 class PresenceHoldersTest {
-    private static final long SECOND_NS = 1_000_000_000L;
 
     private final List<Envelope> routed = new ArrayList<>();
     private RouterFixture router;

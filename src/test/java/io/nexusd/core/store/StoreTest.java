@@ -3,11 +3,9 @@ package io.nexusd.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Interests.Numbered;
-import io.nexusd.codec.PackedCodec;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.Packed;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.Bequest;
 import io.nexusd.proto.notes.Wire.Fetch;
@@ -178,32 +176,18 @@ class StoreTest {
     }
 
     @Test
-    void shouldHandALogOverInAnyOrderOfItsTopics() {
+    void shouldHandALogOver() {
         for (int i = 0; i < 5000; i++) {
             publish("t/" + i % 200, 100, MIB / 2);
         }
         List<Envelope> all = readAll(log, "#", 10_000);
         List<Bequest> parts = new ArrayList<>();
         log.parts(10_000, () -> 0).forEachRemaining(parts::add);
-        List<Packed> byTopic = parts.stream()
-                .flatMap(part -> PackedCodec.decode(part.getBlocksList(), 0).stream())
-                .sorted(Comparator.comparing(Packed::topic))
-                .toList();
 
         OriginLog heir = new OriginLog(new Store("n"));
         parts.forEach(part -> heir.inherit(part, 0, MIB, 0));
-        OriginLog heirOfOlder = new OriginLog(new Store("n"));
-        heirOfOlder.inherit(
-                Bequest.newBuilder()
-                        .setOrigin("n")
-                        .addAllBlocks(PackedCodec.encode(byTopic, 0))
-                        .build(),
-                0,
-                MIB,
-                0);
 
         assertThat(readAll(heir, "#", 10_000)).isEqualTo(all);
-        assertThat(readAll(heirOfOlder, "#", 10_000)).isEqualTo(all);
         assertThat(read(heir, "t/7", 0, 1).evictedThrough())
                 .isPositive()
                 .isEqualTo(read(log, "t/7", 0, 1).evictedThrough());

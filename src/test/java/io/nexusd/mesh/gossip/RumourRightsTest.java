@@ -38,7 +38,6 @@ class RumourRightsTest {
             strings = {
                 "suspect {instance_uuid: NODE}",
                 "dead {instance_uuid: NODE}",
-                "named {instance_uuid: NODE}",
                 "probe_result {instance_uuid: NODE}",
                 "alive {identity {instance_uuid: NODE rpc_host: 'h' rpc_port: 1 role: SERVER}}"
             })

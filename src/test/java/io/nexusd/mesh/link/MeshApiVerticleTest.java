@@ -329,6 +329,19 @@ class MeshApiVerticleTest {
     }
 
     @Test
+    void shouldTellAnOlderNodeHowToUpgrade() {
+        LinkFrame.Builder older = hello("peer-1", "default").toBuilder();
+        older.getHelloBuilder().setVersion("0.5.0").setCapabilities(MeshProtocol.FLAGS & ~0x80L);
+        Collector<LinkFrame> answers = new Collector<>();
+
+        link(answers).onNext(older.build());
+
+        assertThat(end(answers).getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+        assertThat(end(answers).getDescription()).contains("0.5.0", "Upgrade all nodes to 0.6 first");
+        assertThat(connected).isEmpty();
+    }
+
+    @Test
     void shouldAnswerItsOwnHelloWithoutPublishingAPeer() {
         Collector<LinkFrame> answers = new Collector<>();
         link(answers).onNext(hello("self", "default"));

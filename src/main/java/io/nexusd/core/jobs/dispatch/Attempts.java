@@ -6,7 +6,6 @@ import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.core.jobs.store.JobStore;
-import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
@@ -153,10 +152,5 @@ public final class Attempts {
                         && group.retries().isPresent()
                 ? group.retries().get().after(status, peers.clock().nowNs())
                 : status;
-    }
-
-    /** Keeps a job that has failed here, because its owner is of a release that deletes it. */
-    void keepFailed(JobCopy job) {
-        store.admit(job, JobStore.Entry.AT_ONCE, false);
     }
 }

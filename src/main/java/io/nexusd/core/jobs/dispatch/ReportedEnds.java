@@ -51,7 +51,7 @@ final class ReportedEnds {
         this.post = post;
     }
 
-    /** Adds an end that is being reported to another node.  */
+    /** Adds an end that is being reported to another node. */
     void add(NodeId owner, JobId job) {
         if (!peers.isMember(owner)) {
             orphan(job);

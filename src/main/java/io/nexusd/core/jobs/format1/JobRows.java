@@ -1,6 +1,5 @@
 package io.nexusd.core.jobs.format1;
 
-import com.google.protobuf.ByteString;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.cluster.MeshClock;
@@ -12,11 +11,10 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.proto.jobs.StoredReplica;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Reads and writes the rows of jobs of format 1. Does no I/O.
+ * Reads the rows of jobs of format 1. Does no I/O.
  *
  * <p>The state of a row is empty for a new job. Otherwise it has, in big-endian order, the deliveries (8 bytes), and optionally a kind (1 byte),
  * the time of the failure or the due time in ms (8 bytes), and the error in UTF-8. The kind is 1 for a failed job, and 2 for a job with a lease,
@@ -58,34 +56,6 @@ final class JobRows {
     JobCopy replica(Row row) {
         StoredReplica state = RowStates.parse(row, StoredReplica.parser());
         return job(state.getGroup(), Bytes.wrap(state.getStatus().toByteArray()), row);
-    }
-
-    /** The row that {@link #replica} reads. */
-    Row replicaRow(String key, long number, JobCopy job) {
-        Bytes status = state(job.status());
-        StoredReplica state = StoredReplica.newBuilder()
-                .setGroup(job.group())
-                .setStatus(ByteString.copyFrom(status.array(), status.offset(), status.size()))
-                .build();
-        return Row.ofJob(Table.JOB_REPLICAS, key, number, Bytes.wrap(state.toByteArray()), job);
-    }
-
-    Bytes state(JobStatus status) {
-        if (status.phase() == JobStatus.Phase.READY && status.error().isEmpty() && !status.hasLease()) {
-            return RowStates.encode(status.deliveries());
-        }
-        long offsetMs = status.isFailed() ? -status.failedMs(clock.nowNs()) : status.delayMs(clock.nowNs());
-        String lease = status.hasLease()
-                ? HexFormat.of().toHexDigits(status.lease().holder())
-                        + HexFormat.of().toHexDigits(status.lease().durationMs())
-                : "";
-        byte[] error = (lease + status.error()).getBytes(StandardCharsets.UTF_8);
-        return Bytes.wrap(ByteBuffer.allocate(FIXED_BYTES + error.length)
-                .putLong(status.deliveries())
-                .put(status.isFailed() ? FAILED : status.hasLease() ? LEASED : 0)
-                .putLong(status.isFailed() || offsetMs > 0 ? disk.rowMs() + offsetMs : 0)
-                .put(error)
-                .array());
     }
 
     /** What tells a row from another row with its number. */

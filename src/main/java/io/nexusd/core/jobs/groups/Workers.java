@@ -170,7 +170,7 @@ public final class Workers {
         }
     }
 
-    /** Pulls what the credit allows, except for paused groups, which an owner before 0.4 still offers; returns whether credit waits for an answer. */
+    /** Pulls what the credit allows, except for paused groups; returns whether credit waits for an answer. */
     public boolean pull(Predicate<String> isPaused) {
         long nowNs = clock.nowNs();
         for (Pending pull : pulls.values()) {

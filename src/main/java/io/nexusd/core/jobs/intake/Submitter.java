@@ -41,7 +41,7 @@ import java.util.function.Supplier;
  * or overtakes another. Does no I/O. Not thread-safe.
  *
  * <p>The groups of one message may have different owners. So each owner is first asked for a {@linkplain Promises promise} of room, and no job
- * is submitted unless all have answered and none has refused. An owner of release 0.5 or earlier cannot be asked.
+ * is submitted unless all have answered and none has refused.
  */
 public final class Submitter {
     /** Clients take a status that names {@code jobs.min-copies} for a refusal, and any other UNAVAILABLE for a lost connection. */

@@ -112,13 +112,6 @@ public final class KeyHolders {
         return claims.values();
     }
 
-    /** Has the holder ask the members for their ordered jobs again before it starts any. */
-    public void recheck(String group) {
-        KeyClaim claim = attend(group);
-        claim.isComplete = false;
-        apply(claim);
-    }
-
     /** Has the holder of a group found, because this node has got keys for it. */
     public KeyClaim attend(String group) {
         unsettled.add(claim(group));

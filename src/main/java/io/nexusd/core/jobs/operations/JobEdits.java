@@ -58,7 +58,7 @@ final class JobEdits {
                         job.principal()));
     }
 
-    /** Empty for the dead letter of a subscription without a group, or of a node before 0.4. */
+    /** Empty for the dead letter of a subscription without a group, or from a directory of format 1. */
     private static Optional<JobCopy> original(Envelope letter) {
         Map<String, String> stated = letter.headers();
         String id = stated.getOrDefault(JobHeaders.DEAD_LETTER_ID, "");

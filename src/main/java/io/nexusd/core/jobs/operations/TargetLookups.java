@@ -76,7 +76,7 @@ final class TargetLookups {
         isUnsettled = isImporting.or(group -> parts.replication().whereabouts().isMoving(group));
     }
 
-    /** Asks for messages in the targets of a command. A command has one question at a time. Nodes up to release 0.5 cannot be asked. */
+    /** Asks for messages in the targets of a command. A command has one question at a time. */
     void ask(JobCommand command, Collection<String> messageIds, Consumer<Result> reply) {
         Question question = new Question(
                 JobLookup.newBuilder()

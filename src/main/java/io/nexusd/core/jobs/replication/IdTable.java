@@ -31,7 +31,7 @@ public final class IdTable {
     /**
      * The digest of an id, a value of 128 bits, and its end on the monotonic clock.
      *
-     * @param version the clock of the mesh when it was written; 0 before that, and from a node up to release 0.5
+     * @param version the clock of the mesh when it was written; 0 before that, and in a row of format 1
      */
     public record Entry(String group, UUID digest, long high, long low, long untilNs, long version) {
         public Entry(String group, UUID digest, long high, long low, long untilNs) {

@@ -266,7 +266,7 @@ public final class Sessions {
         }
     }
 
-    /** An id that no node has made is that of a new holder.  */
+    /** An id that no node has made is that of a new holder. */
     private void resumeNamed(Caller caller, ResumeOptions request, SubscriberSink stream) {
         SubscribeOptions options = request.options()
                 .with(

@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.format1;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
@@ -10,12 +11,13 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Sender;
+import io.nexusd.proto.jobs.StoredReplica;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The bytes here are those that release 0.5 writes and reads. */
+/** The bytes here are those that release 0.5 has written. */
 class JobRowsTest extends JobFixture {
     private static final String LEASE = "000000000000002a00007530";
 
@@ -36,12 +38,11 @@ class JobRowsTest extends JobFixture {
     }
 
     private void assertStoredAs(JobStatus status, Bytes state) {
-        assertThat(rows.state(status)).isEqualTo(state);
         assertThat(read(state, message()).status()).isEqualTo(status);
     }
 
     @Test
-    void shouldStoreNothingForANewJob() {
+    void shouldReadAnEmptyStateAsANewJob() {
         assertStoredAs(JobStatus.NEW, Bytes.EMPTY);
     }
 
@@ -79,7 +80,7 @@ class JobRowsTest extends JobFixture {
 
     @Test
     void shouldCountTheTimeWithoutAProcessTowardsADelay() {
-        Bytes state = rows.state(delayed(HOUR));
+        Bytes state = state(0, 0, disk.rowMs() + HOUR, "");
         pass(20 * MINUTE);
 
         assertThat(read(state, message()).status().delayMs(nowNs)).isEqualTo(40 * MINUTE);
@@ -114,10 +115,16 @@ class JobRowsTest extends JobFixture {
     }
 
     @Test
-    void shouldReadTheReplicaThatItHasWritten() {
+    void shouldReadAReplica() {
         JobCopy job = job(OTHER, JobStatus.due(2, MINUTE, "oops", nowNs));
 
-        JobCopy read = rows.replica(rows.replicaRow("key", 1, job));
+        StoredReplica stored = StoredReplica.newBuilder()
+                .setGroup(OTHER)
+                .setStatus(ByteString.copyFrom(
+                        state(2, 0, disk.rowMs() + MINUTE, "oops").array()))
+                .build();
+
+        JobCopy read = rows.replica(Row.ofJob(Table.JOB_REPLICAS, "key", 1, Bytes.wrap(stored.toByteArray()), job));
 
         assertThat(read.id()).isEqualTo(job.id());
         assertThat(read.status()).isEqualTo(job.status());

@@ -75,7 +75,6 @@ class JobServiceTest {
     private final MessageIds ids = new MessageIds();
     private final Routes routes = new Routes();
     private final List<Jobs.Lease> leases = new ArrayList<>();
-    private final List<Routing.Redelivery> pushed = new ArrayList<>();
     private final List<Boolean> receipts = new ArrayList<>();
     private final List<Envelope> arrived = new ArrayList<>();
     private RouterFixture router;
