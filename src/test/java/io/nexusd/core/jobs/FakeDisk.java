@@ -39,6 +39,9 @@ public final class FakeDisk implements JobDisk {
     public final Set<String> full = new HashSet<>();
     /** How far the wall clock has been set forward. */
     public long stepMs;
+
+    /** What is added to the times in all rows. */
+    public long correctionMs;
     /** The size limit of each read so far. */
     public final List<Integer> reads = new ArrayList<>();
 
@@ -127,6 +130,11 @@ public final class FakeDisk implements JobDisk {
     @Override
     public long rowMs() {
         return nowMs.getAsLong();
+    }
+
+    @Override
+    public long correctionMs(long writtenMs) {
+        return correctionMs;
     }
 
     @Override

@@ -460,4 +460,31 @@ class RestartMeshTest {
 
         assertThat(returned.work()).containsExactlyInAnyOrderElementsOf(jobs);
     }
+
+    @Test
+    void shouldKeepTheDelaysOfAStandbyWhoseClockWasAheadAtItsStart() {
+        JobMesh pair = new JobMesh();
+        pair.rules.declare(GROUP, "");
+        MeshNode owner = pair.withDisk("a");
+        MeshNode former = pair.withDisk("b");
+        owner.jobBytes = 100_000;
+        owner.publish(3, JobHeaders.DELAY_MS, String.valueOf(JobFixture.HOUR));
+        pair.drain(former);
+        former.disk.correctionMs = -2 * JobFixture.HOUR;
+        MeshNode standby = pair.restart(former);
+        pair.pass(JobFixture.SECOND);
+
+        standby.disk.correctionMs = 0;
+        standby.node.onClockStep(-2 * JobFixture.HOUR);
+        pair.pass(JobFixture.SECOND);
+        pair.drain(owner);
+
+        assertThat(standby.work()).isEmpty();
+        assertThat(standby.node.spilled())
+                .as("jobs that are not read before their time")
+                .isEqualTo(3);
+        pair.skip(JobFixture.HOUR);
+        pair.pass(5 * JobFixture.SECOND);
+        assertThat(standby.work()).hasSize(3);
+    }
 }

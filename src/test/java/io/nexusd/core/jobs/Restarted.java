@@ -14,6 +14,7 @@ import java.util.List;
 
 /** The segments that a new process finds on a disk. */
 public final class Restarted implements SegmentReader.Listener {
+    public final List<Segment> retimed = new ArrayList<>();
     public final SegmentTable table;
     public final SegmentReader reader;
     public final List<String> events = new ArrayList<>();
@@ -64,6 +65,6 @@ public final class Restarted implements SegmentReader.Listener {
 
     @Override
     public void onRetimed(Segment segment) {
-        throw new AssertionError("no clock was corrected");
+        retimed.add(segment);
     }
 }

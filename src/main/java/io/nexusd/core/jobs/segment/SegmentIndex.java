@@ -59,11 +59,10 @@ public final class SegmentIndex {
         dueSeconds.set(slot, delayed.get(slot) ? second(status.atNs()) : 0);
     }
 
-    /** Whether a delayed job is due at another time than this index says, beyond rounding. */
+    /** Whether a job is due at another time than this index says, beyond rounding. */
     boolean differs(int slot, JobStatus status) {
-        return status.phase() == JobStatus.Phase.DELAYED
-                && !status.hasLease()
-                && Math.abs((long) second(status.atNs()) - dueSecond(slot)) > 1;
+        boolean isDelayed = status.phase() == JobStatus.Phase.DELAYED && !status.hasLease();
+        return isDelayed ? Math.abs((long) second(status.atNs()) - dueSecond(slot)) > 1 : delayed.get(slot);
     }
 
     void remove(int slot) {

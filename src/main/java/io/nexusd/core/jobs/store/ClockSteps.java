@@ -35,6 +35,7 @@ public final class ClockSteps {
         this.parts = parts;
         store = parts.store();
         startNumber = parts.peers().clock().next();
+        correctionMs = parts.disk().correctionMs(0);
     }
 
     public void onStep(long forwardMs) {
