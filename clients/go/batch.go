@@ -112,6 +112,9 @@ func (b *batch) receipt(index int) (Receipt, error) {
 	if !f.next() || proto.Unmarshal(f.bytes(), &response) != nil {
 		return Receipt{}, fmt.Errorf("%w: %w", ErrUnconfirmed, errMalformed)
 	}
+	if response.Unconfirmed {
+		return Receipt{}, fmt.Errorf("%w: %s", ErrUnconfirmed, response.ErrorMessage)
+	}
 	if !response.Success {
 		return Receipt{}, refusal(codes.Code(response.ErrorCode), response.ErrorMessage)
 	}

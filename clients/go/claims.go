@@ -64,12 +64,16 @@ func (c *claims) adopt(delivery *lease) bool {
 	l.reports, l.deliveryID = delivery.reports, delivery.deliveryID
 	ids := []int64{l.deliveryID}
 	switch r := l.rejection; {
+	case len(r.GetReleased()) > 0:
+		l.reports.send(&pb.AckRequest{Released: ids, ReleaseDelayMs: r.ReleaseDelayMs})
 	case r != nil:
-		l.reports.send(&pb.AckRequest{Rejected: ids, RedeliveryDelayMs: r.RedeliveryDelayMs, GiveUp: r.GiveUp, Error: r.Error})
+		l.reports.send(&pb.AckRequest{
+			Rejected: ids, RedeliveryDelayMs: r.RedeliveryDelayMs, GiveUp: r.GiveUp, Error: r.Error, TimedOut: r.TimedOut, StillRunning: !l.isReported,
+		})
 	case l.isReported:
 		l.reports.acknowledge(l.deliveryID)
 	default:
-		l.reports.send(&pb.AckRequest{Extended: ids, ExtensionMs: milliseconds(l.extension)})
+		l.renew(0)
 	}
 	return true
 }

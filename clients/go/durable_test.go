@@ -34,7 +34,7 @@ func TestNameContinuesAfterWhatNextHasReturned(t *testing.T) {
 	f.continuesWith(f.named(), "c")
 }
 
-func TestNameDoesNotRepeatTheMessageOfAFailedHandler(t *testing.T) {
+func TestNameLeavesTheMessageOfAFailedHandlerToTheSuccessor(t *testing.T) {
 	f := begin(t)
 	handled := make(chan struct{}, 8)
 	first := must(f.client.Handle(f.ctx, f.topic, func(context.Context, *nexusd.Delivery) error {
@@ -46,8 +46,7 @@ func TestNameDoesNotRepeatTheMessageOfAFailedHandler(t *testing.T) {
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
-	must(f.client.Publish(f.ctx, f.message("b")))
-	f.continuesWith(f.named(), "b")
+	f.continuesWith(f.named(), "a")
 }
 
 func TestNameMustNotBeEmpty(t *testing.T) {

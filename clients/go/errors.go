@@ -22,7 +22,7 @@ var (
 	ErrDenied = fmt.Errorf("%w access", ErrRefused)
 	// ErrUnavailable means that no daemon took the call in time. A message was not sent.
 	ErrUnavailable = errors.New("nexusd: unavailable")
-	// ErrUnconfirmed means that a message was sent and no answer came. It may or may not be published.
+	// ErrUnconfirmed means that a message was sent and no answer came, or a node or a disk has failed. It may or may not be published.
 	ErrUnconfirmed = errors.New("nexusd: the message may have been published")
 	// ErrOutboxFull means that too many messages wait for an answer. This one was not sent.
 	ErrOutboxFull = errors.New("nexusd: the outbox is full")
@@ -35,6 +35,8 @@ var (
 	// ErrUnreadable means that no delivery of a message can succeed. If a handler returns it, the message is given up.
 	// The exception is the error of [Delivery.JSON] for valid JSON that does not fit the type, which is retried.
 	ErrUnreadable = errors.New("nexusd: unreadable message")
+	// ErrTimeLimit is the [context.Cause] of a handler that has reached its time limit.
+	ErrTimeLimit = errors.New("nexusd: the handler has reached its time limit")
 	// ErrNoReply means that a request was sent and no reply came in time.
 	ErrNoReply = errors.New("nexusd: no reply")
 )

@@ -1,6 +1,7 @@
 package nexusd
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -15,6 +16,8 @@ const (
 	// The wait after which another member of the group would probably start a delivery earlier.
 	staleTime     = 100 * time.Millisecond
 	rememberedIDs = 16_384
+	// The longest wait of a message whose earlier handler is still running here.
+	maxTwinDelay = 5 * time.Second
 )
 
 // retryDelay makes the four waits between five deliveries take at least 1.5 s.
@@ -31,8 +34,12 @@ type lease struct {
 	deliveryID int64
 	bytes      int
 	attempt    attempt
-	// The last reports, for a delivery that continues this one.
-	extension time.Duration
+	timing
+	// The context of its handler while that runs.
+	work *handlerContext
+	// The goroutine that Next has given it to.
+	reader string
+	// The last report that returned it, for a delivery that continues this one.
 	rejection *pb.AckRequest
 	// Its arrival, and later its start.
 	since time.Time
@@ -50,6 +57,14 @@ type leases struct {
 	concurrency int32
 	isInGroup   bool
 	isImplicit  bool
+	rules       timeLimit
+	// The parent of the contexts of handlers.
+	work context.Context
+	// By message id, those that a handler has.
+	held map[string]*lease
+	// By reader, the unreported one that Next has returned last.
+	received map[string]*lease
+	overdue  int32
 
 	claims            claims
 	prefetch          prefetch
@@ -70,6 +85,9 @@ func newLeases(b *inbox, options *subscribeOptions) *leases {
 		concurrency:       options.concurrency,
 		isInGroup:         options.request.Group != "",
 		isImplicit:        options.isImplicit,
+		rules:             newTimeLimit(options),
+		held:              map[string]*lease{},
+		received:          map[string]*lease{},
 		running:           map[*lease]bool{},
 		acknowledged:      map[string]bool{},
 		acknowledgedOrder: ring{limit: rememberedIDs},
@@ -89,6 +107,7 @@ func (s *leases) attach(info *pb.SubscriptionInfo) *reports {
 			s.current.send(&pb.AckRequest{Claims: claimed})
 		}
 	}
+	s.countOverdue(0)
 	return s.current
 }
 
@@ -139,7 +158,15 @@ func (s *leases) start(l *lease, isHeld bool) bool {
 		l.reports.acknowledge(l.deliveryID)
 		return false
 	}
-	l.since, l.isHeld = time.Now(), isHeld
+	if earlier := s.held[l.messageID]; earlier != nil {
+		// Another worker can take it, or this one when that handler has ended.
+		delay := min(maxTwinDelay, staleTime+time.Since(earlier.since)/4)
+		l.reports.send(&pb.AckRequest{Released: []int64{l.deliveryID}, ReleaseDelayMs: milliseconds(delay)})
+		return false
+	}
+	if l.since, l.isHeld = time.Now(), isHeld; isHeld {
+		l.work, s.held[l.messageID] = &handlerContext{Context: s.work}, l
+	}
 	s.running[l] = true
 	return true
 }
@@ -147,17 +174,29 @@ func (s *leases) start(l *lease, isHeld bool) bool {
 func (s *leases) report(l *lease, outcome Outcome, delay time.Duration, cause string) {
 	s.inbox.mu.Lock()
 	defer s.inbox.mu.Unlock()
+	s.settle(l, outcome, delay, cause)
+}
+
+func (s *leases) settle(l *lease, outcome Outcome, delay time.Duration, cause string) {
 	if l.isReported {
+		if outcome == Acked && l.isLeft && l.timeout != nil {
+			// It was done after all, so its next delivery here starts no work.
+			s.remember(l)
+		}
 		return
 	}
 	l.isReported = true
 	s.claims.onReported(l, s.concurrency)
-	if outcome == Acked || s.isImplicit {
+	switch outcome {
+	case Acked:
+		l.rejection = nil
 		l.reports.acknowledge(l.deliveryID)
-		delete(s.acknowledged, s.acknowledgedOrder.add(l.messageID))
-		s.acknowledged[l.messageID] = true
-	} else {
-		l.rejection = &pb.AckRequest{Rejected: []int64{l.deliveryID}, RedeliveryDelayMs: milliseconds(delay), GiveUp: outcome == GivenUp, Error: cause}
+		s.remember(l)
+	case Postponed:
+		l.rejection = &pb.AckRequest{Released: []int64{l.deliveryID}, ReleaseDelayMs: milliseconds(delay)}
+		l.reports.send(l.rejection)
+	default:
+		l.rejection = l.rejectionFor(outcome == GivenUp, delay, cause)
 		l.reports.send(l.rejection)
 	}
 	if !l.isHeld {
@@ -165,12 +204,24 @@ func (s *leases) report(l *lease, outcome Outcome, delay time.Duration, cause st
 	}
 }
 
+func (s *leases) remember(l *lease) {
+	delete(s.acknowledged, s.acknowledgedOrder.add(l.messageID))
+	s.acknowledged[l.messageID] = true
+}
+
+func (l *lease) rejectionFor(givesUp bool, delay time.Duration, cause string) *pb.AckRequest {
+	return &pb.AckRequest{
+		Rejected: []int64{l.deliveryID}, RedeliveryDelayMs: milliseconds(delay), GiveUp: givesUp, Error: cause,
+		TimedOut: l.timeout != nil && cause == l.timeout.Error(),
+	}
+}
+
 func (s *leases) extend(l *lease, limit time.Duration) {
 	s.inbox.mu.Lock()
 	defer s.inbox.mu.Unlock()
-	if !l.isReported {
-		l.extension = limit
-		l.reports.send(&pb.AckRequest{Extended: []int64{l.deliveryID}, ExtensionMs: milliseconds(limit)})
+	if limit = min(max(0, limit), never); !l.isReported && l.timeout == nil {
+		l.extendedUntil = max(l.extendedUntil, time.Since(l.since)+cmp.Or(limit, s.rules.restart))
+		l.renew(limit)
 	}
 }
 
@@ -191,26 +242,37 @@ func (s *leases) awaitTaken(l *lease, isAcknowledgement bool) {
 	l.waited += time.Since(start)
 }
 
-// keepExtending extends each running delivery for the total time from its start, until the context ends.
-func (s *leases) keepExtending(ctx context.Context, interval, total time.Duration) {
-	for sleep(ctx, interval) {
-		s.inbox.mu.Lock()
-		for l := range s.running {
-			if !l.isReported && time.Since(l.since) < total {
-				l.reports.send(&pb.AckRequest{Extended: []int64{l.deliveryID}})
-			}
-		}
-		s.inbox.mu.Unlock()
+// finish notes the end of a handler, and returns its timeout if that is its outcome. A report that follows ends the work
+// if it has made none.
+func (s *leases) finish(l *lease, hasFailed bool) (givesUp bool, timeout error) {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	delete(s.held, l.messageID)
+	if l.isHeld = false; l.isReported {
+		s.onFinished(l)
+	} else if l.timeout != nil && (hasFailed || l.work.isWatched.Load()) {
+		timeout, givesUp = l.timeout, l.givesUp
+	}
+	l.work.release()
+	l.work = nil
+	return givesUp, timeout
+}
+
+// onAsked notes that a reader calls Next. It has passed over an unreported message, or has handed it to other code.
+func (s *leases) onAsked(reader string) {
+	s.inbox.mu.Lock()
+	defer s.inbox.mu.Unlock()
+	if l := s.received[reader]; l != nil {
+		l.isLeft, l.leftAt = true, time.Since(l.since)
+		delete(s.received, reader)
 	}
 }
 
-// finish notes the end of a handler. A report that follows ends the work if it has made none.
-func (s *leases) finish(l *lease) {
+// onReceived notes a delivery that Next returns.
+func (s *leases) onReceived(l *lease, reader string) {
 	s.inbox.mu.Lock()
 	defer s.inbox.mu.Unlock()
-	if l.isHeld = false; l.isReported {
-		s.onFinished(l)
-	}
+	l.reader, s.received[reader] = reader, l
 }
 
 // awaitIdle reports whether all started deliveries are finished before the context ends.
@@ -232,6 +294,13 @@ func (s *leases) closeReports(ctx context.Context) {
 
 func (s *leases) onFinished(l *lease) {
 	delete(s.running, l)
+	if s.received[l.reader] == l {
+		delete(s.received, l.reader)
+	}
+	if l.isOverdue {
+		l.isOverdue = false
+		s.countOverdue(-1)
+	}
 	if s.inbox.end != nil {
 		s.idle.wakeAll()
 		return

@@ -91,6 +91,7 @@ const (
 	Acked
 	Rejected
 	GivenUp
+	Postponed
 )
 
 // Outcome returns what was reported, also for a Delivery that a test has written as a literal.
@@ -143,6 +144,9 @@ func (d *Delivery) RejectAfter(delay time.Duration) { d.settle(Rejected, delay, 
 // Fail is like [Delivery.Reject], with a reason that the job and its dead letter keep. It is cut to 1,024 bytes.
 func (d *Delivery) Fail(cause error) { d.settle(Rejected, retryDelay(d.Count), cause) }
 
+// Postpone has the message delivered again after the delay, without using an attempt.
+func (d *Delivery) Postpone(delay time.Duration) { d.settle(Postponed, delay, nil) }
+
 // GiveUp makes the message a dead letter at once, because no further delivery could succeed.
 func (d *Delivery) GiveUp() { d.settle(GivenUp, retryDelay(d.Count), nil) }
 
@@ -161,7 +165,7 @@ func (d *Delivery) report(outcome Outcome, delay time.Duration, cause error) {
 	}
 }
 
-// Extend restarts the time for the acknowledgement: the limit from now, or for 0 the [AckTimeout].
+// Extend gives the handler at least the limit from now. 0 stands for the [TimeLimit] if that is set, or else the [AckTimeout].
 func (d *Delivery) Extend(limit time.Duration) {
 	if d.lease != nil {
 		d.lease.owner.extend(d.lease, limit)

@@ -11,7 +11,7 @@ import (
 	pb "nexusd.io/nexusd/internal/generated"
 )
 
-const defaultAckTimeout = 30 * time.Second
+const defaultInterestMs = 1000
 
 // An Option is a setting of a subscription.
 type Option func(*subscribeOptions) error
@@ -20,11 +20,12 @@ type subscribeOptions struct {
 	request     *pb.SubscribeRequest
 	concurrency int32
 	onEvent     func(Event)
+	timeLimit   time.Duration
 	autoExtend  time.Duration
 	omitsErrors bool
 	// The name of an option that has no effect without acknowledgements.
 	needsAck string
-	// A name without Acknowledged: each outcome is an acknowledgement, and nothing is delivered again.
+	// A name without Acknowledged: the next call of Next acknowledges a message.
 	isImplicit bool
 }
 
@@ -80,7 +81,7 @@ func Concurrency(messages int) Option {
 	return func(o *subscribeOptions) error { return setCount(&o.concurrency, "Concurrency", messages, 1, 10_000) }
 }
 
-// AwaitInterest waits for at most this time until all nodes know the subscription.
+// AwaitInterest waits for at most this time until all nodes know the subscription. The default is a second.
 func AwaitInterest(limit time.Duration) Option {
 	return func(o *subscribeOptions) error {
 		if limit > time.Minute {
@@ -118,8 +119,8 @@ func Acknowledged() Option {
 	}
 }
 
-// AckTimeout sets the time from the start of a handler after which its message is delivered again, 0 for never.
-// The default is 30 s.
+// AckTimeout sets the lease, which the client renews, 0 for none. The default is 30 s. If it is set, it is also the
+// default of [TimeLimit].
 func AckTimeout(limit time.Duration) Option {
 	return func(o *subscribeOptions) error {
 		o.needsAck = "AckTimeout"
@@ -128,7 +129,17 @@ func AckTimeout(limit time.Duration) Option {
 	}
 }
 
-// AutoExtend has the client keep extending the [AckTimeout] of a running job, for this time from its start.
+// TimeLimit sets the time after which the context of a handler ends and its attempt fails, 0 for none. By default it is
+// an hour, after which the job is kept as failed.
+func TimeLimit(limit time.Duration) Option {
+	return func(o *subscribeOptions) error {
+		o.needsAck = "TimeLimit"
+		o.timeLimit = orNever(limit)
+		return checkDuration("TimeLimit", limit)
+	}
+}
+
+// AutoExtend makes the [TimeLimit] at least this time and one lease.
 func AutoExtend(total time.Duration) Option {
 	return func(o *subscribeOptions) error {
 		o.needsAck = "AutoExtend"
@@ -183,6 +194,7 @@ func setCount(field *int32, name string, value, low, high int) error {
 
 func applyOptions(filter, clientID string, options []Option) (*subscribeOptions, error) {
 	request := &pb.SubscribeRequest{Topics: []string{filter}, ClientId: clientID, AcceptBatches: true, AcceptPositions: true}
+	request.AwaitInterestMs = defaultInterestMs
 	o := &subscribeOptions{request: request, concurrency: 1}
 	for _, option := range options {
 		if option == nil {
@@ -210,15 +222,3 @@ func applyOptions(filter, clientID string, options []Option) (*subscribeOptions,
 }
 
 func (o *subscribeOptions) isAcknowledged() bool { return o.request.AckMode == pb.AckMode_ACK_EXPLICIT }
-
-// extensionInterval returns 0 if deliveries are not extended. Two extensions may be late before the time is over.
-func (o *subscribeOptions) extensionInterval() time.Duration {
-	switch {
-	case o.autoExtend == 0:
-		return 0
-	case o.request.AckTimeoutMs == nil:
-		return defaultAckTimeout / 3
-	default:
-		return time.Duration(*o.request.AckTimeoutMs) * time.Millisecond / 3
-	}
-}

@@ -12,6 +12,8 @@ import (
 
 const unsubscribeTime = 2 * time.Second
 
+var errGoexit = errors.New("the handler has ended its goroutine")
+
 // closeMode says what becomes of the messages that the application has not taken yet.
 type closeMode int
 
@@ -24,7 +26,7 @@ const (
 )
 
 // Handler processes a message. In an [Acknowledged] subscription, nil acknowledges it, and an error or a panic rejects it.
-// The context ends when closing has waited long enough.
+// The context ends at the [TimeLimit], and when closing has waited long enough.
 type Handler func(ctx context.Context, message *Delivery) error
 
 // Subscription is a subscription that continues after every interruption. What the application does not take waits in the daemon.
@@ -76,10 +78,11 @@ func newSubscription(c *Client, options *subscribeOptions, handler Handler, drai
 		}
 		cancel()
 	}
-	s.feed = startFeed(c.connector, options.request, b)
-	if interval := options.extensionInterval(); interval > 0 {
-		go b.leases.keepExtending(work, interval, options.autoExtend)
+	if b.leases != nil {
+		b.leases.work = work
+		go b.leases.keepLeases(work)
 	}
+	s.feed = startFeed(c.connector, options.request, b)
 	if handler != nil {
 		s.idle = make(chan struct{})
 		go s.serve(handler, options.concurrency)
@@ -104,7 +107,17 @@ func (s *Subscription) Next(ctx context.Context) (*Delivery, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	leases, reader := s.inbox.leases, ""
+	if leases != nil {
+		if leases.concurrency > 1 {
+			reader = goroutineID()
+		}
+		leases.onAsked(reader)
+	}
 	message, err := s.inbox.take(ctx, false)
+	if err == nil && leases != nil {
+		leases.onReceived(message.lease, reader)
+	}
 	if err == nil && s.isImplicit() {
 		if other := s.taken.Swap(&taken{message, goroutineID()}); other != nil {
 			other.message.report(Acked, 0, nil)
@@ -260,35 +273,61 @@ func (s *Subscription) serve(handler Handler, concurrency int32) {
 	var workers sync.WaitGroup
 	for range concurrency {
 		workers.Add(1)
-		go func() {
-			defer workers.Done()
-			s.workers.Store(goroutineID(), true)
-			for s.work.Err() == nil {
-				// The end of the inbox ends the wait.
-				message, err := s.inbox.take(context.Background(), true)
-				if err != nil {
-					return
-				}
-				s.handle(handler, message)
-			}
-		}()
+		go s.run(handler, &workers)
 	}
 	workers.Wait()
 	close(s.idle)
 	s.beginClosing(discarding)
 }
 
-func (s *Subscription) handle(handler Handler, message *Delivery) {
-	err := protected(func() error {
-		if extract := s.client.config.ExtractTrace; extract != nil && len(message.Headers) > 0 {
-			return handler(extract(s.work, message.Headers), message)
+// run is one worker. If a handler ends its goroutine, another goroutine takes its place.
+func (s *Subscription) run(handler Handler, workers *sync.WaitGroup) {
+	id := goroutineID()
+	s.workers.Store(id, true)
+	var open *Delivery
+	defer func() {
+		s.workers.Delete(id)
+		if open == nil {
+			workers.Done()
+			return
 		}
-		return handler(s.work, message)
-	})
+		s.conclude(open, errGoexit)
+		go s.run(handler, workers)
+	}()
+	for s.work.Err() == nil {
+		// The end of the inbox ends the wait.
+		message, err := s.inbox.take(context.Background(), true)
+		if err != nil {
+			return
+		}
+		open = message
+		err = s.handle(handler, message)
+		open = nil
+		s.conclude(message, err)
+	}
+}
+
+func (s *Subscription) handle(handler Handler, message *Delivery) error {
+	ctx := s.work
 	if message.lease != nil {
-		s.inbox.leases.finish(message.lease)
+		ctx = message.lease.work
+	}
+	return protected(func() error {
+		if extract := s.client.config.ExtractTrace; extract != nil && len(message.Headers) > 0 {
+			ctx = extract(ctx, message.Headers)
+		}
+		return handler(ctx, message)
+	})
+}
+
+// conclude reports what a handler has returned, unless the handler has made a report.
+func (s *Subscription) conclude(message *Delivery, err error) {
+	if message.lease != nil {
+		givesUp, timeout := s.inbox.leases.finish(message.lease, err != nil)
 		cause := err
-		if s.omitsErrors {
+		if timeout != nil {
+			err, cause = timeout, timeout
+		} else if s.omitsErrors {
 			cause = nil
 		}
 		switch {
@@ -296,16 +335,24 @@ func (s *Subscription) handle(handler Handler, message *Delivery) {
 			message.report(Acked, 0, nil)
 		case s.isImplicit() && s.work.Err() != nil:
 			// Closing has interrupted it, so the successor gets the message.
-		case errors.Is(err, ErrUnreadable) && !errors.As(err, new(mismatch)):
-			message.report(GivenUp, retryDelay(message.Count), cause)
+		case givesUp || isHopeless(err):
+			message.report(GivenUp, 0, cause)
 		default:
 			message.report(Rejected, retryDelay(message.Count), cause)
 		}
 	}
-	if err == nil {
-		return
+	if err != nil {
+		s.inbox.logger.Error("nexusd: a handler has failed", append(attributesOf(err), "topic", message.Topic, "id", message.ID)...)
 	}
-	s.inbox.logger.Error("nexusd: a handler has failed", append(attributesOf(err), "topic", message.Topic, "id", message.ID)...)
+}
+
+// isHopeless reports whether no delivery of the message can succeed. The methods of an error may panic, as on a nil pointer.
+func isHopeless(err error) (is bool) {
+	_ = protected(func() error {
+		is = errors.Is(err, ErrUnreadable) && !errors.As(err, new(mismatch))
+		return nil
+	})
+	return is
 }
 
 // panicError is a panic in code of the application.
@@ -326,7 +373,7 @@ func protected(code func() error) (err error) {
 }
 
 func attributesOf(err error) []any {
-	if p := (*panicError)(nil); errors.As(err, &p) {
+	if p, ok := err.(*panicError); ok {
 		return []any{"error", err, "stack", string(p.stack)}
 	}
 	return []any{"error", err}

@@ -1,17 +1,18 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { retryDelayMs } from './backoff.js';
+import { reportedText } from './errors.js';
 import { exceptHeartbeats } from './heartbeats.js';
 import { type Int64, fromNumber } from './int64.js';
 import type { Link } from './link.js';
 import type { Acknowledger, Message, Outcome } from './message.js';
 import { ReportGuard } from './report-guard.js';
 import { type Exchange, type sidecar, acknowledge } from './rpc.js';
+import type { Run } from './time-limit.js';
 
 type AcknowledgeStream = Exchange<sidecar.IAckRequest, sidecar.AckResponse>;
 
 /** Is notified of what becomes of the messages of a subscription. */
 export interface SettlementListener {
-  /** A name without `acknowledge`: each outcome is an acknowledgement, and nothing is delivered again. */
-  readonly isImplicit: boolean;
   onProcessed(message: Message): void;
   /** Deliveries that were acknowledged too late; their messages are delivered again. */
   onTooLate(count: number): void;
@@ -43,6 +44,7 @@ export class Acknowledgements implements Acknowledger {
   constructor(
     private readonly link: Link,
     private readonly subscriptionId: string,
+    private readonly leaseMs: number,
     private readonly listener: SettlementListener,
     private readonly onBroken: () => void,
   ) {
@@ -58,15 +60,18 @@ export class Acknowledgements implements Acknowledger {
 
   settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean, error?: string): void {
     this.#schedule();
-    if (outcome === 'acknowledged' || this.listener.isImplicit) {
+    if (outcome === 'acknowledged') {
       this.#processed.push(message.deliveryId);
       this.listener.onProcessed(message);
       if (isExplicit) {
-        this.#addToGuard({ deliveryIds: [message.deliveryId] });
+        this.guard?.add({ deliveryIds: [message.deliveryId] } as sidecar.IAckRequest);
       }
+    } else if (outcome === 'postponed') {
+      this.#addTimed({ released: [message.deliveryId], releaseDelayMs: fromNumber(delayMs) }, isExplicit);
     } else {
+      const timedOut = message.run?.timeout !== undefined && !isExplicit;
       const giveUp = outcome === 'given-up';
-      this.#addTimed({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs), giveUp, error }, isExplicit);
+      this.#addTimed({ rejected: [message.deliveryId], redeliveryDelayMs: fromNumber(delayMs), giveUp, error, timedOut }, isExplicit);
     }
   }
 
@@ -75,6 +80,26 @@ export class Acknowledgements implements Acknowledger {
       this.#schedule();
       this.#addTimed({ extended: [message.deliveryId], extensionMs: fromNumber(limitMs) }, isExplicit);
     }
+  }
+
+  reportOverdue(message: Message, run: Run): void {
+    const redeliveryDelayMs = fromNumber(retryDelayMs(message.deliveryCount));
+    const timeout = { redeliveryDelayMs, giveUp: run.givesUp, error: reportedText(run.timeout), timedOut: true, stillRunning: true };
+    this.#add({ rejected: [message.deliveryId], ...timeout });
+  }
+
+  countOverdue(overdueHandlers: number): void {
+    this.#add({ overdueHandlers });
+  }
+
+  /** The thread that acts for this stream while the event loop is blocked; undefined after the end of the call. */
+  get guard(): ReportGuard | undefined {
+    if (this.#isClosed) {
+      return undefined;
+    }
+    const { link, subscriptionId, leaseMs } = this;
+    this.#guard ??= new ReportGuard({ address: link.address, credentials: link.credentials.options, subscriptionId, leaseMs }, () => this.written());
+    return this.#guard;
   }
 
   /** States how many deliveries the application takes, and returns unstarted ones in the same request, so that they do not come back. */
@@ -86,8 +111,7 @@ export class Acknowledgements implements Acknowledger {
 
   claim(claims: readonly sidecar.IJobClaim[]): void {
     if (claims.length > 0) {
-      this.#timed.push({ claims });
-      this.#schedule();
+      this.#add({ claims });
     }
   }
 
@@ -122,15 +146,14 @@ export class Acknowledgements implements Acknowledger {
   #addTimed(report: object, isExplicit: boolean): void {
     this.#timed.push(report);
     if (isExplicit) {
-      this.#addToGuard(report);
+      this.guard?.add(report);
     }
   }
 
-  #addToGuard(report: object): void {
+  #add(report: object): void {
     if (!this.#isClosed) {
-      const { link, subscriptionId } = this;
-      this.#guard ??= new ReportGuard({ address: link.address, credentials: link.credentials.options, subscriptionId }, () => this.written());
-      this.#guard.add(report);
+      this.#timed.push(report);
+      this.#schedule();
     }
   }
 

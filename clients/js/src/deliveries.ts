@@ -1,16 +1,20 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Acknowledgements } from './acknowledgements.js';
 import { Claims } from './claims.js';
 import type { Inbox } from './inbox.js';
+import { toNumber } from './int64.js';
 import type { Message } from './message.js';
 import { Prefetch } from './prefetch.js';
-import { type AcknowledgeOptions, MAX_CONCURRENCY } from './subscribe.js';
-import { after } from './timers.js';
+import { MAX_CONCURRENCY } from './subscribe.js';
+import { GRACE_MS, Run, type TimeLimit } from './time-limit.js';
 
 /** The wait after which another member of the group would probably start a delivery earlier. */
 const STALE_MS = 100;
 
-const DEFAULT_TIMEOUT_MS = 30_000;
-const EXTENSIONS_PER_TIMEOUT = 3;
+/** The longest wait of a message whose earlier handler is still running here. */
+const MAX_TWIN_DELAY_MS = 5000;
+
+const RELIEF_CHECK_MS = 10;
 
 /** The deliveries of a subscription from their arrival to the end of their handlers. Decides how many the daemon may send, and which go back. */
 export class Deliveries {
@@ -23,15 +27,24 @@ export class Deliveries {
   #readers = 0;
   #stated = 0;
   #timer: NodeJS.Timeout | undefined;
-  #extension: NodeJS.Timeout | undefined;
+  /** By their ids, the running messages that have to be acknowledged. */
+  readonly #runs = new Map<string, Message>();
+  #checks: NodeJS.Timeout | undefined;
+  #overdue = 0;
+  /** Whether nothing starts, because the daemon has taken back deliveries while the event loop was blocked. */
+  #isResuming = false;
   #isStopped = false;
 
   constructor(
     private readonly inbox: Inbox,
     private readonly isInGroup: boolean,
     private readonly expectedReaders: number,
-    private readonly rules: AcknowledgeOptions,
+    private readonly limit: TimeLimit | undefined,
   ) {}
+
+  get leaseMs(): number {
+    return this.limit?.leaseMs ?? Infinity;
+  }
 
   /** The number of loops and handlers, or the expected one before they have begun. */
   get concurrency(): number {
@@ -51,6 +64,10 @@ export class Deliveries {
   /** A stream has begun. */
   attach(stream: Acknowledgements): void {
     this.#stream = stream;
+    this.#isResuming = false;
+    if (this.#overdue > 0) {
+      stream.countOverdue(this.#overdue);
+    }
     this.#prefetch.reset();
     this.#state(this.#readers === 0 ? this.concurrency : this.#slots());
     stream.claim(this.#claims.renew(this.#running.keys()));
@@ -71,6 +88,7 @@ export class Deliveries {
 
   arrived(message: Message): void {
     if (this.#claims.adopt(message)) {
+      this.#stream?.guard?.mayStart(toNumber(message.deliveryId));
       this.#state(this.#slots());
     } else if (this.#isStopped) {
       this.#state(0, [message]);
@@ -81,23 +99,89 @@ export class Deliveries {
     }
   }
 
+  /** Returns whether a delivery may start. Otherwise it has gone back to the daemon. */
+  admit(message: Message): boolean {
+    const earlier = this.#runs.get(message.id)?.run;
+    if (earlier !== undefined) {
+      // Another worker can take it, or this one when that handler has ended.
+      message.settle('postponed', Math.ceil(Math.min(MAX_TWIN_DELAY_MS, STALE_MS + (performance.now() - earlier.startMs) / 4)));
+      return false;
+    }
+    if (this.#isResuming || this.#stream?.guard?.mayStart(toNumber(message.deliveryId)) === false) {
+      message.settle('postponed');
+      void this.#resume();
+      return false;
+    }
+    return true;
+  }
+
   started(message: Message): void {
-    this.#running.set(message, performance.now());
+    const nowMs = performance.now();
+    this.#running.set(message, nowMs);
     if (this.isInGroup) {
       message.startAsJob();
     }
-    this.#keepExtending();
+    if (this.limit !== undefined) {
+      message.run = new Run(this.limit, nowMs, this.#guard);
+      this.#runs.set(message.id, message);
+      this.#guard(message.run);
+      this.#checks ??= setInterval(() => this.#checkAll(), this.limit.checkMs).unref();
+    }
   }
 
-  #keepExtending(): void {
-    const { autoExtendMs } = this.rules;
-    const timeoutMs = this.rules.timeoutMs ?? DEFAULT_TIMEOUT_MS;
-    if (autoExtendMs && timeoutMs > 0 && this.#extension === undefined && this.#running.size > 0) {
-      this.#extension = after(timeoutMs / EXTENSIONS_PER_TIMEOUT, () => {
-        this.#extension = undefined;
-        this.#running.forEach((startMs, message) => performance.now() - startMs < autoExtendMs && message.prolong(0));
-        this.#keepExtending();
-      })?.unref();
+  readonly #guard = (run: Run): void => this.#stream?.guard?.runsUntil(run.deadlineMs, run.givesUp);
+
+  #checkAll(): void {
+    const guard = this.#stream?.guard;
+    guard?.onTurn();
+    if (guard?.hasStoodIn) {
+      void this.#resume();
+    }
+    this.#runs.forEach((message) => this.#check(message, message.run as Run));
+    if (this.#runs.size === 0) {
+      clearInterval(this.#checks);
+      this.#checks = undefined;
+    }
+  }
+
+  /** Renews the lease of a running delivery, or takes the next step after its time limit. */
+  #check(message: Message, run: Run): void {
+    const nowMs = performance.now();
+    if (message.isSettled || run.isOverdue) {
+      return;
+    }
+    this.#guard(run);
+    if (nowMs >= run.deadlineMs && run.timeout === undefined) {
+      run.abort(nowMs);
+    }
+    if (nowMs >= run.abortedMs + GRACE_MS) {
+      const text = `the handler of ${message.topic} ignores its time limit for message ${message.id}, and takes no other message until it ends`;
+      process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_OVERDUE' });
+      message.reportOverdue(run);
+      this.#stream?.countOverdue(this.#overdue + 1);
+      this.#overdue++;
+    } else if (run.leaseEndMs - nowMs < run.rules.leaseMs - run.rules.renewalMs) {
+      message.prolong(run.renew(0));
+    }
+  }
+
+  /** The event loop was blocked. The daemon has taken back what was not started, and some of that may still arrive. */
+  async #resume(): Promise<void> {
+    const stream = this.#stream;
+    if (this.#isResuming || stream === undefined) {
+      return;
+    }
+    this.#isResuming = true;
+    while (stream.guard?.relieve() === false) {
+      await sleep(RELIEF_CHECK_MS);
+    }
+    this.#release(0);
+    stream.countOverdue(this.#overdue);
+    await stream.answered();
+    if (stream === this.#stream) {
+      this.#release(0);
+      this.#isResuming = false;
+      this.#state(this.#slots());
     }
   }
 
@@ -105,6 +189,13 @@ export class Deliveries {
   finished(message: Message): number {
     const durationMs = performance.now() - (this.#running.get(message) as number);
     this.#running.delete(message);
+    if (message.run !== undefined) {
+      this.#runs.delete(message.id);
+      if (message.run.isOverdue) {
+        this.#overdue--;
+        this.#stream?.countOverdue(this.#overdue);
+      }
+    }
     if (message.claim) {
       this.#claims.finished(message.claim, this.concurrency);
     }
@@ -145,7 +236,7 @@ export class Deliveries {
   }
 
   #state(slots: number, released: readonly Message[] = []): void {
-    this.#stated = this.#isStopped ? 0 : slots;
+    this.#stated = this.#isStopped || this.#isResuming ? 0 : slots;
     this.#stream?.limit(this.#stated, this.#isStopped ? 0 : this.#prefetch.messages, released);
   }
 }

@@ -5,7 +5,7 @@ import { status, type StatusObject } from '@grpc/grpc-js';
  * Why an operation failed: the name of a gRPC status, such as `INVALID_ARGUMENT` or `PERMISSION_DENIED`, or one of
  *
  * - `REFUSED`: the daemon refused a message; the text says which rule it broke.
- * - `UNANSWERED`: the connection broke before the daemon answered. The message may have been published or not.
+ * - `UNANSWERED`: the connection, a node or a disk failed before the message was confirmed. The message may have been published or not.
  * - `OUTBOX_FULL`: as many messages as allowed already wait for an answer, or this one was dropped for a newer one.
  * - `CLOSED`: the client was closed.
  * - `NO_RESPONDERS`, `NO_REPLY`, `RESPONDER_FAILED`: nobody receives a request, nobody has answered it in time, or its responder has failed.
@@ -102,10 +102,21 @@ export function isPositionRefused(ended: Ending): boolean {
 
 /** Returns the text of whatever an application has thrown. @internal */
 export function textOf(thrown: unknown): string {
-  if (thrown instanceof Error) {
-    return String(thrown.message || thrown.name);
+  return describe(() => {
+    if (thrown instanceof Error) {
+      return String(thrown.message || thrown.name);
+    }
+    return typeof thrown === 'string' ? thrown : inspect(thrown);
+  });
+}
+
+/** What an application throws may throw again when it is read. */
+function describe(read: () => string): string {
+  try {
+    return read();
+  } catch {
+    return 'an error that cannot be described';
   }
-  return typeof thrown === 'string' ? thrown : inspect(thrown);
 }
 
 const MAX_ERROR_BYTES = 1024;
@@ -113,5 +124,5 @@ const MAX_ERROR_BYTES = 1024;
 /** Returns the reason that a rejection carries: the whole characters that fit into the limit. @internal */
 export function reportedText(thrown: unknown): string {
   const bytes = Buffer.alloc(MAX_ERROR_BYTES);
-  return bytes.toString('utf8', 0, bytes.write(thrown instanceof Error ? String(thrown) : textOf(thrown)));
+  return bytes.toString('utf8', 0, bytes.write(describe(() => (thrown instanceof Error ? String(thrown) : textOf(thrown)))));
 }

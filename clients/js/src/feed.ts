@@ -76,7 +76,6 @@ export class Feed implements SettlementListener {
     private readonly connector: Connector,
     private readonly canCredentialsChange: boolean,
     private readonly request: sidecar.ISubscribeRequest,
-    readonly isImplicit: boolean,
     private readonly deliveries: Deliveries,
     private readonly listener: FeedListener,
   ) {
@@ -290,7 +289,7 @@ export class Feed implements SettlementListener {
       const stream = this.#stream;
       // A lost report would occupy its slot for ever, so the subscription needs a new stream.
       const onBroken = (): unknown => setTimeout(() => stream?.cancel(), OWN_END_MS).unref();
-      this.#acknowledgements = new Acknowledgements(link, this.#id, this, onBroken);
+      this.#acknowledgements = new Acknowledgements(link, this.#id, this.deliveries.leaseMs, this, onBroken);
       this.#reports = [...this.#reports.filter((reports) => !reports.isClosed), this.#acknowledgements];
       this.deliveries.attach(this.#acknowledgements);
     }

@@ -15,7 +15,7 @@ export function toBigInt(value: Int64): bigint {
 
 /** Returns a time or a count, which are far below the limit of exact numbers. */
 export function toNumber(value: Int64): number {
-  return Number(toBigInt(value));
+  return (value.unsigned ? value.high >>> 0 : value.high) * 2 ** 32 + (value.low >>> 0);
 }
 
 export function isZero(value: Int64): boolean {

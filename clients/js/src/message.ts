@@ -3,18 +3,21 @@ import type { Claim } from './claims.js';
 import { reportedText } from './errors.js';
 import { type Int64, toBigInt, toNumber } from './int64.js';
 import type { sidecar } from './rpc.js';
+import type { Run } from './time-limit.js';
 
 /** How a message came: when it was published, as the kept message of its topic, or later after an interruption. */
 export type MessageKind = 'live' | 'retained' | 'replayed';
 
 /** What the application has reported about a message. */
-export type Outcome = 'acknowledged' | 'rejected' | 'given-up';
+export type Outcome = 'acknowledged' | 'rejected' | 'given-up' | 'postponed';
 
 /** Notified whether messages were processed. @internal */
 export interface Acknowledger {
   /** @param isExplicit whether the application has made the report, and may block the event loop next */
   settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean, error?: string): void;
   extend(message: Message, limitMs: number, isExplicit: boolean): void;
+  /** Reports the timeout of a handler that goes on. */
+  reportOverdue(message: Message, run: Run): void;
   written(): Promise<void>;
 }
 
@@ -38,6 +41,8 @@ export class Message {
   #outcome: Outcome | undefined;
   /** When a delivery came, by `performance.now()`. @internal */
   arrivedMs = 0;
+  /** Undefined unless it is a delivery that was started. @internal */
+  run: Run | undefined;
 
   /** @internal */
   constructor(
@@ -175,6 +180,17 @@ export class Message {
     this.settle('rejected', options.delayMs ?? 0, true, options.error);
   }
 
+  /** Has the message delivered again after a delay, without using an attempt. */
+  postpone(delayMs: number): void {
+    checks.duration('delayMs', delayMs);
+    this.settle('postponed', delayMs, true);
+  }
+
+  /** Aborts at the time limit of the handler. A handler that has taken the signal then fails, unless it calls {@link ack}. */
+  get signal(): AbortSignal {
+    return this.run?.signal ?? new AbortController().signal;
+  }
+
   /** Makes the message a dead letter at once, because no further delivery could succeed. */
   giveUp(): void {
     this.settle('given-up', 0, true);
@@ -186,15 +202,18 @@ export class Message {
   }
 
   /**
-   * Restarts the time in which the message has to be acknowledged, for a handler that is still working on it.
+   * Gives more time to a handler that is still working on the message.
    *
-   * @param limitMs the time from now; by default the `timeoutMs` of the subscription
+   * @param limitMs the least time from now; by default the `timeLimitMs`, or else the `timeoutMs` of the subscription
    */
   extend(limitMs?: number): void {
     if (limitMs !== undefined) {
       checkExtension('limitMs', limitMs);
     }
-    this.prolong(limitMs ?? 0, true);
+    if (!this.run?.timeout) {
+      this.run?.extend(limitMs ?? 0);
+      this.prolong(this.run?.renew(limitMs ?? 0) ?? limitMs ?? 0, true);
+    }
   }
 
   /** @internal */
@@ -204,6 +223,15 @@ export class Message {
       if (this.#claim) {
         this.#claim.extensionMs = limitMs;
       }
+    }
+  }
+
+  /** @internal */
+  reportOverdue(run: Run): void {
+    run.isOverdue = true;
+    this.#acknowledger?.reportOverdue(this, run);
+    if (this.#claim) {
+      this.#claim.report = [run.givesUp ? 'given-up' : 'rejected', 0, reportedText(run.timeout)];
     }
   }
 

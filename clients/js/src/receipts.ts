@@ -45,5 +45,8 @@ export function receiptsOf(bytes: Buffer): (PublishReceipt | NexusdError)[] {
 
 function outcomeOf(bytes: Buffer): PublishReceipt | NexusdError {
   const response = sidecar.PublishResponse.decode(bytes);
+  if (response.unconfirmed) {
+    return new NexusdError('UNANSWERED', response.errorMessage);
+  }
   return response.success ? toReceipt(response) : NexusdError.ofRefusal(response.errorCode, response.errorMessage);
 }

@@ -1,10 +1,13 @@
 import { join } from 'node:path';
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { textOf } from './errors.js';
-import { type Assignment, HANDLED, REPEATED, type Route, WRITTEN } from './report-protocol.js';
+import * as shared from './report-protocol.js';
+import { type Assignment, HANDLED, REPEATED, type Route, STAND_IN, WRITTEN } from './report-protocol.js';
 import type { sidecar } from './rpc.js';
 
 const EXIT_WITHIN_MS = 2000;
+
+const CLOCK_OFFSET_MS = shared.sharedNowMs() - performance.now();
 
 const open = new Set<ReportGuard>();
 /** Undefined before the first report, and null if it has failed. */
@@ -13,9 +16,11 @@ let thread: Worker | null | undefined;
 /**
  * Gets the reports of an application to the daemon although it blocks the event loop, or exits. A thread has a copy of each, and sends it over a
  * connection of its own unless the event loop has written it in time. The daemon ignores the second of the two.
+ * The thread also renews the leases of handlers that block the event loop.
  */
 export class ReportGuard {
-  readonly #counters = new BigInt64Array(new SharedArrayBuffer(3 * BigInt64Array.BYTES_PER_ELEMENT));
+  readonly #counters = new BigInt64Array(new SharedArrayBuffer(shared.COUNTERS * BigInt64Array.BYTES_PER_ELEMENT));
+  readonly #handlers = new Float64Array(new SharedArrayBuffer(shared.HANDLER_FIELDS * Float64Array.BYTES_PER_ELEMENT));
   readonly #port: MessagePort;
   #count = 0n;
   #isFollowing = false;
@@ -28,7 +33,7 @@ export class ReportGuard {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     thread = thread === undefined ? startThread() : thread;
-    thread?.postMessage({ route, port: port2, counters: this.#counters } satisfies Assignment, [port2]);
+    thread?.postMessage({ route, port: port2, counters: this.#counters, handlers: this.#handlers } satisfies Assignment, [port2]);
     open.add(this);
   }
 
@@ -38,6 +43,37 @@ export class ReportGuard {
       this.#port.postMessage(report);
       void this.#follow();
     }
+  }
+
+  /** Notes a delivery that is about to start. Returns false if the daemon may have taken it back. */
+  mayStart(deliveryId: number): boolean {
+    this.#handlers[shared.LAST_STARTED] = Math.max(deliveryId, this.#handlers[shared.LAST_STARTED] as number);
+    // Unlike a load, this makes the id visible first: either the thread reads it, or its state is seen here.
+    return Atomics.add(this.#counters, STAND_IN, 0n) === shared.IDLE;
+  }
+
+  /** Notes the time limit of a running handler, as a time of `performance.now()`. */
+  runsUntil(deadlineMs: number, givesUp: boolean): void {
+    if (deadlineMs + CLOCK_OFFSET_MS > (this.#handlers[shared.DEADLINE] as number)) {
+      this.#handlers[shared.DEADLINE] = deadlineMs + CLOCK_OFFSET_MS;
+      this.#handlers[shared.GIVES_UP] = Number(givesUp);
+    }
+  }
+
+  /** The event loop turns. It states its running handlers again afterwards. */
+  onTurn(): void {
+    this.#handlers[shared.TURNS] = (this.#handlers[shared.TURNS] as number) + 1;
+    this.#handlers[shared.DEADLINE] = 0;
+  }
+
+  /** Whether the thread has acted in place of the event loop, so that the daemon sends nothing more. */
+  get hasStoodIn(): boolean {
+    return Atomics.load(this.#counters, STAND_IN) !== shared.IDLE;
+  }
+
+  /** Ends that state, unless a report of the thread is on its way. Returns whether it is ended. */
+  relieve(): boolean {
+    return Atomics.compareExchange(this.#counters, STAND_IN, shared.SENT, shared.IDLE) !== shared.SENDING || !thread;
   }
 
   /** Returns how many of the deliveries that the daemon did not know were late, and not just reported twice. */
@@ -96,7 +132,7 @@ function startThread(): Worker | null {
 function onThreadFailed(error: unknown): void {
   thread = null;
   const text =
-    `the thread for reports has failed (${textOf(error)}), so they need the event loop;` +
+    `the thread for reports has failed (${textOf(error)}), so reports and leases need the event loop;` +
     ' keep nexusd-client out of bundles, or await message.flush() before work that blocks';
   process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_REPORTS' });
 }

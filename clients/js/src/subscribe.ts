@@ -6,9 +6,11 @@ import { sidecar } from './rpc.js';
 export interface AcknowledgeOptions {
   /** The largest number of messages that are delivered and not acknowledged. */
   readonly maxInFlight?: number;
-  /** The time after which a message that is not acknowledged is delivered again; 0 for never. */
+  /** The lease, which the client renews; by default 30 s, and 0 for none. If it is set, it is also the default of `timeLimitMs`. */
   readonly timeoutMs?: number;
-  /** The time from the start of a handler for which the client keeps extending `timeoutMs`, while the event loop is not blocked. */
+  /** The time after which `message.signal` aborts and the attempt fails; 0 for none. By default an hour, after which the job is kept as failed. */
+  readonly timeLimitMs?: number;
+  /** Makes the time limit at least this time and one lease. */
   readonly autoExtendMs?: number;
   /** The number of deliveries after which a message is given up. */
   readonly maxDeliveries?: number;
@@ -43,7 +45,7 @@ export interface SubscribeOptions extends HandlerOptions {
   /** The largest number of messages that wait in the daemon, and what happens when they are more. */
   readonly maxQueued?: number;
   readonly whenFull?: WhenQueueFull;
-  /** How long to wait until every node knows the subscription, so that it gets what is published anywhere from then on. */
+  /** How long to wait until every node knows the subscription, so that it gets what is published anywhere from then on; by default 1000. */
   readonly awaitInterestMs?: number;
 }
 
@@ -56,6 +58,8 @@ const POLICIES: Readonly<Record<WhenQueueFull, sidecar.Backpressure>> = {
 /** @internal */
 export const MAX_CONCURRENCY = 10_000;
 
+const AWAIT_INTEREST_MS = 1000;
+
 const HANDLER_RULES = { concurrency: checks.integer(1, MAX_CONCURRENCY), redeliveryDelayMs: checks.duration };
 
 /** @internal */
@@ -64,6 +68,7 @@ export const checkHandlerOptions = checks.options<HandlerOptions>(HANDLER_RULES)
 const checkAcknowledge = checks.options<AcknowledgeOptions>({
   maxInFlight: checks.integer(0),
   timeoutMs: checks.duration,
+  timeLimitMs: checks.limit,
   autoExtendMs: checks.limit,
   maxDeliveries: checks.integer(0),
   deadLetterTopic: checks.text,
@@ -87,6 +92,11 @@ const checkOptions = checks.options<SubscribeOptions>({
   awaitInterestMs: checks.number(0),
 });
 
+/** Undefined without acknowledgements. For a name, the client acknowledges what was processed, however long that takes. @internal */
+export function rulesOf(options: SubscribeOptions): AcknowledgeOptions | undefined {
+  return options.acknowledge === true ? {} : options.acknowledge || (options.durable === undefined ? undefined : { timeoutMs: 0 });
+}
+
 /** @internal */
 export function toSubscribeRequest(filters: readonly string[], options: SubscribeOptions): sidecar.ISubscribeRequest {
   checks.textList('filters', filters);
@@ -100,12 +110,10 @@ export function toSubscribeRequest(filters: readonly string[], options: Subscrib
     durable: options.durable ?? '',
     acceptBatches: true,
     acceptPositions: true,
-    awaitInterestMs: options.awaitInterestMs ?? 0,
+    awaitInterestMs: options.awaitInterestMs ?? AWAIT_INTEREST_MS,
     backpressure: options.whenFull ? POLICIES[options.whenFull] : sidecar.Backpressure.BACKPRESSURE_DEFAULT,
   };
-  // For a name, the client acknowledges what the application has processed, however long that takes.
-  const implicitRules: AcknowledgeOptions | undefined = options.durable === undefined ? undefined : { timeoutMs: 0 };
-  const rules = options.acknowledge === true ? {} : options.acknowledge || implicitRules;
+  const rules = rulesOf(options);
   if (rules) {
     request.ackMode = sidecar.AckMode.ACK_EXPLICIT;
     request.claimsJobs = Boolean(options.group);

@@ -1,19 +1,21 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { types } from 'node:util';
 import { Awaiter, awaiters } from './awaiters.js';
 import { retryDelayMs } from './backoff.js';
 import * as checks from './checks.js';
 import type { Connector } from './connector.js';
 import { Deliveries } from './deliveries.js';
-import { textOf } from './errors.js';
+import { NexusdError, textOf } from './errors.js';
 import { Feed, type FeedListener } from './feed.js';
 import { Inbox } from './inbox.js';
 import { extentOf } from './gaps.js';
 import { type Int64, toNumber } from './int64.js';
 import type { Message } from './message.js';
 import type { sidecar } from './rpc.js';
-import { type HandlerOptions, type SubscribeOptions, checkHandlerOptions, toSubscribeRequest } from './subscribe.js';
+import { type HandlerOptions, type SubscribeOptions, checkHandlerOptions, rulesOf, toSubscribeRequest } from './subscribe.js';
+import { TimeLimit } from './time-limit.js';
 import { LAST_CALL_MS, endsBy } from './timers.js';
 import { traced } from './tracing.js';
 import { emit, emitOrWarn } from './warnings.js';
@@ -100,6 +102,9 @@ const DRAIN_TIMEOUT_MS = 20_000;
 /** The work after which outcomes are written before the next handler starts. A write for each shorter job would cost more than the job. */
 const MAX_UNWRITTEN_MS = 0.5;
 
+/** The number of deliveries after which a loop that has reported none is taken for one that never will. */
+const MAX_PASSED = 10;
+
 const checkCloseOptions = checks.options<CloseOptions>({ timeoutMs: checks.limit });
 
 /** The message whose handler is the caller. It slows down promises, so only workers and responders use it. */
@@ -115,8 +120,8 @@ export function deadlineOf(options: CloseOptions, drains = false): number {
  * A subscription. It is read either by a `for await` loop or by {@link forEach}. Messages come as fast as they are taken: a slow
  * application stops the stream of this subscription and nothing else.
  *
- * If the subscription is acknowledged, the next step of the loop acknowledges the message of the last one, and so does a handler that
- * returns. A handler that throws has the message delivered again. Leaving the loop does not acknowledge, since it may be due to an error.
+ * If the subscription is acknowledged, a handler that returns acknowledges its message, and one that throws has it delivered again. A loop
+ * acknowledges only by `message.ack()`. For a name without `acknowledge`, the next step of the loop does so.
  */
 export class Subscription extends EventEmitter<SubscriptionEvents> implements AsyncIterable<Message> {
   readonly #feed: Feed;
@@ -132,6 +137,10 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   };
   readonly #deliveries: Deliveries;
   readonly #sendsErrors: boolean;
+  /** A name without `acknowledge`. */
+  readonly #isImplicit: boolean;
+  /** The deliveries that loops have passed over; undefined once they have reported one. */
+  #passed: number | undefined = 0;
   readonly #defaults: HandlerOptions;
   /** The ends of the handlers that closing waits for. */
   readonly #workers: Promise<unknown>[] = [];
@@ -162,10 +171,10 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     const request = toSubscribeRequest(filters, options);
     this.#sendsErrors = typeof options.acknowledge !== 'object' || options.acknowledge?.sendErrors !== false;
     this.#defaults = { ...options };
-    const rules = typeof options.acknowledge === 'object' ? { ...options.acknowledge } : {};
-    this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1, rules);
-    const isImplicit = options.durable !== undefined && !options.acknowledge;
-    this.#feed = new Feed(connector, canCredentialsChange, request, isImplicit, this.#deliveries, this.#listener(lifecycle));
+    const rules = rulesOf(options);
+    this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1, rules && new TimeLimit(rules));
+    this.#isImplicit = options.durable !== undefined && !options.acknowledge;
+    this.#feed = new Feed(connector, canCredentialsChange, request, this.#deliveries, this.#listener(lifecycle));
     void this.#feed.run();
   }
 
@@ -191,7 +200,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
         const endStep = this.#feed.isAcknowledged ? this.#beginStep(message) : undefined;
         try {
           yield message;
-          message.settle('acknowledged');
+          this.#onNextStep(message);
         } finally {
           endStep?.();
         }
@@ -211,7 +220,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   async forEach(handler: Handler, options: HandlerOptions = {}): Promise<void> {
     checks.callable('the handler', handler);
     checkHandlerOptions('the options of forEach', options);
-    await this.#run(handler, options, this.#feed.isAcknowledged, this.#feed.isAcknowledged && !this.#feed.isImplicit);
+    await this.#run(handler, options, this.#feed.isAcknowledged, this.#feed.isAcknowledged && !this.#isImplicit);
   }
 
   /** Runs a handler whose end nobody awaits, so that errors become events. @internal */
@@ -311,6 +320,26 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     return [...this.#steps].filter(([message]) => !message.isSettled).map(([, ended]) => ended);
   }
 
+  #onNextStep(message: Message): void {
+    if (this.#isImplicit || !this.#feed.isAcknowledged) {
+      message.settle('acknowledged');
+    } else if (message.isSettled) {
+      this.#passed = undefined;
+    } else {
+      const outcome = message.run?.timeout && message.run.givesUp ? 'given-up' : 'rejected';
+      message.settle(outcome, retryDelayMs(message.deliveryCount), false, message.run?.timeout ?? 'the loop has passed over it without ack()');
+      const text = `the loop has passed over message ${message.id} without ack(), so it is delivered again`;
+      process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_UNREPORTED' });
+      if (this.#passed !== undefined && ++this.#passed >= MAX_PASSED) {
+        throw new NexusdError(
+          'FAILED_PRECONDITION',
+          `the loop over ${this.filters.join(', ')} has reported none of its first ${MAX_PASSED} deliveries;` +
+            ' call message.ack() when the work is done, and message.reject() when it has failed',
+        );
+      }
+    }
+  }
+
   /** Returns the function that ends the step. */
   #beginStep(message: Message): () => void {
     let onEnded: () => void;
@@ -326,12 +355,14 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   async #run(handler: Handler, options: HandlerOptions, isAwaited: boolean, survivesErrors: boolean): Promise<void> {
     const length = options.concurrency ?? this.#defaults.concurrency ?? 1;
     const delayMs = options.redeliveryDelayMs ?? this.#defaults.redeliveryDelayMs;
-    const onError = (message: Message, error: unknown): void => {
+    const onError = (message: Message, thrown: unknown): void => {
       if (!survivesErrors) {
-        throw error;
+        throw thrown;
       }
-      const reported = this.#sendsErrors ? error : undefined;
-      if (message.isUnreadable(error)) {
+      const timeout = message.run?.timeout;
+      const error = timeout ?? thrown;
+      const reported = timeout ?? (this.#sendsErrors ? error : undefined);
+      if (timeout ? message.run?.givesUp : message.isUnreadable(error)) {
         message.settle('given-up', 0, false, reported);
       }
       message.settle('rejected', delayMs ?? retryDelayMs(message.deliveryCount), false, reported);
@@ -358,8 +389,11 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       }
       try {
         const result = isAwaited ? handled.run(message, handler, message) : handler(message);
-        if (isAwaited || result !== undefined) {
-          await result;
+        if ((isAwaited || result !== undefined) && types.isGeneratorObject(await result)) {
+          throw new TypeError('the handler has returned a generator, which nobody runs, so its work is not done; do not yield in a handler');
+        }
+        if (message.run?.wasStopped && !message.isSettled) {
+          throw message.run.timeout as Error;
         }
         message.settle('acknowledged');
       } catch (error) {
@@ -389,12 +423,13 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     }
     for (;;) {
       const message = await this.#inbox.take();
-      if (message === undefined || !this.#feed.isRepeated(message)) {
+      if (message !== undefined && this.#feed.isRepeated(message)) {
+        this.#counts.duplicates++;
+        message.settle('acknowledged');
+      } else if (message === undefined || !this.#feed.isAcknowledged || this.#deliveries.admit(message)) {
         this.#counts.received += message === undefined ? 0 : 1;
         return message;
       }
-      this.#counts.duplicates++;
-      message.settle('acknowledged');
     }
   }
 

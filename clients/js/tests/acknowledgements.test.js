@@ -18,16 +18,37 @@ after(async () => {
   await daemon?.kill();
 });
 
-test('should acknowledge a message when the loop asks for the next one', async () => {
+test('should get the next message of a loop after an acknowledgement', async () => {
   const subscription = await client.subscribe('loop', { acknowledge: { maxInFlight: 1 } });
   for (const text of ['1', '2', '3']) await client.publish('loop', text);
   const received = [];
   for await (const message of subscription) {
     assert.equal(message.deliveryCount, 1);
     // With one message in flight, the next one comes only after an acknowledgement.
+    message.ack();
     if (received.push(message.text()) === 3) break;
   }
   assert.deepEqual(received, ['1', '2', '3']);
+});
+
+test('should end a loop that reports none of its first ten deliveries', async () => {
+  const subscription = await client.subscribe('forgetful', { acknowledge: true });
+  for (let i = 0; i < 10; i++) await client.publish('forgetful', String(i));
+  const received = [];
+  await assert.rejects(async () => {
+    for await (const message of subscription) received.push(message);
+  }, /call message\.ack\(\)/);
+  assert.deepEqual(received.map((message) => message.outcome), Array(10).fill('rejected'));
+});
+
+test('should fail the attempt of a handler that yields', async () => {
+  const subscription = await client.subscribe('yielding', { acknowledge: { maxDeliveries: 1 } }, async function* () {});
+  const failure = new Promise((resolve) => subscription.on('failure', resolve));
+  await client.publish('yielding', 'job');
+  const { message, error } = await failure;
+  assert.match(error.message, /returned a generator/);
+  assert.equal(message.outcome, 'rejected');
+  await subscription.close();
 });
 
 test('should have a rejected message delivered again', async () => {
@@ -120,13 +141,35 @@ test('should continue a name after what was processed', async () => {
   const third = (await subscribe(fail)).on('failure', () => {});
   await until('the last message', () => seen.includes('c'));
   await third.close();
+  assert.match(seen.join(''), /^abbb+c/);
   await client.publish('named', 'd');
+  // Leaving the loop, the end of forEach and a failure event all leave b to the successor.
+  const rest = new Set();
   for await (const message of await subscribe()) {
-    seen.push(message.text());
-    break;
+    if (rest.add(message.text()).size === 3) break;
   }
-  // Leaving the loop and the end of forEach leave b to the successor. A failure event does not.
-  assert.equal(seen.join(''), 'abbbcd');
+  assert.deepEqual([...rest].sort(), ['b', 'c', 'd']);
   assert.deepEqual(gaps, ['unknown_position']);
   await assert.rejects(client.subscribe('named', { durable: '' }), /durable is empty/);
+});
+
+test('should keep the job of a handler that blocks the event loop beyond its lease and the keepalive', async () => {
+  const strict = await Daemon.start('blocked', { NEXUSD_CONNECTIONS_KEEPALIVE_INTERVAL_MS: '1000', NEXUSD_CONNECTIONS_KEEPALIVE_TIMEOUT_MS: '6000' });
+  const worker = new NexusdClient(strict.address);
+  try {
+    const started = [];
+    const compute = (job) => {
+      started.push(`${job.text()} ${job.deliveryCount}`);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, job.text() === 'long' ? 9000 : 0);
+    };
+    const resumes = [];
+    const jobs = await worker.subscribe('blocked', { group: 'g', acknowledge: { timeoutMs: 6000, timeLimitMs: 0 } }, compute);
+    jobs.on('resume', (address) => resumes.push(address));
+    await Promise.all(['long', 'next'].map((text) => worker.publish('blocked', text)));
+    await until('the next job', () => started.length === 2);
+    assert.deepEqual([started, resumes], [['long 1', 'next 1'], []]);
+  } finally {
+    await worker.close();
+    await strict.kill();
+  }
 });

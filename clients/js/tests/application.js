@@ -29,6 +29,14 @@ class Role {
     return this.#subscribe((message) => this.#work(message));
   }
 
+  async loop() {
+    const jobs = await this.#open();
+    const read = async () => {
+      for await (const job of jobs) await this.#work(job).then(() => job.ack(), (error) => this.#print('caught', error.message));
+    };
+    read().catch((error) => this.#print('problem', error));
+  }
+
   respond() {
     const responder = (request) => {
       if (request.deadline && !request.isAbandoned) {
@@ -129,11 +137,19 @@ class Role {
   }
 
   async #subscribe(handler) {
-    const { topic, group, durable, ack, window, limit, deliveries, dead, concurrency } = this.options;
-    const rules = { maxInFlight: window, timeoutMs: limit, maxDeliveries: deliveries, deadLetterTopic: dead };
+    const subscription = await this.#open(this.options.survives && handler);
+    if (!this.options.survives) {
+      subscription.forEach(handler, { concurrency: this.options.concurrency }).catch((error) => this.#print('problem', error));
+    }
+  }
+
+  async #open(handler) {
+    const { topic, group, durable, ack, window, limit, deliveries, dead, allows, hasty } = this.options;
+    const rules = { maxInFlight: window, timeoutMs: limit, timeLimitMs: allows && Number(allows), maxDeliveries: deliveries, deadLetterTopic: dead };
     rules.sendErrors = this.options.discreet && false;
     rules.autoExtendMs = this.options.extends && 600_000;
-    const subscription = await this.client.subscribe(topic, { group, durable, acknowledge: ack && rules, awaitInterestMs: 60_000 });
+    const options = { group, durable, acknowledge: ack && rules, awaitInterestMs: hasty ? undefined : 60_000 };
+    const subscription = await this.client.subscribe(topic, options, handler);
     for (const event of ['gap', 'drop']) {
       subscription.on(event, (details) => this.#print('problem', `${event} ${JSON.stringify(details)}`));
     }
@@ -141,7 +157,7 @@ class Role {
       if (from && until) this.#print('gap', `${reason} ${sourceNode} ${from.getTime()} ${until.getTime()}`);
     });
     subscription.on('resume', (address) => this.#print('resumed', address));
-    subscription.forEach(handler, { concurrency }).catch((error) => this.#print('problem', error));
+    return subscription;
   }
 
   async #work(message) {
@@ -157,6 +173,17 @@ class Role {
     } else if (action === 'fail') {
       this.faultEndMs ??= Date.now() + ms;
       if (Date.now() < this.faultEndMs) throw new Error('a fault');
+    } else if (action === 'stop') {
+      await sleep(ms, undefined, { signal: message.signal }).catch(() => {});
+      return this.#print('stopped', id);
+    } else if (action === 'postpone') {
+      if (!this.hasPostponed) {
+        this.hasPostponed = true;
+        return message.postpone(ms);
+      }
+      this.#print('attempt', message.deliveryCount);
+    } else if (action === 'quit') {
+      if (message.deliveryCount === 1) throw Object.defineProperty(new Error(), 'message', { get: () => null.text });
     } else if (action === 'json') {
       message.json();
     } else if (action === 'hang') {

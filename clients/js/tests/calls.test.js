@@ -138,7 +138,7 @@ test('should let a responder make a request and reply while its client closes', 
 
 test('should acknowledge the job of a handler or a loop that closes its client', async () => {
   const close = `await client.close({ timeoutMs: ${HOUR_MS} })`;
-  const readers = { handler: `await jobs.forEach(async () => ${close})`, loop: `for await (const job of jobs) ${close}` };
+  const readers = { handler: `await jobs.forEach(async () => ${close})`, loop: `for await (const job of jobs) { ${close}; job.ack(); }` };
   for (const [topic, reader] of Object.entries(readers)) {
     const outcome = await run(`
       const [client, publisher] = [1, 2].map(() => new NexusdClient('${daemon.address}'));

@@ -1,6 +1,7 @@
 """The program of the shared scenarios for nexusd.AsyncClient."""
 
 import asyncio
+import contextlib
 import itertools
 import os
 import sys
@@ -36,6 +37,10 @@ class Role(BaseRole):
 
     async def work(self) -> None:
         await self._client.subscribe(self.topic, self._work, **self.subscribe_options())
+
+    async def loop(self) -> None:
+        jobs = await self._client.subscribe(self.topic, **self.subscribe_options())
+        self._reading = asyncio.create_task(self._loop(jobs))
 
     async def respond(self) -> None:
         await self._client.respond(self.topic, self._work, **self.subscribe_options())
@@ -92,9 +97,23 @@ class Role(BaseRole):
 
     async def _work(self, message: nexusd.Message) -> str:
         job, time_s = self.begin_job(message)
-        await asyncio.sleep(time_s)
-        self.print("done", job)
+        if " quit " in message.text() and message.delivery_count == 1 and (task := asyncio.current_task()):
+            task.cancel()
+        try:
+            await asyncio.sleep(time_s)
+        except asyncio.CancelledError:
+            if " deaf " in message.text():
+                await asyncio.sleep(time_s)
+            elif " stop " not in message.text():
+                raise
+        self.end_job(message, job)
         return "reply"
+
+    async def _loop(self, jobs: nexusd.AsyncSubscription) -> None:
+        async for job in jobs:
+            with contextlib.suppress(RuntimeError):
+                await self._work(job)
+                job.ack()
 
     async def _publish(self) -> None:
         start, number = time.monotonic(), 0

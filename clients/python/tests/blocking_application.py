@@ -1,5 +1,6 @@
 """The program of the shared scenarios for nexusd.Client."""
 
+import contextlib
 import itertools
 import os
 import queue
@@ -31,6 +32,10 @@ class Role(BaseRole):
 
     def work(self) -> None:
         self._client.subscribe(self.topic, self._work, **self.subscribe_options())
+
+    def loop(self) -> None:
+        jobs = self._client.subscribe(self.topic, **self.subscribe_options())
+        threading.Thread(target=self._loop, args=[jobs], daemon=True).start()
 
     def respond(self) -> None:
         self._client.respond(self.topic, self._work, **self.subscribe_options())
@@ -90,9 +95,21 @@ class Role(BaseRole):
 
     def _work(self, message: nexusd.Message) -> str:
         job, time_s = self.begin_job(message)
-        time.sleep(time_s)
-        self.print("done", job)
+        if " quit " in message.text() and message.delivery_count == 1:
+            sys.exit("a fault")
+        if " stop " in message.text():
+            while not message.is_cancelled:
+                time.sleep(0.01)
+        else:
+            time.sleep(time_s)
+        self.end_job(message, job)
         return "reply"
+
+    def _loop(self, jobs: nexusd.Subscription) -> None:
+        for job in jobs:
+            with contextlib.suppress(RuntimeError):
+                self._work(job)
+                job.ack()
 
     def _publish(self) -> None:
         start, number = time.monotonic(), 0

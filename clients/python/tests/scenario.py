@@ -20,13 +20,14 @@ class BaseRole:
         self.after = self.options.get("after", "")
         self.limit = self._number("limit")
         self.is_closing = False
+        self._has_postponed = False
         self._fault_end: float | None = None
 
     def print(self, event: str, value: object) -> None:
         os.write(1, f"{self.name} {event} {value}\n".encode())
 
     def subscribe_options(self) -> nexusd.SubscribeOptions:
-        limit_ms = self._number("limit")
+        limit_ms, allowed_ms = self._number("limit"), self._number("allows")
         return {
             "group": self.options.get("group"),
             "durable": self.options.get("durable"),
@@ -34,11 +35,12 @@ class BaseRole:
             "concurrency": self._number("concurrency"),
             "max_in_flight": self._number("window"),
             "ack_timeout": limit_ms and limit_ms / 1000,
+            "time_limit": allowed_ms and allowed_ms / 1000,
             "auto_extend": 600 if "extends" in self.options else None,
             "max_deliveries": self._number("deliveries"),
             "dead_letter_topic": self.options.get("dead"),
             "send_errors": False if "discreet" in self.options else None,
-            "await_interest": 60,
+            "await_interest": None if "hasty" in self.options else 60,
             "on_event": self._on_event,
         }
 
@@ -102,11 +104,22 @@ class BaseRole:
                 # It blocks an event loop, as a computation does.
                 time.sleep(time_s if message.delivery_count == 1 else 0)
                 return job, 0
+            case "postpone":
+                if self._has_postponed:
+                    self.print("attempt", message.delivery_count)
+                else:
+                    self._has_postponed = True
+                    message.postpone(time_s)
+                return job, 0
             case "json":
                 message.json()
             case "extend":
                 message.extend(300)
         return job, time_s
+
+    def end_job(self, message: nexusd.Message, job: str) -> None:
+        if message.outcome != "postponed":
+            self.print("stopped" if " stop " in message.text() else "done", job)
 
     def _on_event(self, event: nexusd.Event) -> None:
         if isinstance(event, nexusd.Gap) and event.since and event.until:

@@ -278,7 +278,7 @@ class HostTest(unittest.TestCase):
                 readme.split("## Tests")[1].split("```")[1].removeprefix("python")
             )
             ended = subprocess.run([sys.executable, "-m", "pytest", "-q"], cwd=project, capture_output=True, text=True)
-        self.assertIn("2 passed", ended.stdout)
+        self.assertIn("3 passed", ended.stdout)
 
 
 class EventLoopTest(unittest.IsolatedAsyncioTestCase):

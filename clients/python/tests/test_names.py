@@ -35,7 +35,7 @@ class BlockingTest(unittest.TestCase):
         with self.subscribe() as second:
             self.assertEqual(second.receive(LIMIT_S).text(), "b")
 
-    def test_does_not_repeat_the_message_of_a_failed_handler(self) -> None:
+    def test_leaves_the_messages_of_a_failed_handler_to_the_successor(self) -> None:
         seen: list[str] = []
 
         def fail(message: nexusd.Message) -> None:
@@ -46,7 +46,7 @@ class BlockingTest(unittest.TestCase):
             until(lambda: "d" in seen)
         self.client.publish(self.topic, "e")
         with self.subscribe() as second:
-            self.assertEqual([*seen, second.receive(LIMIT_S).text()], list("abcde"))
+            self.assertEqual(sorted(second.receive(LIMIT_S).text() for _ in range(5)), list("abcde"))
 
     def test_refuses_an_empty_name(self) -> None:
         with self.assertRaisesRegex(ValueError, "durable is empty"):

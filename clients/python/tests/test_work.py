@@ -5,6 +5,7 @@ import gc
 import threading
 import tracemalloc
 import unittest
+from unittest import mock
 
 from support import LIMIT_S, Relay, new_topic, until
 
@@ -17,17 +18,51 @@ class BlockingTest(unittest.TestCase):
         self.client = nexusd.Client()
         self.addCleanup(self.client.close)
 
-    def test_acknowledges_by_the_next_step_and_rejects_by_leaving(self) -> None:
+    def test_rejects_by_leaving_the_loop(self) -> None:
         jobs = self.client.subscribe(self.topic, acknowledge=True)
         for text in ("a", "b"):
             self.client.publish(self.topic, text)
         for job in jobs:
             if job.text() == "b":
                 break
+            job.ack()
         again = jobs.receive(LIMIT_S)
         self.assertEqual((again.text(), again.delivery_count), ("b", 2))
         again.reject(0)
         self.assertEqual(jobs.receive(LIMIT_S).delivery_count, 3)
+
+    def test_ends_a_loop_that_reports_none_of_its_first_ten_deliveries(self) -> None:
+        jobs = self.client.subscribe(self.topic, acknowledge=True)
+        for number in range(10):
+            self.client.publish(self.topic, str(number))
+        seen: list[nexusd.Message] = []
+        with self.assertLogs("nexusd") as logs:
+            self.assertRaisesRegex(RuntimeError, r"call message\.ack\(\)", seen.extend, jobs)
+            until(lambda: any("passed over" in line for line in logs.output))
+        self.assertEqual([job.outcome for job in seen], ["rejected"] * 10)
+
+    def test_fails_the_attempt_of_a_handler_that_returns_its_work(self) -> None:
+        work = {"coroutine": lambda: asyncio.sleep(0), "generator": lambda: (step for step in "ab")}
+        dead = f"dead/{self.topic}"
+        letters = self.client.subscribe(dead)
+        self.client.subscribe(
+            self.topic, lambda job: work[job.text()](), acknowledge=True, max_deliveries=1, dead_letter_topic=dead
+        )
+        for kind in work:
+            self.client.publish(self.topic, kind)
+            self.assertIn(f"returned a {kind}", letters.receive(LIMIT_S).headers["nexusd-dead-letter-error"])
+
+    def test_keeps_a_job_as_failed_at_the_default_time_limit(self) -> None:
+        dead = f"dead/{self.topic}"
+        letters = self.client.subscribe(dead)
+        with mock.patch("nexusd._time_limit._DEFAULT_LIMIT_S", 0.05):
+            self.client.subscribe(
+                self.topic, lambda job: until(lambda: job.is_cancelled), acknowledge=True, dead_letter_topic=dead
+            )
+        self.client.publish(self.topic, "job")
+        headers = letters.receive(LIMIT_S).headers
+        self.assertIn("raise it with the option time_limit", headers["nexusd-dead-letter-error"])
+        self.assertEqual(headers["nexusd-dead-letter-deliveries"], "1")
 
     def test_finishes_the_job_of_a_handler_or_loop_that_closes_its_client(self) -> None:
         with nexusd.Client() as first:
@@ -40,6 +75,7 @@ class BlockingTest(unittest.TestCase):
                 second.close()
                 self.assertEqual(job.text(), "b")
                 second.publish(new_topic(), "while closing")
+                job.ack()
         last = self.client.subscribe(self.topic, group="g", acknowledge=True).receive(LIMIT_S)
         self.assertEqual((last.text(), last.delivery_count), ("c", 1))
 

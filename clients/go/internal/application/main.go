@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -65,6 +66,8 @@ func (r *role) run(ctx context.Context, command string) {
 		_, err = r.client.Handle(ctx, topic, r.listen, r.subscribeOptions()...)
 	case "work":
 		_, err = r.client.Handle(ctx, topic, r.work, r.subscribeOptions()...)
+	case "loop":
+		err = r.loop(ctx, topic)
 	case "respond":
 		_, err = r.client.Respond(ctx, topic, r.respond, r.subscribeOptions()...)
 	case "request":
@@ -139,7 +142,10 @@ func (r *role) onChange(change nexusd.Change) {
 }
 
 func (r *role) subscribeOptions() []nexusd.Option {
-	options := []nexusd.Option{nexusd.Group(r.options["group"]), nexusd.AwaitInterest(time.Minute), nexusd.OnEvent(r.onEvent)}
+	options := []nexusd.Option{nexusd.Group(r.options["group"]), nexusd.OnEvent(r.onEvent)}
+	if r.options["hasty"] == "" {
+		options = append(options, nexusd.AwaitInterest(time.Minute))
+	}
 	for key, value := range r.options {
 		switch number, _ := strconv.Atoi(value); key {
 		case "ack":
@@ -154,6 +160,8 @@ func (r *role) subscribeOptions() []nexusd.Option {
 			options = append(options, nexusd.MaxInFlight(number))
 		case "limit":
 			options = append(options, nexusd.AckTimeout(time.Duration(number)*time.Millisecond))
+		case "allows":
+			options = append(options, nexusd.TimeLimit(time.Duration(number)*time.Millisecond))
 		case "extends":
 			options = append(options, nexusd.AutoExtend(10*time.Minute))
 		case "deliveries":
@@ -181,7 +189,21 @@ func (r *role) listen(_ context.Context, message *nexusd.Delivery) error {
 	return nil
 }
 
-func (r *role) work(_ context.Context, message *nexusd.Delivery) error {
+func (r *role) loop(ctx context.Context, topic string) error {
+	jobs, err := r.client.Subscribe(ctx, topic, r.subscribeOptions()...)
+	if err == nil {
+		go func() {
+			for job, err := jobs.Next(ctx); err == nil; job, err = jobs.Next(ctx) {
+				if r.work(ctx, job) == nil {
+					job.Ack()
+				}
+			}
+		}()
+	}
+	return err
+}
+
+func (r *role) work(ctx context.Context, message *nexusd.Delivery) error {
 	var id, action string
 	var ms int64
 	if _, err := fmt.Sscan(string(message.Payload), &id, &action, &ms); err != nil {
@@ -204,6 +226,21 @@ func (r *role) work(_ context.Context, message *nexusd.Delivery) error {
 	case "hang":
 		if message.Count > 1 {
 			ms = 0
+		}
+	case "stop":
+		<-ctx.Done()
+		r.print("stopped", id)
+		return nil
+	case "postpone":
+		if r.faultEndMs.CompareAndSwap(0, 1) {
+			message.Postpone(time.Duration(ms) * time.Millisecond)
+			return nil
+		}
+		r.print("attempt", message.Count)
+		ms = 0
+	case "quit":
+		if message.Count == 1 {
+			runtime.Goexit()
 		}
 	case "json":
 		return message.JSON(new(any))

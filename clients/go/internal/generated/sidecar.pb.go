@@ -677,7 +677,7 @@ type PublishResponse struct {
 	// Extension, without success: the gRPC status with which Publish would have ended, such as 7 for PERMISSION_DENIED. 0: not stated.
 	ErrorCode int32 `protobuf:"varint,9,opt,name=error_code,json=errorCode,proto3" json:"error_code,omitempty"`
 	// Extension: the number of nodes that had the job when it was confirmed, 1 or 2. 0: the message is no job.
-	// A job with fewer than jobs.min-copies is refused with UNAVAILABLE and a text that names this key.
+	// A job with fewer than jobs.min-copies is refused with UNAVAILABLE.
 	Copies int32 `protobuf:"varint,10,opt,name=copies,proto3" json:"copies,omitempty"`
 	// Extension: the groups, as name/filter, that did not get the message because their backlogs are full. Other receivers have it.
 	// At most 16 are named.
@@ -685,7 +685,9 @@ type PublishResponse struct {
 	// Extension: an earlier publish has made this job already, and message_id is the id of that one.
 	Duplicate bool `protobuf:"varint,12,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	// Extension: the number of data directories that had the job when it was confirmed, from 0 to 2.
-	Disks         int32 `protobuf:"varint,13,opt,name=disks,proto3" json:"disks,omitempty"`
+	Disks int32 `protobuf:"varint,13,opt,name=disks,proto3" json:"disks,omitempty"`
+	// Extension, with the error_code 14: the message may have been published. Otherwise that code means that repeating it is safe.
+	Unconfirmed   bool `protobuf:"varint,14,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -809,6 +811,13 @@ func (x *PublishResponse) GetDisks() int32 {
 		return x.Disks
 	}
 	return 0
+}
+
+func (x *PublishResponse) GetUnconfirmed() bool {
+	if x != nil {
+		return x.Unconfirmed
+	}
+	return false
 }
 
 type SubscribeRequest struct {
@@ -1826,6 +1835,17 @@ type AckRequest struct {
 	Error string `protobuf:"bytes,12,opt,name=error,proto3" json:"error,omitempty"`
 	// On AcknowledgeStream only: the requests after this one get no responses.
 	StopResponses bool `protobuf:"varint,13,opt,name=stop_responses,json=stopResponses,proto3" json:"stop_responses,omitempty"`
+	// The delay before released messages are delivered again. With it, a handler postpones its job without using an attempt.
+	ReleaseDelayMs int64 `protobuf:"varint,14,opt,name=release_delay_ms,json=releaseDelayMs,proto3" json:"release_delay_ms,omitempty"`
+	// The rejected deliveries have reached the time limit of their handlers, which dead letters and metrics state as the reason.
+	TimedOut bool `protobuf:"varint,15,opt,name=timed_out,json=timedOut,proto3" json:"timed_out,omitempty"`
+	// The handlers of the rejected deliveries have not ended. Each keeps its place until a second report, in which an acknowledgement counts.
+	StillRunning bool `protobuf:"varint,16,opt,name=still_running,json=stillRunning,proto3" json:"still_running,omitempty"`
+	// The number of handlers that are running although they were told to stop at their time limit. Operators see it.
+	OverdueHandlers *int32 `protobuf:"varint,17,opt,name=overdue_handlers,json=overdueHandlers,proto3,oneof" json:"overdue_handlers,omitempty"`
+	// A handler keeps the application from reading its stream, and this is the last delivery that it has started. The deliveries up to it are
+	// extended, later ones are released, and none is sent until concurrency is stated again. The connection of the stream counts as alive.
+	BlockedAfter int64 `protobuf:"varint,18,opt,name=blocked_after,json=blockedAfter,proto3" json:"blocked_after,omitempty"`
 	// The jobs that the worker has started on earlier streams, and whose outcomes may not have arrived; at most 10,000. Each that is still its
 	// own is delivered again with the same delivery_count, whatever the concurrency. That delivery takes the reports of the running handler.
 	Claims        []*JobClaim `protobuf:"bytes,140,rep,name=claims,proto3" json:"claims,omitempty"`
@@ -1952,6 +1972,41 @@ func (x *AckRequest) GetStopResponses() bool {
 		return x.StopResponses
 	}
 	return false
+}
+
+func (x *AckRequest) GetReleaseDelayMs() int64 {
+	if x != nil {
+		return x.ReleaseDelayMs
+	}
+	return 0
+}
+
+func (x *AckRequest) GetTimedOut() bool {
+	if x != nil {
+		return x.TimedOut
+	}
+	return false
+}
+
+func (x *AckRequest) GetStillRunning() bool {
+	if x != nil {
+		return x.StillRunning
+	}
+	return false
+}
+
+func (x *AckRequest) GetOverdueHandlers() int32 {
+	if x != nil && x.OverdueHandlers != nil {
+		return *x.OverdueHandlers
+	}
+	return 0
+}
+
+func (x *AckRequest) GetBlockedAfter() int64 {
+	if x != nil {
+		return x.BlockedAfter
+	}
+	return 0
 }
 
 func (x *AckRequest) GetClaims() []*JobClaim {
@@ -3461,7 +3516,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\tnode_name\x18\x02 \x01(\tR\bnodeName\x127\n" +
 	"\aoutcome\x18\x03 \x01(\x0e2\x1d.nexusd.client.ReceiptOutcomeR\aoutcome\x12 \n" +
 	"\vsubscribers\x18\x04 \x01(\x05R\vsubscribers\x12\x18\n" +
-	"\adropped\x18\x05 \x01(\x05R\adropped\"\xf5\x03\n" +
+	"\adropped\x18\x05 \x01(\x05R\adropped\"\x97\x04\n" +
 	"\x0fPublishResponse\x12\x18\n" +
 	"\asuccess\x18\x01 \x01(\bR\asuccess\x12\x1d\n" +
 	"\n" +
@@ -3478,7 +3533,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	" \x01(\x05R\x06copies\x12#\n" +
 	"\rmissed_groups\x18\v \x03(\tR\fmissedGroups\x12\x1c\n" +
 	"\tduplicate\x18\f \x01(\bR\tduplicate\x12\x14\n" +
-	"\x05disks\x18\r \x01(\x05R\x05disks\"\xb5\x05\n" +
+	"\x05disks\x18\r \x01(\x05R\x05disks\x12 \n" +
+	"\vunconfirmed\x18\x0e \x01(\bR\vunconfirmed\"\xb5\x05\n" +
 	"\x10SubscribeRequest\x12\x16\n" +
 	"\x06topics\x18\x01 \x03(\tR\x06topics\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12)\n" +
@@ -3572,7 +3628,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0esource_node_id\x18\x02 \x01(\tR\fsourceNodeId\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x18\n" +
-	"\acleared\x18\x04 \x01(\bR\acleared\"\x81\x04\n" +
+	"\acleared\x18\x04 \x01(\bR\acleared\"\xd7\x05\n" +
 	"\n" +
 	"AckRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12!\n" +
@@ -3588,10 +3644,16 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	" \x01(\x05H\x01R\bprefetch\x88\x01\x01\x12\x17\n" +
 	"\agive_up\x18\v \x01(\bR\x06giveUp\x12\x14\n" +
 	"\x05error\x18\f \x01(\tR\x05error\x12%\n" +
-	"\x0estop_responses\x18\r \x01(\bR\rstopResponses\x120\n" +
+	"\x0estop_responses\x18\r \x01(\bR\rstopResponses\x12(\n" +
+	"\x10release_delay_ms\x18\x0e \x01(\x03R\x0ereleaseDelayMs\x12\x1b\n" +
+	"\ttimed_out\x18\x0f \x01(\bR\btimedOut\x12#\n" +
+	"\rstill_running\x18\x10 \x01(\bR\fstillRunning\x12.\n" +
+	"\x10overdue_handlers\x18\x11 \x01(\x05H\x02R\x0foverdueHandlers\x88\x01\x01\x12#\n" +
+	"\rblocked_after\x18\x12 \x01(\x03R\fblockedAfter\x120\n" +
 	"\x06claims\x18\x8c\x01 \x03(\v2\x17.nexusd.client.JobClaimR\x06claimsB\x0e\n" +
 	"\f_concurrencyB\v\n" +
-	"\t_prefetch\"\x9c\x01\n" +
+	"\t_prefetchB\x13\n" +
+	"\x11_overdue_handlers\"\x9c\x01\n" +
 	"\bJobClaim\x12$\n" +
 	"\x0esource_node_id\x18\x01 \x01(\tR\fsourceNodeId\x12'\n" +
 	"\x0fsource_sequence\x18\x02 \x01(\x06R\x0esourceSequence\x12%\n" +

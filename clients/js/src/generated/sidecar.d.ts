@@ -104,6 +104,7 @@ export namespace nexusd {
             missedGroups?: (string[]|null);
             duplicate?: (boolean|null);
             disks?: (number|null);
+            unconfirmed?: (boolean|null);
         }
 
         class PublishResponse implements IPublishResponse {
@@ -121,6 +122,7 @@ export namespace nexusd {
             public missedGroups: string[];
             public duplicate: boolean;
             public disks: number;
+            public unconfirmed: boolean;
             public static encode(message: nexusd.sidecar.IPublishResponse, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishResponse;
         }
@@ -366,6 +368,11 @@ export namespace nexusd {
             giveUp?: (boolean|null);
             error?: (string|null);
             stopResponses?: (boolean|null);
+            releaseDelayMs?: (Long|null);
+            timedOut?: (boolean|null);
+            stillRunning?: (boolean|null);
+            overdueHandlers?: (number|null);
+            blockedAfter?: (Long|null);
             claims?: (nexusd.sidecar.IJobClaim[]|null);
         }
 
@@ -384,6 +391,11 @@ export namespace nexusd {
             public giveUp: boolean;
             public error: string;
             public stopResponses: boolean;
+            public releaseDelayMs: Long;
+            public timedOut: boolean;
+            public stillRunning: boolean;
+            public overdueHandlers?: (number|null);
+            public blockedAfter: Long;
             public claims: nexusd.sidecar.IJobClaim[];
             public static encode(message: nexusd.sidecar.IAckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest;

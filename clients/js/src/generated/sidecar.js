@@ -461,6 +461,7 @@ $root.nexusd = (function() {
             PublishResponse.prototype.missedGroups = $util.emptyArray;
             PublishResponse.prototype.duplicate = false;
             PublishResponse.prototype.disks = 0;
+            PublishResponse.prototype.unconfirmed = false;
 
             PublishResponse.encode = function encode(message, writer, q) {
                 if (!writer)
@@ -497,6 +498,8 @@ $root.nexusd = (function() {
                     writer.uint32(96).bool(message.duplicate);
                 if (message.disks != null && Object.hasOwnProperty.call(message, "disks"))
                     writer.uint32(104).int32(message.disks);
+                if (message.unconfirmed != null && Object.hasOwnProperty.call(message, "unconfirmed"))
+                    writer.uint32(112).bool(message.unconfirmed);
                 return writer;
             };
 
@@ -577,6 +580,10 @@ $root.nexusd = (function() {
                         }
                     case 13: {
                             message.disks = reader.int32();
+                            break;
+                        }
+                    case 14: {
+                            message.unconfirmed = reader.bool();
                             break;
                         }
                     default:
@@ -1720,6 +1727,11 @@ $root.nexusd = (function() {
             AckRequest.prototype.giveUp = false;
             AckRequest.prototype.error = "";
             AckRequest.prototype.stopResponses = false;
+            AckRequest.prototype.releaseDelayMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+            AckRequest.prototype.timedOut = false;
+            AckRequest.prototype.stillRunning = false;
+            AckRequest.prototype.overdueHandlers = null;
+            AckRequest.prototype.blockedAfter = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             AckRequest.prototype.claims = $util.emptyArray;
 
             var $oneOfFields;
@@ -1733,6 +1745,12 @@ $root.nexusd = (function() {
             // Virtual OneOf for proto3 optional field
             Object.defineProperty(AckRequest.prototype, "_prefetch", {
                 get: $util.oneOfGetter($oneOfFields = ["prefetch"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(AckRequest.prototype, "_overdueHandlers", {
+                get: $util.oneOfGetter($oneOfFields = ["overdueHandlers"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1785,6 +1803,16 @@ $root.nexusd = (function() {
                     writer.uint32(98).string(message.error);
                 if (message.stopResponses != null && Object.hasOwnProperty.call(message, "stopResponses"))
                     writer.uint32(104).bool(message.stopResponses);
+                if (message.releaseDelayMs != null && Object.hasOwnProperty.call(message, "releaseDelayMs"))
+                    writer.uint32(112).int64(message.releaseDelayMs);
+                if (message.timedOut != null && Object.hasOwnProperty.call(message, "timedOut"))
+                    writer.uint32(120).bool(message.timedOut);
+                if (message.stillRunning != null && Object.hasOwnProperty.call(message, "stillRunning"))
+                    writer.uint32(128).bool(message.stillRunning);
+                if (message.overdueHandlers != null && Object.hasOwnProperty.call(message, "overdueHandlers"))
+                    writer.uint32(136).int32(message.overdueHandlers);
+                if (message.blockedAfter != null && Object.hasOwnProperty.call(message, "blockedAfter"))
+                    writer.uint32(144).int64(message.blockedAfter);
                 if (message.claims != null && message.claims.length)
                     for (var i = 0; i < message.claims.length; ++i)
                         $root.nexusd.sidecar.JobClaim.encode(message.claims[i], writer.uint32(1122).fork(), q + 1).ldelim();
@@ -1916,6 +1944,26 @@ $root.nexusd = (function() {
                         }
                     case 13: {
                             message.stopResponses = reader.bool();
+                            break;
+                        }
+                    case 14: {
+                            message.releaseDelayMs = reader.int64();
+                            break;
+                        }
+                    case 15: {
+                            message.timedOut = reader.bool();
+                            break;
+                        }
+                    case 16: {
+                            message.stillRunning = reader.bool();
+                            break;
+                        }
+                    case 17: {
+                            message.overdueHandlers = reader.int32();
+                            break;
+                        }
+                    case 18: {
+                            message.blockedAfter = reader.int64();
                             break;
                         }
                     case 140: {

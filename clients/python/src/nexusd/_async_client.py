@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
-import inspect
 import math
 import sys
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Mapping, Sequence
 from time import monotonic
-from types import CoroutineType
 from typing import TYPE_CHECKING
 
 from . import _checks as checks
 from . import _retained, _tracing
-from ._consumer import Consumer, enter_trace
+from ._async_workers import Turn, Workers
+from ._consumer import Consumer
 from ._core import Core
-from ._errors import ClosedError, NexusdError
+from ._errors import ClosedError
 from ._inbox import Inbox
 from ._message import Message, Payload, Receipt, encode
 from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
@@ -32,7 +30,6 @@ if TYPE_CHECKING:
 
 # The number of messages after which a task that never had to wait lets the others run.
 _TURN = 512
-_TURN_S = 0.01
 
 
 class AsyncClient:
@@ -80,7 +77,7 @@ class AsyncClient:
             checks.function("the handler", handler)
         consumer = await run_async(self._core.subscribe(filters, options, handler is not None))
         if handler is not None:
-            _serve(consumer, handler, self._core.traces)
+            Workers(consumer, handler, self._core.traces).start()
         return AsyncSubscription(self._core, consumer)
 
     async def request(
@@ -110,7 +107,7 @@ class AsyncClient:
 
         consumer = await run_async(self._core.subscribe(filters, options, True))
         consumer.drains = True
-        _serve(consumer, answer, self._core.traces)
+        Workers(consumer, answer, self._core.traces).start()
         return AsyncSubscription(self._core, consumer)
 
     async def get_retained(self, topic: str) -> Message | None:
@@ -186,7 +183,7 @@ class AsyncSubscription:
         return self._consumer.feed.id
 
     def __aiter__(self) -> AsyncIterator[Message]:
-        """Ends when the subscription is closed. The next step acknowledges a delivery; leaving the loop rejects it."""
+        """Ends when the subscription is closed. A delivery without `ack` is delivered again."""
         self._consumer.check_readable()
         return _Deliveries(self._consumer) if self._consumer.is_acknowledged else _Messages(self._consumer.inbox)
 
@@ -197,7 +194,7 @@ class AsyncSubscription:
         message = await run_async(self._consumer.inbox.take(math.inf if timeout is None else monotonic() + timeout))
         if message is None:
             raise TimeoutError(f"no message for {self._consumer.inbox.name} within {timeout} s")
-        return self._consumer.taken(message)
+        return self._consumer.received(message)
 
     async def wait(self) -> None:
         """Returns when the subscription is closed. Raises the reason if the daemon has ended it."""
@@ -218,74 +215,12 @@ class AsyncSubscription:
         await run_async(self._consumer.close(self._core.close_timeout_s(None), always_waits=True))
 
 
-def _serve(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
-    loop = asyncio.get_running_loop()
-    consumer.expect_workers()
-    tasks = [
-        loop.create_task(_work(consumer, handler, traces), name="nexusd-handler") for _ in range(consumer.concurrency)
-    ]
-    for task in tasks:
-        # Also for a task that is cancelled before its first step.
-        task.add_done_callback(lambda _: consumer.leave_worker())
-
-    def cancel() -> None:
-        # The loop may be closed.
-        with contextlib.suppress(RuntimeError):
-            for task in tasks:
-                loop.call_soon_threadsafe(task.cancel)
-
-    consumer.on_overdue = cancel
-
-
-async def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool) -> None:
-    consumer.enter_worker()
-    inbox, is_acknowledged = consumer.inbox, consumer.is_acknowledged
-    # A failure of the subscription was reported as the event Ended.
-    with contextlib.suppress(NexusdError):
-        turn = _Turn()
-        while message := inbox.poll() or await run_async(inbox.take()):
-            if is_acknowledged:
-                consumer.hold(message)
-            leave_trace = enter_trace(message) if traces and _tracing.MODULE in sys.modules else None
-            try:
-                result = handler(message)
-                if type(result) is CoroutineType or (result is not None and inspect.isawaitable(result)):
-                    await result
-            except Exception as error:
-                consumer.fail(message, error)
-            except BaseException as error:
-                if not isinstance(error, asyncio.CancelledError) or _is_cancelled():
-                    consumer.finish(message, None)
-                    raise
-                # The handler has awaited something else that was cancelled.
-                consumer.fail(message, error)
-            else:
-                if is_acknowledged:
-                    consumer.finish(message, "acknowledged")
-            finally:
-                if leave_trace is not None:
-                    leave_trace()
-            if monotonic() > turn.end:
-                await turn.give_way()
-
-
-class _Turn:
-    """The time for which a reader that always finds a message keeps the event loop."""
-
-    def __init__(self) -> None:
-        self.end = monotonic() + _TURN_S
-
-    async def give_way(self) -> None:
-        await asyncio.sleep(0)
-        self.end = monotonic() + _TURN_S
-
-
 class _Messages:
     """The loop over a subscription without acknowledgements. Unlike a generator, it survives a cancelled step."""
 
     def __init__(self, inbox: Inbox) -> None:
         self._inbox = inbox
-        self._turn = _Turn()
+        self._turn = Turn()
 
     def __aiter__(self) -> _Messages:
         return self
@@ -330,8 +265,3 @@ class _Deliveries:
 async def _step(consumer: Consumer, message: Message) -> AsyncGenerator[Message]:
     with consumer.step(message):
         yield message
-
-
-def _is_cancelled() -> bool:
-    """Whether the current task is being cancelled. Python 3.10 cannot tell, so there it is assumed."""
-    return bool(getattr(asyncio.current_task(), "cancelling", lambda: True)())

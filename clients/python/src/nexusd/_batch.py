@@ -4,7 +4,7 @@ import bisect
 import threading
 from collections.abc import Sequence
 
-from ._errors import DeniedError, NexusdError, RefusedError, TemporaryRefusalError, fresh
+from ._errors import DeniedError, NexusdError, RefusedError, TemporaryRefusalError, UnconfirmedError, fresh
 from ._message import Receipt, receipt_of
 from ._waiting import Signal, Steps, Wait
 from .generated import sidecar_pb2 as pb
@@ -79,4 +79,6 @@ class Batch:
         response = self._outcome[index - bisect.bisect_left(self._withdrawn, index)]
         if response.success:
             return response
+        if response.unconfirmed:
+            return UnconfirmedError(response.error_message)
         return _REFUSALS.get(response.error_code, RefusedError)(response.error_message)

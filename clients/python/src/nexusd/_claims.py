@@ -59,10 +59,11 @@ class Claims(Generic[_D]):
         if state is None:
             return pb.AckRequest(delivery_ids=[raw.delivery_id])
         if isinstance(state, pb.AckRequest):
-            return pb.AckRequest(
-                rejected=[raw.delivery_id],
-                redelivery_delay_ms=state.redelivery_delay_ms,
-                give_up=state.give_up,
-                error=state.error,
-            )
+            report = pb.AckRequest()
+            report.CopyFrom(state)
+            (report.rejected or report.released)[:] = [raw.delivery_id]
+            # Nothing follows for the new delivery.
+            report.still_running = False
+            report.ClearField("delivery_ids")
+            return report
         return state

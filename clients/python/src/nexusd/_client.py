@@ -5,12 +5,13 @@ from __future__ import annotations
 import math
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import Future
 from time import monotonic
 from typing import TYPE_CHECKING
 
 from . import _checks as checks
 from . import _retained, _tracing
-from ._consumer import Consumer, enter_trace
+from ._consumer import Consumer, check_result, enter_trace
 from ._core import Core
 from ._errors import ClosedError, NexusdError
 from ._message import Message, Payload, Receipt, encode
@@ -178,7 +179,7 @@ class Subscription:
         return self._consumer.feed.id
 
     def __iter__(self) -> Iterator[Message]:
-        """Ends when the subscription is closed. The next step acknowledges a delivery; leaving the loop rejects it."""
+        """Ends when the subscription is closed. A delivery without `ack` is delivered again."""
         consumer = self._consumer
         consumer.check_readable()
         for message in _messages(consumer):
@@ -197,7 +198,7 @@ class Subscription:
         message = inbox.poll() or run(inbox.take(math.inf if timeout is None else monotonic() + timeout))
         if message is None:
             raise TimeoutError(f"no message for {self._consumer.inbox.name} within {timeout} s")
-        return self._consumer.taken(message)
+        return self._consumer.received(message)
 
     def wait(self) -> None:
         """Returns when the subscription is closed. Raises the reason if the daemon has ended it."""
@@ -242,7 +243,8 @@ def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool
                 consumer.hold(message)
             leave_trace = enter_trace(message) if traces and _tracing.MODULE in sys.modules else None
             try:
-                handler(message)
+                if (result := handler(message)) is not None:
+                    check_result(result.result() if is_acknowledged and isinstance(result, Future) else result)
             except BaseException as error:
                 # Also SystemExit, which would end only this thread.
                 consumer.fail(message, error)

@@ -1,6 +1,7 @@
 """The life of a subscription in the application: its start, its handlers and its end."""
 
 import asyncio
+import inspect
 import logging
 import sys
 import threading
@@ -11,7 +12,7 @@ from time import monotonic
 
 from . import _log, _tracing
 from ._connector import Connector
-from ._deliveries import Deliveries
+from ._deliveries import Deliveries, Delivery
 from ._errors import ClosedError, UnavailableError, fresh
 from ._feed import Feed
 from ._inbox import Inbox
@@ -29,6 +30,9 @@ _IDLE_END_S = 0.05
 
 # The time for the last calls when handlers have used up the limit.
 LAST_CALL_S = 0.2
+
+# The number of deliveries after which a loop that has reported none is taken for one that never will.
+_MAX_PASSED = 10
 
 # The subscription whose handler is the caller, and the delivery whose loop it is.
 _handling: "ContextVar[Consumer | None]" = ContextVar("nexusd_handling", default=None)
@@ -68,6 +72,8 @@ class Consumer:
         self._interest_s = request.await_interest_ms / 1000
         self._on_closed = on_closed
         self._workers = 0
+        # The deliveries that loops have passed over; None once they have reported one.
+        self._passed: int | None = 0
         self._idle = Signal(self.inbox.lock)
         self._closing = Latch()
         self.feed = Feed(connector, request, self.inbox)
@@ -92,6 +98,14 @@ class Consumer:
             raise RuntimeError("the handler gets the messages of this subscription; subscribe without one to read them")
         self._reader = _caller()
         self._acknowledge_taken()
+        if self._deliveries is not None:
+            self._deliveries.on_asked(self._reader)
+
+    def received(self, message: Message) -> Message:
+        """Notes a message that `receive` returns."""
+        if self._deliveries is not None:
+            self._deliveries.on_received(message, _caller())
+        return self.taken(message)
 
     def taken(self, message: Message) -> Message:
         """Notes a message that counts as processed when the application asks for the next one."""
@@ -111,17 +125,19 @@ class Consumer:
     def enter_worker(self) -> None:
         _handling.set(self)
 
-    def leave_worker(self) -> None:
+    def leave_worker(self) -> bool:
+        """Returns whether it was the last one."""
         with self.inbox.lock:
             self._workers -= 1
             self._idle.wake_all()
             is_last = self._workers == 0
         if is_last:
             self.begin_closing(monotonic() + _UNSUBSCRIBE_S)
+        return is_last
 
-    def hold(self, message: Message) -> None:
+    def hold(self, message: Message, stop: Callable[[Delivery], object] | None = None) -> None:
         if self._deliveries is not None:
-            self._deliveries.hold(message)
+            self._deliveries.hold(message, stop)
             _stepping.set(message)
 
     def finish(self, message: Message, outcome: Outcome | None, error: str = "") -> None:
@@ -131,14 +147,28 @@ class Consumer:
 
     @contextmanager
     def step(self, message: Message) -> Iterator[None]:
-        """One step of a loop over deliveries. Only its normal end acknowledges the message."""
+        """One step of a loop over deliveries. Its normal end acknowledges only for a name without `acknowledge`."""
         outcome: Outcome | None = None
+        error = ""
         self.hold(self.taken(message))
         try:
             yield
-            outcome = "acknowledged"
+            if self._is_implicit:
+                outcome = "acknowledged"
+            elif message.outcome is None:
+                error = "the loop has passed over it without ack()"
+                _log.warn("the loop has passed over message %s without ack(), so it is delivered again", message.id)
         finally:
-            self.finish(message, outcome)
+            if message.outcome is not None:
+                self._passed = None
+            self.finish(message, outcome, error)
+        if error and self._passed is not None:
+            self._passed += 1
+            if self._passed >= _MAX_PASSED:
+                raise RuntimeError(
+                    f"the loop over {self.inbox.name} has reported none of its first {_MAX_PASSED} deliveries;"
+                    " call message.ack() when the work is done, and message.reject() when it has failed"
+                )
 
     def fail(self, message: Message, error: BaseException) -> None:
         """Ends the work of a handler that has raised an error. The report comes first, since a logger may block."""
@@ -228,6 +258,17 @@ class Consumer:
 def _caller() -> object:
     loop = asyncio._get_running_loop()
     return threading.get_ident() if loop is None else asyncio.current_task(loop)
+
+
+def check_result(result: object) -> None:
+    """Refuses what a handler returns in place of doing its work."""
+    if inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+        if inspect.iscoroutine(result):
+            result.close()
+        raise TypeError(
+            f"the handler has returned a {type(result).__name__}, which nobody runs, so its work is not done;"
+            " await it in a handler of AsyncClient, and do not yield in a handler"
+        )
 
 
 def enter_trace(message: Message) -> Callable[[], None] | None:

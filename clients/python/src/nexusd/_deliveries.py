@@ -1,13 +1,15 @@
 """The inbox of an acknowledged subscription."""
 
+import math
 import random
 import time
 from collections import OrderedDict
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from time import monotonic
 from typing import cast
 
 from . import _checks as checks
+from . import _log, _time_limit
 from ._claims import Claims
 from ._errors import NexusdError
 from ._inbox import Inbox
@@ -15,6 +17,7 @@ from ._message import Message, Outcome, Received
 from ._options import SubscribeOptions
 from ._prefetch import Prefetch
 from ._reports import Reports
+from ._time_limit import GRACE_S, TimeLimit
 from ._waiting import Latch, Signal, start_thread
 from .generated import sidecar_pb2 as pb
 
@@ -28,8 +31,8 @@ _REMEMBERED_IDS = 16_384
 # The number of waiting deliveries from which a second call for acknowledgements pays.
 _BURST_DELIVERIES = 4
 
-_DEFAULT_ACK_TIMEOUT_S = 30.0
-_EXTENSIONS_PER_TIMEOUT = 3
+# The longest wait of a message whose earlier handler is still running here.
+_MAX_TWIN_DELAY_S = 5.0
 
 
 def retry_delay_s(deliveries: int) -> float:
@@ -40,19 +43,36 @@ def retry_delay_s(deliveries: int) -> float:
 class Delivery:
     """The lease of one message. Its reports go to the stream that has delivered it."""
 
-    __slots__ = ("_owner", "extension_ms", "is_held", "is_reported", "outcome", "raw", "reports", "since")
+    # The state of the time limit. Most deliveries keep these defaults.
+    extended_until = renewed_until = 0.0
+    cancelled_at = math.inf
+    timeout = ""
+    """The reason, once the limit is reached."""
+    gives_up = False
+    was_stopped = False
+    """Whether the handler has learned of its cancellation, so that its return does not mean that the work is done."""
+    is_overdue = False
+    """Whether its timeout was reported while it is running. The daemon then waits for a second report."""
+    left_at = math.inf
+    """When the reader that has it asked for the next message."""
+    reader: object = None
+    stop: "Callable[[Delivery], object] | None" = None
+    is_reported = False
+    outcome: Outcome | None = None
+    is_held = False
+    """Whether a handler or the step of a loop has it. Otherwise its work ends with its report."""
 
     def __init__(self, owner: "Deliveries", raw: pb.Message, reports: Reports, now: float) -> None:
         self._owner = owner
         self.raw = raw
+        self.message_id = raw.message_id
         self.reports = reports
         # Its arrival, and later its start.
         self.since = now
-        self.extension_ms = 0
-        self.is_reported = False
-        self.outcome: Outcome | None = None
-        # Whether a handler or the step of a loop has it. Otherwise its work ends with its report.
-        self.is_held = False
+
+    def is_cancelled(self) -> bool:
+        self.was_stopped = bool(self.timeout)
+        return self.was_stopped
 
     def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True, error: str = "") -> None:
         if waits and outcome == "acknowledged" and self._owner.acknowledge_in_burst(self):
@@ -63,14 +83,37 @@ class Delivery:
 
     def extend(self, limit_s: float | None) -> None:
         with self._owner.lock:
-            if not self.is_reported:
-                limit_ms = self.extension_ms = checks.milliseconds(limit_s)
-                self.reports.send(pb.AckRequest(extended=[self.raw.delivery_id], extension_ms=limit_ms))
+            if not self.is_reported and not self.timeout:
+                rules = self._owner.time_limit
+                self.extended_until = max(self.extended_until, monotonic() + (limit_s or rules.restart_s))
+                # The daemon gets a longer time too, since the handler may keep the client from renewing.
+                self.renew(max(limit_s or 0, self.lease_left_s()))
         self.reports.await_written()
+
+    def lease_left_s(self) -> float:
+        return (self.renewed_until or self.since + self._owner.time_limit.lease_s) - monotonic()
+
+    def renew(self, at_least_s: float = 0) -> None:
+        lease_s = self._owner.time_limit.lease_s
+        extension_ms = checks.milliseconds(at_least_s) if at_least_s > lease_s else 0
+        self.renewed_until = monotonic() + max(at_least_s, lease_s)
+        if lease_s < math.inf:
+            self.reports.send(pb.AckRequest(extended=[self.raw.delivery_id], extension_ms=extension_ms))
 
 
 def _delivery(message: Message) -> Delivery:
     return cast(Delivery, message._lease)
+
+
+def _rejection(delivery: Delivery, gives_up: bool, delay_s: float | None, error: str) -> pb.AckRequest:
+    raw = delivery.raw
+    return pb.AckRequest(
+        rejected=[raw.delivery_id],
+        redelivery_delay_ms=checks.milliseconds(retry_delay_s(raw.delivery_count) if delay_s is None else delay_s),
+        give_up=gives_up,
+        error=error,
+        timed_out=bool(error) and error == delivery.timeout,
+    )
 
 
 class Deliveries(Inbox):
@@ -78,12 +121,18 @@ class Deliveries(Inbox):
 
     def __init__(self, name: str, request: pb.SubscribeRequest, options: SubscribeOptions) -> None:
         super().__init__(name, options.get("on_event"))
-        # A name without `acknowledge`: each outcome is an acknowledgement, and nothing is delivered again.
+        # A name without `acknowledge`: the next step of a loop acknowledges a message.
         self.is_implicit = not options.get("acknowledge")
         self._concurrency = request.concurrency
         self._is_in_group = bool(request.group)
         self._prefetch = Prefetch()
+        self.time_limit = TimeLimit(options)
         self._running: set[Delivery] = set()
+        # By message id, those that a handler or the step of a loop has.
+        self._held: dict[str, Delivery] = {}
+        # By reader, the unreported one that `receive` has returned last.
+        self._received: dict[object, Delivery] = {}
+        self._overdue = 0
         self._claims: Claims[Delivery] = Claims(request.concurrency)
         self._acknowledged: OrderedDict[str, None] = OrderedDict()
         self._reports: Reports | None = None
@@ -98,9 +147,8 @@ class Deliveries(Inbox):
         self._finished = Signal(self.lock)
         self._over = Latch()
         start_thread("leases", self._watch)
-        limit_s = request.ack_timeout_ms / 1000 if request.HasField("ack_timeout_ms") else _DEFAULT_ACK_TIMEOUT_S
-        if (auto_extend_s := options.get("auto_extend")) and limit_s:
-            start_thread("extend", lambda: self._keep_extending(limit_s / _EXTENSIONS_PER_TIMEOUT, auto_extend_s))
+        if self.time_limit.limit_s < math.inf or self.time_limit.lease_s < math.inf:
+            start_thread("limits", self._keep_leases)
 
     def attach(self, info: pb.SubscriptionInfo) -> Reports:
         """A stream has begun."""
@@ -109,9 +157,14 @@ class Deliveries(Inbox):
             self._open_reports = [*(other for other in self._open_reports if not other.is_over), reports]
             self._prefetch.restart_at(0)
             self._state(self._concurrency)
-            running = ((delivery.raw, delivery) for delivery in self._running if not delivery.is_reported)
+            running = (
+                (delivery.raw, delivery)
+                for delivery in self._running
+                if not (delivery.is_reported or delivery.is_overdue)
+            )
             if self._is_in_group and (claims := self._claims.renew(running)):
                 reports.send(pb.AckRequest(claims=claims))
+            self._count_overdue(0)
             return reports
 
     def detach(self, is_draining: bool) -> None:
@@ -143,7 +196,7 @@ class Deliveries(Inbox):
         claimed = self._claims.adopt(raw)
         if isinstance(claimed, Delivery):
             claimed.raw, claimed.reports = raw, reports
-            reports.send(pb.AckRequest(extended=[raw.delivery_id], extension_ms=claimed.extension_ms))
+            claimed.renew(claimed.lease_left_s())
             self._state(self._slots())
         elif claimed is not None:
             reports.send(claimed)
@@ -164,9 +217,22 @@ class Deliveries(Inbox):
                     continue
             self._pass_on(item)
 
-    def hold(self, message: Message) -> None:
-        """A handler or the step of a loop begins. Closing waits for `finish`."""
-        _delivery(message).is_held = True
+    def hold(self, message: Message, stop: Callable[[Delivery], object] | None = None) -> None:
+        """A handler or the step of a loop begins. Closing waits for `finish`. `stop` must not block."""
+        delivery = _delivery(message)
+        delivery.is_held, delivery.stop = True, stop
+        self._held[delivery.message_id] = delivery
+
+    def on_received(self, message: Message, reader: object) -> None:
+        """`receive` returns a delivery."""
+        delivery = _delivery(message)
+        delivery.reader = reader if self._concurrency > 1 else None
+        self._received[delivery.reader] = delivery
+
+    def on_asked(self, reader: object) -> None:
+        """A reader asks for the next message. It has passed over an unreported one, or has handed it to other code."""
+        if (delivery := self._received.pop(reader if self._concurrency > 1 else None, None)) is not None:
+            delivery.left_at = monotonic()
 
     def is_held(self, message: Message) -> bool:
         return message._lease in self._running and _delivery(message).is_held
@@ -176,8 +242,11 @@ class Deliveries(Inbox):
         delivery = _delivery(message)
         with self.lock:
             delivery.is_held = False
+            self._held.pop(delivery.message_id, None)
             if delivery.is_reported:
                 self._on_finished(delivery)
+            elif delivery.timeout and (delivery.was_stopped or outcome != "acknowledged"):
+                self.report(delivery, "given_up" if delivery.gives_up else "rejected", None, delivery.timeout)
             elif outcome is None:
                 self._finished.wake_all()
             else:
@@ -220,26 +289,28 @@ class Deliveries(Inbox):
 
     def report(self, delivery: Delivery, outcome: Outcome, retry_after_s: float | None, error: str = "") -> None:
         with self.lock:
+            raw = delivery.raw
             if delivery.is_reported:
+                if outcome == "acknowledged" and delivery.timeout and delivery.left_at < math.inf:
+                    # It was done after all, so its next delivery here starts no work.
+                    self._remember(raw)
                 return
             delivery.is_reported = True
             delivery.outcome = outcome
-            raw = delivery.raw
-            if outcome == "acknowledged" or self.is_implicit:
+            if outcome == "acknowledged":
                 delivery.reports.acknowledge(raw.delivery_id)
                 self._remember(raw)
+            elif outcome == "postponed":
+                delay_ms = checks.milliseconds(retry_after_s)
+                self._return(delivery, pb.AckRequest(released=[raw.delivery_id], release_delay_ms=delay_ms))
             else:
-                delay_s = retry_delay_s(raw.delivery_count) if retry_after_s is None else retry_after_s
-                request = pb.AckRequest(
-                    rejected=[raw.delivery_id],
-                    redelivery_delay_ms=checks.milliseconds(delay_s),
-                    give_up=outcome == "given_up",
-                    error=error,
-                )
-                delivery.reports.send(request)
-                self._claims.on_reported(raw, request)
+                self._return(delivery, _rejection(delivery, outcome == "given_up", retry_after_s, error))
             if not delivery.is_held:
                 self._on_finished(delivery)
+
+    def _return(self, delivery: Delivery, request: pb.AckRequest) -> None:
+        delivery.reports.send(request)
+        self._claims.on_reported(delivery.raw, request)
 
     def end(self, reason: NexusdError) -> None:
         """Starts no further delivery."""
@@ -277,9 +348,14 @@ class Deliveries(Inbox):
             self._available.wake_one()
 
     def _start(self, delivery: Delivery) -> bool:
-        if delivery.raw.message_id in self._acknowledged:
+        if delivery.message_id in self._acknowledged:
             # The acknowledgement was lost or late.
             delivery.reports.acknowledge(delivery.raw.delivery_id)
+            return False
+        if (earlier := self._held.get(delivery.message_id)) is not None:
+            # Another worker can take it, or this one when that handler has ended.
+            delay_ms = checks.milliseconds(min(_MAX_TWIN_DELAY_S, _STALE_S + (monotonic() - earlier.since) / 4))
+            delivery.reports.send(pb.AckRequest(released=[delivery.raw.delivery_id], release_delay_ms=delay_ms))
             return False
         delivery.since = monotonic()
         self._running.add(delivery)
@@ -287,6 +363,11 @@ class Deliveries(Inbox):
 
     def _on_finished(self, delivery: Delivery) -> None:
         self._running.discard(delivery)
+        if self._received and self._received.get(delivery.reader) is delivery:
+            del self._received[delivery.reader]
+        if delivery.is_overdue:
+            delivery.is_overdue = False
+            self._count_overdue(-1)
         if self._is_stopped:
             self._finished.wake_all()
             return
@@ -304,13 +385,46 @@ class Deliveries(Inbox):
             with self.lock:
                 self._release_stale()
 
-    def _keep_extending(self, interval_s: float, total_s: float) -> None:
-        while not self._over.sleep(interval_s):
+    def _keep_leases(self) -> None:
+        while not self._over.sleep(self.time_limit.check_s):
             with self.lock:
-                oldest = monotonic() - total_s
-                for delivery in self._running:
-                    if not delivery.is_reported and delivery.since > oldest:
-                        delivery.reports.send(pb.AckRequest(extended=[delivery.raw.delivery_id]))
+                now = monotonic()
+                for delivery in [delivery for delivery in self._running if not delivery.is_reported]:
+                    self._check(delivery, now)
+
+    def _check(self, delivery: Delivery, now: float) -> None:
+        """Renews the lease of a running delivery, or takes the next step after its time limit."""
+        rules = self.time_limit
+        is_left = delivery.left_at < math.inf
+        # Nothing shows that anybody works on a message that its reader has left, so the default is one lease.
+        usual = delivery.left_at + rules.lease_s if is_left and rules.is_default else delivery.since + rules.limit_s
+        deadline = max(usual, delivery.extended_until)
+        if now >= deadline and not delivery.timeout:
+            delivery.gives_up = rules.is_default and not is_left and deadline == usual
+            delivery.timeout = _time_limit.reason(deadline - delivery.since, delivery.gives_up)
+            delivery.cancelled_at = now
+            if delivery.stop is not None:
+                delivery.stop(delivery)
+        if delivery.timeout and is_left:
+            text = "message %s for %s was not reported in time, and is delivered again; call ack(), or set time_limit"
+            _log.warn(text, delivery.message_id, self.name)
+            self.report(delivery, "rejected", None, delivery.timeout)
+        elif delivery.is_overdue:
+            return
+        elif now >= delivery.cancelled_at + GRACE_S:
+            text = "the handler of message %s for %s ignores its time limit, and takes no other message until it ends"
+            _log.warn(text, delivery.message_id, self.name)
+            request = _rejection(delivery, delivery.gives_up, None, delivery.timeout)
+            request.still_running = delivery.is_overdue = True
+            self._return(delivery, request)
+            self._count_overdue(1)
+        elif rules.lease_s < math.inf and delivery.lease_left_s() < rules.lease_s - rules.renewal_s:
+            delivery.renew()
+
+    def _count_overdue(self, change: int) -> None:
+        self._overdue += change
+        if self._reports is not None and (change or self._overdue):
+            self._reports.send(pb.AckRequest(overdue_handlers=self._overdue))
 
     def _release_stale(self) -> None:
         if self._reports is None or not self._items:

@@ -24,7 +24,7 @@ class TemporaryRefusalError(RefusedError, UnavailableError):
 
 
 class UnconfirmedError(NexusdError):
-    """The message was sent, and no answer came. It may or may not be published."""
+    """The message was sent, and no answer came, or a node or a disk has failed. It may or may not be published."""
 
 
 class OutboxFullError(NexusdError):

@@ -20,7 +20,7 @@ REPLY_DEADLINE = "reply-deadline"
 DEADLINE_DIGITS = 14
 _MAX_ERROR_BYTES = 1024
 
-Outcome = Literal["acknowledged", "rejected", "given_up"]
+Outcome = Literal["acknowledged", "rejected", "given_up", "postponed"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +94,8 @@ class Lease(Protocol):
 
     def extend(self, limit_s: float | None) -> None: ...
 
+    def is_cancelled(self) -> bool: ...
+
 
 class _RecordingLease:
     outcome: Outcome | None = None
@@ -103,6 +105,9 @@ class _RecordingLease:
 
     def extend(self, limit_s: float | None) -> None:
         """There is no time limit."""
+
+    def is_cancelled(self) -> bool:
+        return False
 
 
 class Message:
@@ -232,13 +237,24 @@ class Message:
         if self._lease is not None:
             self._lease.settle("rejected", delay, error=error_text(error))
 
+    def postpone(self, delay: float) -> None:
+        """Has the message delivered again after `delay` seconds, without using an attempt."""
+        checks.duration("delay", delay)
+        if self._lease is not None:
+            self._lease.settle("postponed", delay)
+
+    @property
+    def is_cancelled(self) -> bool:
+        """Whether the handler has reached its time limit. One that has seen this fails, unless it calls `ack`."""
+        return self._lease is not None and self._lease.is_cancelled()
+
     def give_up(self) -> None:
         """Makes the message a dead letter at once, because no further delivery could succeed."""
         if self._lease is not None:
             self._lease.settle("given_up", None)
 
     def extend(self, limit: float | None = None) -> None:
-        """Restarts the time for the acknowledgement: `limit` seconds from now, by default the `ack_timeout`."""
+        """Gives the handler at least `limit` seconds from now; by default `time_limit`, or else `ack_timeout`."""
         checks.options({"limit": limit}, {"limit": checks.seconds(0.001)})
         if self._lease is not None:
             self._lease.extend(limit)

@@ -13,6 +13,8 @@ from .generated import sidecar_pb2 as pb
 
 Path = str | os.PathLike[str]
 
+_INTEREST_S = 1.0
+
 
 @dataclass(frozen=True, kw_only=True)
 class Tls:
@@ -93,7 +95,7 @@ class SubscribeOptions(TypedDict, total=False):
     concurrency: int | None
     """The number of messages that are processed at a time; 1, which keeps their order."""
     await_interest: float | None
-    """The longest wait until all nodes know the subscription."""
+    """The longest wait until all nodes know the subscription; 1."""
     max_queued: int | None
     """The limit of the queue in the daemon."""
     when_full: Literal["drop-oldest", "drop-newest", "block"] | None
@@ -102,9 +104,14 @@ class SubscribeOptions(TypedDict, total=False):
     acknowledge: bool | None
     """Messages are delivered until they are acknowledged. The following options need it."""
     ack_timeout: float | None
-    """The time from the start of a handler after which its message is delivered again; 30. 0 for never."""
+    """The lease, which the client renews; 30. If it is set, it is also the default of `time_limit`. 0 for none."""
+    time_limit: float | None
+    """The time after which a handler is cancelled and its attempt fails. 0 for none.
+
+    By default it is an hour, after which the job is kept as failed.
+    """
     auto_extend: float | None
-    """The time from the start of a handler for which the client keeps extending its `ack_timeout`."""
+    """Makes the time limit at least this time and one lease."""
     max_in_flight: int | None
     max_deliveries: int | None
     dead_letter_topic: str | None
@@ -171,6 +178,7 @@ _POLICIES = {
 
 _ACKNOWLEDGE_RULES: dict[str, checks.Rule] = {
     "ack_timeout": checks.duration,
+    "time_limit": checks.limit,
     "auto_extend": checks.limit,
     "max_in_flight": checks.integer(1, 10_000),
     "max_deliveries": checks.integer(0),
@@ -194,6 +202,7 @@ _SUBSCRIBE_RULES: dict[str, checks.Rule] = {
 
 def subscribe_request(filters: object, options: SubscribeOptions, client_id: str) -> pb.SubscribeRequest:
     checks.options(options, _SUBSCRIBE_RULES)
+    interest_s = options.get("await_interest")
     request = pb.SubscribeRequest(
         topics=checks.texts("filters", filters),
         client_id=client_id,
@@ -202,7 +211,7 @@ def subscribe_request(filters: object, options: SubscribeOptions, client_id: str
         receive_retained=bool(options.get("retained")),
         max_buffer_size=options.get("max_queued"),
         backpressure=_POLICIES.get(options.get("when_full") or ""),
-        await_interest_ms=checks.milliseconds(options.get("await_interest")),
+        await_interest_ms=checks.milliseconds(_INTEREST_S if interest_s is None else interest_s),
         accept_batches=True,
         accept_positions=True,
     )

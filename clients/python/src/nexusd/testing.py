@@ -1,5 +1,6 @@
 """A real daemon for the tests of an application. pytest has it as the fixtures `nexusd_daemon` and `nexusd_client`."""
 
+import contextlib
 import os
 import re
 import shutil
@@ -7,10 +8,13 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Sequence
+from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 
-_FLAGS = ("--bind=127.0.0.1", "--app-port=0", "--mesh-port=0", "--admin-port=0", "--multicast=false")
+_FLAGS = ("--bind=127.0.0.1", "--mesh-port=0", "--admin-port=0", "--multicast=false")
 _START_S = 120.0
+_RETURN_S = 10.0
+_POLL_S = 0.02
 
 
 class Daemon:
@@ -21,26 +25,53 @@ class Daemon:
     """
 
     def __init__(self, *, jar: str | os.PathLike[str] | None = None, configuration: str = "") -> None:
-        command = _command(jar or os.environ.get("NEXUSD_JAR"))
+        self._command = _command(jar or os.environ.get("NEXUSD_JAR"))
         self._directory = tempfile.TemporaryDirectory(prefix="nexusd-")
-        home = Path(self._directory.name)
-        (home / "nexusd.yaml").write_text(configuration or "{}", encoding="utf-8")
-        self._log = home / "log"
+        self._home = Path(self._directory.name)
+        (self._home / "nexusd.yaml").write_text(configuration or "{}", encoding="utf-8")
+        self._log = self._home / "log"
+        self.address = self._start("0")
+        """The address for clients."""
+
+    def reset(self) -> None:
+        """Replaces the daemon by an empty one at the same address, and waits until open subscriptions have returned."""
+        subscriptions = self._subscriptions()
+        self._process.kill()
+        self._process.wait()
+        self._start(self.address.rpartition(":")[2])
+        deadline = time.monotonic() + _RETURN_S
+        while self._subscriptions() < subscriptions and time.monotonic() < deadline:
+            time.sleep(_POLL_S)
+
+    def _start(self, port: str) -> str:
         environment = {name: value for name, value in os.environ.items() if not name.startswith("NEXUSD_")}
         with self._log.open("wb") as log:
             self._process = subprocess.Popen(
-                [*command, f"--config={home / 'nexusd.yaml'}", *_FLAGS],
+                [*self._command, f"--config={self._home / 'nexusd.yaml'}", f"--app-port={port}", *_FLAGS],
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
                 env=environment,
             )
         try:
-            self.address = self._await_address()
-            """The address for clients."""
+            return self._await_address()
         except BaseException:
             self.close()
             raise
+
+    def _subscriptions(self) -> float:
+        """The number of subscriptions with a stream; 0 if the configuration hides the metrics."""
+        admin = re.search(r"listener=admin address=([\d.:]+)", self.log())
+        if admin is None:
+            return 0
+        with (
+            contextlib.suppress(OSError, HTTPException),
+            contextlib.closing(HTTPConnection(admin[1], timeout=_RETURN_S)) as call,
+        ):
+            call.request("GET", "/metrics")
+            if match := re.search(rb"(?m)^nexusd_active_subscriptions\S* (\S+)", call.getresponse().read()):
+                return float(match[1])
+        return 0
 
     def log(self) -> str:
         return self._log.read_text(encoding="utf-8", errors="replace")
@@ -61,7 +92,7 @@ class Daemon:
         while self._process.poll() is None and time.monotonic() < deadline:
             if match := re.search(r"(?s)listener=app address=([\d.:]+).*\bstarted id=", self.log()):
                 return match[1]
-            time.sleep(0.02)
+            time.sleep(_POLL_S)
         raise RuntimeError(f"the daemon did not start; it must log at the level info, as text:\n{self.log()}")
 
 

@@ -28,7 +28,8 @@ WAIT_ACCEPTED: WaitFor
 WAIT_DELIVERED: WaitFor
 
 class AckRequest(_message.Message):
-    __slots__ = ["claims", "concurrency", "delivery_ids", "error", "extended", "extension_ms", "give_up", "prefetch", "redelivery_delay_ms", "rejected", "released", "stop_responses", "subscription_id", "up_to"]
+    __slots__ = ["blocked_after", "claims", "concurrency", "delivery_ids", "error", "extended", "extension_ms", "give_up", "overdue_handlers", "prefetch", "redelivery_delay_ms", "rejected", "release_delay_ms", "released", "still_running", "stop_responses", "subscription_id", "timed_out", "up_to"]
+    BLOCKED_AFTER_FIELD_NUMBER: _ClassVar[int]
     CLAIMS_FIELD_NUMBER: _ClassVar[int]
     CONCURRENCY_FIELD_NUMBER: _ClassVar[int]
     DELIVERY_IDS_FIELD_NUMBER: _ClassVar[int]
@@ -36,13 +37,18 @@ class AckRequest(_message.Message):
     EXTENDED_FIELD_NUMBER: _ClassVar[int]
     EXTENSION_MS_FIELD_NUMBER: _ClassVar[int]
     GIVE_UP_FIELD_NUMBER: _ClassVar[int]
+    OVERDUE_HANDLERS_FIELD_NUMBER: _ClassVar[int]
     PREFETCH_FIELD_NUMBER: _ClassVar[int]
     REDELIVERY_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
     REJECTED_FIELD_NUMBER: _ClassVar[int]
     RELEASED_FIELD_NUMBER: _ClassVar[int]
+    RELEASE_DELAY_MS_FIELD_NUMBER: _ClassVar[int]
+    STILL_RUNNING_FIELD_NUMBER: _ClassVar[int]
     STOP_RESPONSES_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
+    TIMED_OUT_FIELD_NUMBER: _ClassVar[int]
     UP_TO_FIELD_NUMBER: _ClassVar[int]
+    blocked_after: int
     claims: _containers.RepeatedCompositeFieldContainer[JobClaim]
     concurrency: int
     delivery_ids: _containers.RepeatedScalarFieldContainer[int]
@@ -50,14 +56,18 @@ class AckRequest(_message.Message):
     extended: _containers.RepeatedScalarFieldContainer[int]
     extension_ms: int
     give_up: bool
+    overdue_handlers: int
     prefetch: int
     redelivery_delay_ms: int
     rejected: _containers.RepeatedScalarFieldContainer[int]
+    release_delay_ms: int
     released: _containers.RepeatedScalarFieldContainer[int]
+    still_running: bool
     stop_responses: bool
     subscription_id: str
+    timed_out: bool
     up_to: int
-    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: bool = ..., error: _Optional[str] = ..., stop_responses: bool = ..., claims: _Optional[_Iterable[_Union[JobClaim, _Mapping]]] = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: bool = ..., error: _Optional[str] = ..., stop_responses: bool = ..., release_delay_ms: _Optional[int] = ..., timed_out: bool = ..., still_running: bool = ..., overdue_handlers: _Optional[int] = ..., blocked_after: _Optional[int] = ..., claims: _Optional[_Iterable[_Union[JobClaim, _Mapping]]] = ...) -> None: ...
 
 class AckResponse(_message.Message):
     __slots__ = ["accepted", "last", "unknown"]
@@ -358,7 +368,7 @@ class PublishRequest(_message.Message):
     def __init__(self, topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., retain: bool = ..., correlation_id: _Optional[str] = ..., ttl_ms: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., wait_for: _Optional[_Union[WaitFor, str]] = ..., wait_timeout_ms: _Optional[int] = ..., require_job: bool = ..., job_topic: _Optional[str] = ..., resend_id: _Optional[str] = ...) -> None: ...
 
 class PublishResponse(_message.Message):
-    __slots__ = ["copies", "disks", "duplicate", "error_code", "error_message", "message_id", "missed_groups", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success"]
+    __slots__ = ["copies", "disks", "duplicate", "error_code", "error_message", "message_id", "missed_groups", "receipts", "subscriber_count", "subscribers_blocked", "subscribers_dropped", "subscribers_waiting", "success", "unconfirmed"]
     COPIES_FIELD_NUMBER: _ClassVar[int]
     DISKS_FIELD_NUMBER: _ClassVar[int]
     DUPLICATE_FIELD_NUMBER: _ClassVar[int]
@@ -372,6 +382,7 @@ class PublishResponse(_message.Message):
     SUBSCRIBERS_WAITING_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIBER_COUNT_FIELD_NUMBER: _ClassVar[int]
     SUCCESS_FIELD_NUMBER: _ClassVar[int]
+    UNCONFIRMED_FIELD_NUMBER: _ClassVar[int]
     copies: int
     disks: int
     duplicate: bool
@@ -385,7 +396,8 @@ class PublishResponse(_message.Message):
     subscribers_dropped: int
     subscribers_waiting: int
     success: bool
-    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ..., copies: _Optional[int] = ..., missed_groups: _Optional[_Iterable[str]] = ..., duplicate: bool = ..., disks: _Optional[int] = ...) -> None: ...
+    unconfirmed: bool
+    def __init__(self, success: bool = ..., message_id: _Optional[str] = ..., subscriber_count: _Optional[int] = ..., error_message: _Optional[str] = ..., subscribers_dropped: _Optional[int] = ..., subscribers_blocked: _Optional[int] = ..., receipts: _Optional[_Iterable[_Union[NodeReceipt, _Mapping]]] = ..., subscribers_waiting: _Optional[int] = ..., error_code: _Optional[int] = ..., copies: _Optional[int] = ..., missed_groups: _Optional[_Iterable[str]] = ..., duplicate: bool = ..., disks: _Optional[int] = ..., unconfirmed: bool = ...) -> None: ...
 
 class RenewTokenRequest(_message.Message):
     __slots__ = ["stream_ids"]

@@ -311,6 +311,7 @@ export interface JobGroup {
   redelivered: number;
   dead_letters: number;
   workers: number;
+  overdue_handlers: number;
   bytes: number;
   single_copy: number;
   on_no_disk: number;

@@ -82,6 +82,7 @@ export function groupsAnswer({ groups: all, silent_nodes: silent }: JobGroups): 
   const problems = [
     ...where("jobs are missing in", (one) => (one.missing ?? 0) > 0),
     ...where("jobs have failed in", (one) => one.failed > 0),
+    ...where("jobs have handlers that ignore their time limit in", (one) => one.overdue_handlers > 0),
     ...where("jobs are paused in", (one) => one.paused_ms > 0),
     ...where("jobs wait without a worker in", (one) => one.backlog > one.delayed && one.workers === 0),
     ...(single > 0 ? [`${plural(single, "job")} without a second copy`] : []),

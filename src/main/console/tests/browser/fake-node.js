@@ -75,7 +75,7 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
     topics: () => ({ mono_ms: seconds() * 1000, topics: totals(), others: { published: 0, from_peers: 0, bytes: 0 }, filters: [{ filter: "plant/#", subscriptions: clients, waiting: 0, peers: nodes - 1 }] }),
     config: () => ({ file: "", watching: false, digest: "00", entries: [{ key: "node.name", value: names[0], source: "flag --name" }] }),
     groups: () => ({
-      groups: [{ group: "resize", filter: "plant/images/#", backlog: 1200, oldest_age_ms: 95_000, running: 8, redelivered: 3, dead_letters: 1, workers: 4, bytes: 610_000, single_copy: broken ? 400 : 0, on_no_disk: 0, declared: true, waiting: 1200, delayed: 0, failed: 0, done: 0, paused_ms: 0, warnings: [] }],
+      groups: [{ group: "resize", filter: "plant/images/#", backlog: 1200, oldest_age_ms: 95_000, running: 8, redelivered: 3, dead_letters: 1, workers: 4, bytes: 610_000, single_copy: broken ? 400 : 0, on_no_disk: 0, declared: true, waiting: 1200, delayed: 0, failed: 0, done: 0, paused_ms: 0, overdue_handlers: 0, warnings: [] }],
       silent_nodes: broken ? names.slice(1, 3) : [],
     }),
     durables: () => ({

@@ -25,7 +25,7 @@ test("a gap is a loss, also if this node has dropped nothing", () => {
 });
 
 test("groups need attention without a worker, a second copy or an answer", () => {
-  const group = { group: "mail", filter: "a", backlog: 2, oldest_age_ms: 5, running: 1, redelivered: 0, dead_letters: 0, workers: 1, bytes: 9, single_copy: 0, on_no_disk: 0, declared: false, waiting: 2, delayed: 0, failed: 0, done: 0, paused_ms: 0, warnings: [] };
+  const group = { group: "mail", filter: "a", backlog: 2, oldest_age_ms: 5, running: 1, redelivered: 0, dead_letters: 0, workers: 1, bytes: 9, single_copy: 0, on_no_disk: 0, declared: false, waiting: 2, delayed: 0, failed: 0, done: 0, paused_ms: 0, overdue_handlers: 0, warnings: [] };
   const answer = (changed: object, silent: string[] = []) => groupsAnswer({ groups: [{ ...group, ...changed }], silent_nodes: silent });
   expect(answer({})).toEqual({ level: "good", text: "2 jobs waiting for a free worker" });
   expect(answer({ workers: 0, backlog: 0 }).level).toBe("good");

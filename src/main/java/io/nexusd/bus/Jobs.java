@@ -131,16 +131,19 @@ public final class Jobs {
      * What workers have done in one turn.
      *
      * @param credits by handle, the number of leases that a worker may hold from now on
+     * @param overdueHandlers by handle, the number of handlers that ignore their time limit
      */
-    public record Reported(Map<Long, Integer> credits, List<LeaseEnd> ends, List<Claimed> claims) {
+    public record Reported(
+            Map<Long, Integer> credits, List<LeaseEnd> ends, List<Claimed> claims, Map<Long, Integer> overdueHandlers) {
         public Reported {
             claims = List.copyOf(claims);
             credits = Map.copyOf(credits);
+            overdueHandlers = Map.copyOf(overdueHandlers);
             ends = List.copyOf(ends);
         }
 
         public Reported(Map<Long, Integer> credits, List<LeaseEnd> ends) {
-            this(credits, ends, List.of());
+            this(credits, ends, List.of(), Map.of());
         }
     }
 

@@ -162,8 +162,10 @@ public final class Routing {
         /** The kinds of refusals. */
         public enum Cause {
             NO_ROOM,
-            /** A second node, or the mesh, is missing. */
+            /** A node or a disk has failed meanwhile, so the publish may have left a job or a retained message behind. */
             UNAVAILABLE,
+            /** A second node, or the mesh, is missing. The publish had no effect, so it may be repeated. */
+            POSTPONED,
             /** It requires a job, and no group of workers wants it. */
             NO_GROUP,
             /** The rules of a server deny it, which this sidecar did not have yet. */

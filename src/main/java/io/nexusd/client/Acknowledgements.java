@@ -81,8 +81,29 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     }
 
     @Override
-    public void release(ReceivedMessage message) {
-        report(() -> unsent.addReleased(message.deliveryId()));
+    public void release(ReceivedMessage message, long delayMs) {
+        if (delayMs == 0) {
+            report(() -> unsent.addReleased(message.deliveryId()));
+        } else {
+            report(() -> unsentWithTimes.add(
+                    AckRequest.newBuilder().addReleased(message.deliveryId()).setReleaseDelayMs(delayMs)));
+        }
+    }
+
+    @Override
+    public void timeOut(ReceivedMessage message, long delayMs, TimeLimits.Timeout timeout, boolean isRunning) {
+        report(() -> unsentWithTimes.add(AckRequest.newBuilder()
+                .addRejected(message.deliveryId())
+                .setRedeliveryDelayMs(delayMs)
+                .setError(timeout.reason())
+                .setGiveUp(timeout.givesUp())
+                .setTimedOut(true)
+                .setStillRunning(isRunning)));
+    }
+
+    @Override
+    public void countOverdue(int handlers) {
+        report(() -> unsentWithTimes.add(AckRequest.newBuilder().setOverdueHandlers(handlers)));
     }
 
     @Override

@@ -29,9 +29,17 @@ interface Acknowledger {
     }
 
     /** Returns a message as if it had not been delivered. */
-    default void release(ReceivedMessage message) {
-        reject(message, 0, "");
+    default void release(ReceivedMessage message, long delayMs) {
+        reject(message, delayMs, "");
     }
+
+    /** Fails a delivery at its time limit. If its handler goes on, a second report follows. */
+    default void timeOut(ReceivedMessage message, long delayMs, TimeLimits.Timeout timeout, boolean isRunning) {
+        reject(message, delayMs, timeout.reason());
+    }
+
+    /** States the number of handlers that ignore their time limit. */
+    default void countOverdue(int handlers) {}
 
     /** Restarts the time limit of a delivery; 0 stands for the limit of the subscription. */
     void extend(ReceivedMessage message, long limitMs);

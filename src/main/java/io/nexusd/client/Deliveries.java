@@ -1,11 +1,10 @@
 package io.nexusd.client;
 
 import io.nexusd.model.BoundedMap;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * The deliveries of an acknowledged subscription from their arrival to the end of their handlers. Decides which ones start, which ones go
@@ -14,6 +13,9 @@ import java.util.Set;
 final class Deliveries {
     /** The wait after which another member of the group would probably start a delivery earlier. */
     static final long STALE_MS = 100;
+
+    /** The longest wait of a message whose earlier handler is still running here. */
+    private static final long MAX_TWIN_DELAY_MS = 5000;
 
     private static final int REMEMBERED_IDS = 16_384;
 
@@ -28,11 +30,14 @@ final class Deliveries {
     /** The unstarted deliveries in order, with the time of their arrival in milliseconds. */
     private final Map<ReceivedMessage, Long> waiting = new LinkedHashMap<>();
 
-    private final Set<ReceivedMessage> running = new HashSet<>();
+    /** By their ids. */
+    private final Map<String, ReceivedMessage> running = new HashMap<>();
+
     private final Map<String, Boolean> acknowledgedIds = new BoundedMap<>(REMEMBERED_IDS);
     /** NONE while there is no stream. */
     private Acknowledger stream = Acknowledger.NONE;
 
+    private int overdue;
     private int statedConcurrency;
     private boolean stopped;
 
@@ -59,6 +64,15 @@ final class Deliveries {
         if (concurrency > 0) {
             state(stopped ? 0 : concurrency, List.of());
         }
+        if (overdue > 0) {
+            stream.countOverdue(overdue);
+        }
+    }
+
+    /** Changes the number of handlers that ignore their time limit. */
+    synchronized void countOverdue(int change) {
+        overdue += change;
+        stream.countOverdue(overdue);
     }
 
     /** The stream has ended. Its unstarted deliveries are discarded. */
@@ -101,8 +115,14 @@ final class Deliveries {
             message.acknowledgeInTurn();
             return false;
         }
+        ReceivedMessage earlier = running.putIfAbsent(message.id(), message);
+        if (earlier != null) {
+            // Another worker can take it, or this one when that handler has ended.
+            long ageMs = earlier.run() == null ? 0 : earlier.run().ageMs();
+            message.postponeInTurn(Math.min(MAX_TWIN_DELAY_MS, STALE_MS + ageMs / 4));
+            return false;
+        }
         counters.started();
-        running.add(message);
         if (inGroup) {
             claims.started(message);
         }
@@ -114,7 +134,7 @@ final class Deliveries {
     }
 
     synchronized void finished(ReceivedMessage message, long durationNs) {
-        running.remove(message);
+        running.remove(message.id());
         if (stopped || concurrency == 0) {
             return;
         }
@@ -150,7 +170,7 @@ final class Deliveries {
     /** The concurrency without the handlers that the daemon does not see: those of an earlier stream, and those that have reported early. */
     private int slots() {
         return concurrency
-                - (int) running.stream()
+                - (int) running.values().stream()
                         .filter(message -> message.acknowledger() != stream || message.isReported())
                         .count();
     }

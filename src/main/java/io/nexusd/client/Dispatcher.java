@@ -17,12 +17,13 @@ final class Dispatcher implements Handover.Receiver {
     /** One for each submitted task. The task that begins first takes the oldest. */
     private final Queue<ReceivedMessage> submitted = new ConcurrentLinkedQueue<>();
 
-    private final Extensions extensions;
+    private final TimeLimits limits;
     /** The messages without acknowledgements that the application has got. */
     private final AtomicLong started = new AtomicLong();
 
     Dispatcher(
             Subscribe options,
+            ClientLoop loop,
             Handover.Receiver application,
             Executor executor,
             ClientCounters counters,
@@ -34,11 +35,11 @@ final class Dispatcher implements Handover.Receiver {
         int concurrency = Math.max(options.concurrency(), isMeasured ? 1 : 0);
         isAcknowledged = options.isAcknowledged();
         isParallel = !isFlow && concurrency > 1;
-        extensions = new Extensions(options);
         tasks = new HandlerTasks(executor);
         boolean isStated = options.acknowledgement() != Subscribe.Acknowledgement.PROGRESS;
         deliveries = new Deliveries(
                 isStated ? concurrency : 0, isMeasured, !options.group().isEmpty(), counters);
+        limits = new TimeLimits(options, loop, deliveries);
         long demand = isParallel ? concurrency : Long.MAX_VALUE;
         handover = new Handover(tasks, this, listener, isFlow ? 0 : demand);
     }
@@ -51,8 +52,8 @@ final class Dispatcher implements Handover.Receiver {
         return deliveries;
     }
 
-    Extensions extensions() {
-        return extensions;
+    TimeLimits limits() {
+        return limits;
     }
 
     long started() {
@@ -113,9 +114,9 @@ final class Dispatcher implements Handover.Receiver {
             return false;
         }
         long startNs = System.nanoTime();
-        extensions.started(message);
+        limits.started(message);
         application.onMessage(message);
-        extensions.forgetIfReported(message);
+        limits.finished(message);
         deliveries.finished(message, System.nanoTime() - startNs);
         return true;
     }

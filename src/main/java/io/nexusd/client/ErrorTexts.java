@@ -22,7 +22,7 @@ final class ErrorTexts {
                     .limit(1 + MAX_CAUSES)
                     .map(Throwable::toString)
                     .collect(Collectors.joining("; caused by "));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | StackOverflowError e) {
             // The message is rejected even if its failure cannot describe itself.
             return failure.getClass().getName();
         }

@@ -2,6 +2,7 @@ package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.codec.RefusalCode;
+import io.nexusd.proto.sidecar.PublishResponse;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 
@@ -28,7 +29,12 @@ final class Failures {
     }
 
     /** The failure of a publish whose response has no success. */
-    static NexusdException ofRefusal(int errorCode, String text) {
+    static NexusdException ofRefusal(PublishResponse response) {
+        String text = response.getErrorMessage();
+        int errorCode = response.getErrorCode();
+        if (response.getUnconfirmed()) {
+            return new NexusdException(Reason.UNCONFIRMED, text);
+        }
         if (errorCode == GrpcStatus.PERMISSION_DENIED.code) {
             return NexusdException.forbidden(text);
         }

@@ -5,6 +5,7 @@ import io.nexusd.client.Subscribe.Acknowledgement;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,16 +30,23 @@ final class HandlerReceiver implements Handover.Receiver {
 
     @Override
     public void onMessage(ReceivedMessage message) {
+        Throwable failure = null;
         try (TraceContext.Scope scope = tracing.open(message)) {
             handler.onMessage(message);
-            if (options.acknowledgement() == Acknowledgement.AUTOMATIC) {
-                message.acknowledgeInTurn();
-            }
         } catch (Throwable e) {
             // An error too: the next message may be processed, and the subscription must not stop silently.
-            onFailure(message, e);
+            failure = e;
         }
-        if (options.acknowledgement() == Acknowledgement.PROGRESS) {
+        TimeLimits.Timeout timeout =
+                message.run() == null ? null : message.run().leave();
+        // An interrupt that this handler has left behind would fail the next one.
+        Thread.interrupted();
+        if (timeout != null && !message.isReported()) {
+            message.timeOut(timeout);
+            logFailure(message, new TimeoutException(timeout.reason()).initCause(failure));
+        } else if (failure != null) {
+            onFailure(message, failure);
+        } else if (options.isAcknowledged() && options.acknowledgement() != Acknowledgement.MANUAL) {
             message.acknowledgeInTurn();
         }
     }
@@ -63,9 +71,9 @@ final class HandlerReceiver implements Handover.Receiver {
         String error = options.sendsErrors() ? ErrorTexts.of(failure) : "";
         if (failure instanceof UnreadableMessageException unreadable && !unreadable.isRetried()) {
             message.giveUpWith(error);
-        } else if (options.acknowledgement() == Acknowledgement.AUTOMATIC
-                || (options.acknowledgement() == Acknowledgement.MANUAL
-                        && failure instanceof UnreadableMessageException)) {
+        } else if (options.isAcknowledged()
+                && (options.acknowledgement() != Acknowledgement.MANUAL
+                        || failure instanceof UnreadableMessageException)) {
             message.reject(
                     Duration.ofMillis(RetryDelay.afterMs(message.deliveryCount(), ThreadLocalRandom.current())), error);
         }
@@ -75,12 +83,18 @@ final class HandlerReceiver implements Handover.Receiver {
     private void logFailure(ReceivedMessage message, Throwable failure) {
         long earlier = takeTurnToLog();
         if (earlier >= 0) {
-            LOG.warn(
-                    "the handler has failed topic={} messageId={} earlierFailures={}",
-                    message.topic(),
-                    message.id(),
-                    earlier,
-                    failure);
+            String text = "the handler has failed topic={} messageId={} earlierFailures={}";
+            try {
+                LOG.warn(text, message.topic(), message.id(), earlier, failure);
+            } catch (RuntimeException | StackOverflowError e) {
+                // A failure that cannot describe itself must not end the thread of the subscription.
+                LOG.warn(
+                        text + " type={}",
+                        message.topic(),
+                        message.id(),
+                        earlier,
+                        failure.getClass().getName());
+            }
         }
     }
 

@@ -14,7 +14,7 @@ public class NexusdException extends RuntimeException {
         DENIED,
         /** No daemon could be reached, or the request was not answered, within its time. A publish was not sent. */
         UNAVAILABLE,
-        /** The connection broke before the daemon answered a publish. The message may have been published. */
+        /** The connection, a node or a disk failed before a publish was confirmed. The message may have been published. */
         UNCONFIRMED,
         /** The outbox is full. The message was not sent. */
         OUTBOX_FULL,

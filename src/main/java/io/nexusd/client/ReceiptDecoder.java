@@ -114,7 +114,7 @@ final class ReceiptDecoder {
 
     private void completeGenerated(PendingPublish publish, PublishResponse parsed) {
         if (!parsed.getSuccess()) {
-            refuse(publish, Failures.ofRefusal(parsed.getErrorCode(), parsed.getErrorMessage()));
+            refuse(publish, Failures.ofRefusal(parsed));
             return;
         }
         if (parsed.getMissedGroupsCount() > 0) {

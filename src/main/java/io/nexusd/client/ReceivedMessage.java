@@ -65,6 +65,9 @@ public final class ReceivedMessage {
     /** Null unless it is a job that was started. */
     private volatile Claims.Claim claim;
 
+    /** Null unless a handler has started it, and it has a lease or a time limit. */
+    private volatile TimeLimits.Run run;
+
     /** The delivery on a later stream that takes the reports about this one; null for none. */
     private volatile ReceivedMessage successor;
 
@@ -240,10 +243,42 @@ public final class ReceivedMessage {
      * nothing against the message. Its {@link #outcome} is {@code REJECTED}.
      */
     public void release() {
-        if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
-            report(Outcome.REJECTED, delivery -> delivery.acknowledger.release(delivery));
-            acknowledger().flush();
+        postpone(Duration.ZERO);
+    }
+
+    /** As {@link #release}, after a delay. It is for a job that cannot be done yet, for example because of a rate limit. */
+    public void postpone(Duration delay) {
+        if (delay.isNegative()) {
+            throw new IllegalArgumentException("the delay " + delay + " is negative; use zero for none");
         }
+        postponeInTurn(delay.toMillis());
+        acknowledger().flush();
+    }
+
+    void postponeInTurn(long delayMs) {
+        if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
+            report(Outcome.REJECTED, delivery -> delivery.acknowledger.release(delivery, delayMs));
+        }
+    }
+
+    /** Its handler has ended after its time limit. */
+    void timeOut(TimeLimits.Timeout timeout) {
+        Outcome outcome = timeout.givesUp() ? Outcome.GIVEN_UP : Outcome.REJECTED;
+        if (REPORTED.compareAndSet(this, null, outcome)) {
+            reportTimeout(outcome, timeout);
+        }
+    }
+
+    /** Its handler goes on after its time limit, and may still acknowledge it. */
+    void reportOverdue(TimeLimits.Timeout timeout) {
+        reportTimeout(Outcome.UNREPORTED, timeout);
+    }
+
+    private void reportTimeout(Outcome outcome, TimeLimits.Timeout timeout) {
+        long delayMs = RetryDelay.afterMs(deliveryCount, ThreadLocalRandom.current());
+        report(
+                outcome,
+                delivery -> delivery.acknowledger.timeOut(delivery, delayMs, timeout, outcome == Outcome.UNREPORTED));
     }
 
     /** Makes the message a dead letter at once, because no further delivery could succeed; as {@link #acknowledge}. */
@@ -264,12 +299,9 @@ public final class ReceivedMessage {
         return Objects.requireNonNullElse(reported, Outcome.UNREPORTED);
     }
 
-    /** Restarts the time in which the message has to be acknowledged, for a handler that is still working on it. */
+    /** Restarts the lease, and gives a handler at least that time, or the stated {@link Subscribe#timeLimit}, from now. */
     public void extend() {
-        if (!isReported()) {
-            report(Outcome.UNREPORTED, delivery -> delivery.acknowledger.extend(delivery, 0));
-            acknowledger().flush();
-        }
+        extendBy(0);
     }
 
     /**
@@ -281,10 +313,18 @@ public final class ReceivedMessage {
         if (limit.toMillis() < 1) {
             throw new IllegalArgumentException("the limit " + limit + " is shorter than a millisecond");
         }
+        extendBy(limit.toMillis());
+    }
+
+    private void extendBy(long limitMs) {
         if (!isReported()) {
-            report(Outcome.UNREPORTED, delivery -> delivery.acknowledger.extend(delivery, limit.toMillis()));
+            renew(run == null ? limitMs : run.extend(limitMs));
             acknowledger().flush();
         }
+    }
+
+    void renew(long limitMs) {
+        report(Outcome.UNREPORTED, delivery -> delivery.acknowledger.extend(delivery, limitMs));
     }
 
     /** Whether the sender waits for a reply. */
@@ -332,6 +372,14 @@ public final class ReceivedMessage {
 
     private void report(Outcome outcome, Consumer<ReceivedMessage> report) {
         report.accept(claim == null ? this : claim.keep(this, outcome, report));
+    }
+
+    TimeLimits.Run run() {
+        return run;
+    }
+
+    void setRun(TimeLimits.Run started) {
+        run = started;
     }
 
     void setClaim(Claims.Claim started) {

@@ -20,7 +20,7 @@ public final class Subscribe {
     /** The ways to acknowledge messages. */
     enum Acknowledgement {
         NONE,
-        /** The client reports each message that the handler has had, whatever the outcome, so that a successor knows where to begin. */
+        /** As AUTOMATIC, for a name without rules: there is no lease and no time limit, and many messages come ahead. */
         PROGRESS,
         AUTOMATIC,
         MANUAL
@@ -29,6 +29,7 @@ public final class Subscribe {
     /** The default of the daemon. */
     static final long DEFAULT_ACK_TIMEOUT = -1;
 
+    private static final int DEFAULT_AWAIT_INTEREST_MS = 1000;
     private static final int MAX_CONCURRENCY = 10_000;
 
     private final List<String> filters;
@@ -36,12 +37,13 @@ public final class Subscribe {
     private boolean retained;
     private int queueLimit;
     private WhenBehind whenBehind = WhenBehind.DEFAULT;
-    private int awaitInterestMs;
+    private int awaitInterestMs = DEFAULT_AWAIT_INTEREST_MS;
     private Acknowledgement acknowledgement = Acknowledgement.NONE;
     private int maxInFlight;
     private int concurrency;
     private long ackTimeoutMs = DEFAULT_ACK_TIMEOUT;
     private long autoExtendMs;
+    private long timeLimitMs;
     private boolean sendsErrors = true;
     private int maxDeliveries;
     private String deadLetterTopic = "";
@@ -86,7 +88,7 @@ public final class Subscribe {
     /**
      * Lets the call that subscribes wait until all nodes know the subscription. No message that is published later is missed.
      *
-     * @param limit the longest wait
+     * @param limit the longest wait; by default a second
      */
     public Subscribe awaitInterest(Duration limit) {
         Subscribe changed = copy();
@@ -129,7 +131,7 @@ public final class Subscribe {
      * Sets the limits of an acknowledged subscription.
      *
      * @param maxInFlight the largest number of unacknowledged messages, 1 to 10000
-     * @param timeout the time after which an unacknowledged message is delivered again; zero for never
+     * @param timeout the lease, which the client renews while the handler runs, and the default of {@link #timeLimit}; zero for none
      */
     public Subscribe inFlight(int maxInFlight, Duration timeout) {
         Subscribe changed = copy();
@@ -139,9 +141,26 @@ public final class Subscribe {
     }
 
     /**
-     * Lets the client keep extending the time for the acknowledgement of a message that the application is working on.
+     * Sets the time after which a handler is interrupted and its attempt fails. By default it is an hour, after which the job is kept as
+     * failed. With {@link #manual}, the client renews the lease for this time also after the handler has returned.
      *
-     * @param total the time from the start of the handler for which it does so
+     * @param limit zero for none
+     */
+    public Subscribe timeLimit(Duration limit) {
+        if (limit.isNegative()) {
+            throw new IllegalArgumentException("the time limit " + limit + " is negative; use zero for none");
+        }
+        Subscribe changed = copy();
+        changed.timeLimitMs = limit.isZero()
+                ? TimeLimits.NEVER_MS
+                : TimeLimits.orNever(Math.max(1, TimeUnit.MILLISECONDS.convert(limit)));
+        return changed;
+    }
+
+    /**
+     * Makes the {@link #timeLimit} at least a time and one lease.
+     *
+     * @param total the time from the start of the handler
      */
     public Subscribe autoExtend(Duration total) {
         if (total.isNegative()) {
@@ -167,7 +186,7 @@ public final class Subscribe {
 
     /**
      * Gives the subscription a name. A later process with this name, on any node, gets the messages after the last one that this one has
-     * processed: whose handler has ended, or with acknowledgements that was acknowledged. After a kill some may come again. The mesh keeps the
+     * processed: whose handler has returned, or with acknowledgements that was acknowledged. After a kill some may come again. The mesh keeps the
      * messages for {@code history.durable-subscription-ttl-ms} without a connection. A name that it does not know begins with a
      * {@link SubscriptionEvent.Gap} of unknown size. The newer of two subscriptions with one name wins, and the older one gets
      * {@link SubscriptionEvent.Ended}. In a {@link #group} it is only an id that one node knows.
@@ -206,6 +225,7 @@ public final class Subscribe {
         copy.maxInFlight = maxInFlight;
         copy.ackTimeoutMs = ackTimeoutMs;
         copy.autoExtendMs = autoExtendMs;
+        copy.timeLimitMs = timeLimitMs;
         copy.maxDeliveries = maxDeliveries;
         copy.deadLetterTopic = deadLetterTopic;
         copy.events = events;
@@ -257,6 +277,11 @@ public final class Subscribe {
 
     long ackTimeoutMs() {
         return ackTimeoutMs;
+    }
+
+    /** 0 if it is not set. */
+    long timeLimitMs() {
+        return timeLimitMs;
     }
 
     long autoExtendMs() {

@@ -77,9 +77,10 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         counters = shared.counters();
         this.options = options;
         id = options.isNamed() ? "" : options.durableId();
-        dispatcher = new Dispatcher(options, application, executor, counters, () -> loop.run(this::resumeReading));
+        dispatcher =
+                new Dispatcher(options, loop, application, executor, counters, () -> loop.run(this::resumeReading));
         handover = dispatcher.handover();
-        worker = new Worker(loop, dispatcher.deliveries(), dispatcher.extensions());
+        worker = new Worker(loop, dispatcher.deliveries(), dispatcher.limits());
         backlog = new Backlog(shared, options, dispatcher);
         requests = new SubscriptionRequests(
                 shared.settings().clientId(), options, dispatcher.deliveries().concurrency());
@@ -91,7 +92,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             return;
         }
         shared.add(this);
-        dispatcher.extensions().run(loop, finished);
+        finished.thenRun(dispatcher.limits()::end);
         // The application may cancel the stage, or limit its time. Nobody else could close the subscription then.
         subscribed.whenComplete((subscription, failure) -> {
             if (failure != null) {

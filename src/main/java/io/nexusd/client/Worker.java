@@ -20,7 +20,7 @@ final class Worker {
 
     private final ClientLoop loop;
     private final Deliveries deliveries;
-    private final Extensions extensions;
+    private final TimeLimits limits;
     /** The call of the current stream, and those to draining daemons. */
     private final List<Acknowledgements> calls = new ArrayList<>();
     /** Null while there is no stream. */
@@ -28,8 +28,8 @@ final class Worker {
 
     private boolean checking;
 
-    Worker(ClientLoop loop, Deliveries deliveries, Extensions extensions) {
-        this.extensions = extensions;
+    Worker(ClientLoop loop, Deliveries deliveries, TimeLimits limits) {
+        this.limits = limits;
         this.loop = loop;
         this.deliveries = deliveries;
     }
@@ -58,7 +58,7 @@ final class Worker {
     /** Called on any thread. */
     private void onAcknowledged(ReceivedMessage message) {
         deliveries.acknowledged(message);
-        extensions.forgetIfReported(message);
+        limits.onAcknowledged(message);
     }
 
     void arrived(ReceivedMessage message) {

@@ -7,7 +7,6 @@ import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.proto.sidecar.NodeReceipt;
 import io.nexusd.proto.sidecar.ReceiptOutcome;
 import io.nexusd.proto.sidecar.WaitFor;
-import io.nexusd.transport.grpc.StatusTexts;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Optional;
 
@@ -39,12 +38,8 @@ public final class PublishRules {
             case NO_ROOM -> new GrpcStatusException(GrpcStatus.RESOURCE_EXHAUSTED, text);
             case NO_GROUP -> new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, text);
             case DENIED -> new GrpcStatusException(GrpcStatus.PERMISSION_DENIED, text);
-            case SHUT_OUT -> new GrpcStatusException(GrpcStatus.UNAVAILABLE, text, RefusalCode.POSTPONED);
-            // The refusals that do not name this key may have left a job or a retained message behind.
-            case UNAVAILABLE ->
-                text.contains(StatusTexts.MIN_COPIES)
-                        ? new GrpcStatusException(GrpcStatus.UNAVAILABLE, text, RefusalCode.POSTPONED)
-                        : new GrpcStatusException(GrpcStatus.UNAVAILABLE, text);
+            case POSTPONED, SHUT_OUT -> new GrpcStatusException(GrpcStatus.UNAVAILABLE, text, RefusalCode.POSTPONED);
+            case UNAVAILABLE -> new GrpcStatusException(GrpcStatus.UNAVAILABLE, text);
         };
     }
 

@@ -162,7 +162,15 @@ public final class SubscriptionRequests {
                         request.hasPrefetch() ? OptionalInt.of(request.getPrefetch()) : OptionalInt.empty(),
                         request.getClaimsCount() == 0 ? List.of() : claims(request.getClaimsList())),
                 request.getGiveUp(),
-                JobStatus.cut(request.getError()));
+                JobStatus.cut(request.getError()),
+                new Acknowledgement.HandlerNews(
+                        request.getReleaseDelayMs(),
+                        request.getTimedOut(),
+                        request.getStillRunning(),
+                        request.hasOverdueHandlers()
+                                ? OptionalInt.of(request.getOverdueHandlers())
+                                : OptionalInt.empty(),
+                        request.getBlockedAfter()));
     }
 
     private static List<LeaseOrder> claims(List<JobClaim> claims) {

@@ -74,6 +74,12 @@ public enum MeterId {
             "group",
             "filter"),
     JOBS_WORKERS("nexusd.jobs.workers", Kind.GAUGE, "Workers on this node", "group", "filter"),
+    JOBS_OVERDUE_HANDLERS(
+            "nexusd.jobs.overdue.handlers",
+            Kind.GAUGE,
+            "Handlers of workers on this node that ignore their time limit",
+            "group",
+            "filter"),
     JOBS_REDELIVERED(
             "nexusd.jobs.redelivered",
             Kind.COUNTER,

@@ -123,16 +123,21 @@ class WorkIT {
                 .header("tenant-id", "a b")
                 .header("traceparent", trace));
         client.publish(Message.of("described", "").header("large", "x".repeat(200_000)));
+        client.publish(Message.of("described", "").header("tenant-id", "ada").header("tenant_id", "other"));
 
         try (Program worker = worker(
                 "described",
                 "echo \"$NEXUSD_CONTENT_TYPE|$NEXUSD_HEADER_TENANT_ID|$TRACEPARENT|${NEXUSD_HEADERS-unset}\"",
                 "--count",
-                "2")) {
+                "3")) {
             assertThat(worker.awaitSuccess())
-                    .contains(
-                            "image/png|a b|" + trace + "|{", "\"tenant-id\":\"a b\"", "|||unset", "exceed 32768 bytes");
+                    .contains("image/png|a b|" + trace + "|{", "\"tenant-id\":\"a b\"")
+                    .containsOnlyOnce("|{")
+                    .doesNotContain("unset");
         }
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(jobs("described").toString())
+                        .contains("at most 102400", "share the variable NEXUSD_HEADER_TENANT_ID"));
     }
 
     @Test

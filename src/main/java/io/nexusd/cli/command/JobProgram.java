@@ -176,10 +176,7 @@ final class JobProgram implements AutoCloseable {
             throw new Failure(reason, reason);
         }
         ProcessBuilder program = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
-        if (!JobVariables.set(job, program.environment())) {
-            errors.println("warning: the command does not get the headers of job " + job.id() + ", which exceed "
-                    + JobVariables.MAX_HEADER_BYTES + " bytes; put large values into the payload");
-        }
+        JobVariables.set(job, program.environment());
         try {
             return groups.start(program);
         } catch (IOException e) {

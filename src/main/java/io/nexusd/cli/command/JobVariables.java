@@ -1,7 +1,9 @@
 package io.nexusd.cli.command;
 
 import io.nexusd.client.ReceivedMessage;
+import io.nexusd.client.UnreadableMessageException;
 import io.nexusd.model.JobHeaders;
+import io.nexusd.telemetry.SafeText;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
@@ -14,8 +16,8 @@ import java.util.stream.Stream;
 
 /** The environment variables that describe a job to the program of {@link Work}. */
 final class JobVariables {
-    /** Of all headers as JSON. With much more, the operating system would refuse to start the program. */
-    static final int MAX_HEADER_BYTES = 32 * 1024;
+    /** Of one variable, such as that with all headers. With much more, the operating system would refuse to start the program. */
+    static final int MAX_VALUE_BYTES = 100 * 1024;
 
     private static final String HEADERS = "NEXUSD_HEADERS";
     private static final String HEADER_PREFIX = "NEXUSD_HEADER_";
@@ -25,8 +27,12 @@ final class JobVariables {
 
     private JobVariables() {}
 
-    /** Sets the variables of a job, and removes inherited ones that would pass for them. Returns false if its headers are too large to be set. */
-    static boolean set(ReceivedMessage job, Map<String, String> environment) {
+    /**
+     * Sets the variables of a job, and removes inherited ones that would pass for them.
+     *
+     * @throws UnreadableMessageException if a variable would lack its value or have another one, so that no attempt can succeed
+     */
+    static void set(ReceivedMessage job, Map<String, String> environment) {
         environment.keySet().removeIf(name -> name.equals(HEADERS) || name.startsWith(HEADER_PREFIX));
         // bin/nexusd-cli has changed the locale for this process alone.
         String formerLocale = environment.remove("NEXUSD_FORMER_LC_ALL");
@@ -42,20 +48,38 @@ final class JobVariables {
                 "NEXUSD_CORRELATION_ID", job.correlationId(),
                 "NEXUSD_ORDER_KEY", headers.getOrDefault(JobHeaders.ORDER_KEY, ""),
                 "NEXUSD_DEDUP_ID", headers.getOrDefault(JobHeaders.DEDUP_ID, "")));
-        String json = new JsonObject(new TreeMap<String, Object>(headers)).encode();
-        boolean fits = json.getBytes(StandardCharsets.UTF_8).length <= MAX_HEADER_BYTES;
-        if (fits) {
-            variables.put(HEADERS, json);
-            headers.forEach((name, value) -> variables.put(HEADER_PREFIX + variableName(name), value));
-        }
+        Map<String, String> headerByVariable = new TreeMap<>();
+        headers.forEach((name, value) -> {
+            String variable = HEADER_PREFIX + variableName(name);
+            String other = headerByVariable.put(variable, name);
+            if (other != null && !headers.get(other).equals(value)) {
+                throw new UnreadableMessageException("the headers '" + SafeText.excerpt(other) + "' and '"
+                        + SafeText.excerpt(name) + "' differ, and share the variable " + SafeText.excerpt(variable)
+                        + "; rename one of them");
+            }
+            variables.put(variable, value);
+        });
+        variables.put(HEADERS, new JsonObject(new TreeMap<String, Object>(headers)).encode());
         for (String name : TRACE_HEADERS) {
             environment.remove(variableName(name));
-            if (headers.containsKey(name) && headers.get(name).length() <= MAX_HEADER_BYTES) {
+            if (headers.containsKey(name)) {
                 variables.put(variableName(name), headers.get(name));
             }
         }
-        variables.forEach((name, value) -> environment.put(name, value.replace('\0', ' ')));
-        return fits;
+        variables.forEach(JobVariables::check);
+        environment.putAll(variables);
+    }
+
+    private static void check(String variable, String value) {
+        int bytes = value.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > MAX_VALUE_BYTES) {
+            throw new UnreadableMessageException("the variable " + SafeText.excerpt(variable) + " would have " + bytes
+                    + " bytes; at most " + MAX_VALUE_BYTES + " are possible; put large values into the payload");
+        }
+        if (value.indexOf('\0') >= 0) {
+            throw new UnreadableMessageException("the variable " + SafeText.excerpt(variable)
+                    + " would have a NUL character, which no variable can have; put such values into the payload");
+        }
     }
 
     /** Whether the JVM would replace characters of the topic or of a header, because its locale lacks them. */

@@ -6,6 +6,7 @@ import io.nexusd.client.NexusdException;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscription;
 import io.nexusd.client.SubscriptionEvent;
+import io.nexusd.client.UnreadableMessageException;
 import io.nexusd.codec.Amounts;
 import io.nexusd.model.Signals;
 import java.time.Duration;
@@ -170,7 +171,7 @@ final class Work extends Subcommand {
                 if (!program.run(job)) {
                     job.release();
                 }
-            } catch (JobProgram.Failure e) {
+            } catch (JobProgram.Failure | UnreadableMessageException e) {
                 note("job " + job.id() + " has failed in attempt " + job.deliveryCount() + ": " + e.getMessage());
                 throw e;
             }

@@ -17,6 +17,7 @@ public record JobsVerdict(GetGroupsResponse mesh) {
         }
         add(problems, "jobs are missing in ", group -> group.getMissing() > 0);
         add(problems, "jobs have failed in ", group -> group.getFailed() > 0);
+        add(problems, "handlers ignore their time limit in ", group -> group.getOverdueHandlers() > 0);
         add(problems, "jobs are paused in ", group -> group.getPausedMs() > 0);
         add(
                 problems,

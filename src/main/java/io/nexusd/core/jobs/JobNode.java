@@ -269,6 +269,7 @@ public final class JobNode {
     public void onReported(Jobs.Reported reported) {
         reported.credits()
                 .forEach((handle, credit) -> workers.find(handle).ifPresent(worker -> worker.setCredit(credit)));
+        reported.overdueHandlers().forEach(members::setOverdueHandlers);
         reported.ends().forEach(leases::onEnd);
         reported.claims().forEach(leaseCalls::claim);
     }

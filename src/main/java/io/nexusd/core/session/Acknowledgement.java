@@ -14,6 +14,7 @@ import java.util.OptionalInt;
  * @param redeliveryDelayMs the time before rejected messages are delivered again
  * @param givesUp whether rejected messages become dead letters instead
  * @param error why they were rejected; empty if the application does not say
+ * @param handlers what the application states about its handlers
  */
 public record Acknowledgement(
         String id,
@@ -23,7 +24,8 @@ public record Acknowledgement(
         long redeliveryDelayMs,
         LeaseChanges leases,
         boolean givesUp,
-        String error) {
+        String error,
+        HandlerNews handlers) {
     public Acknowledgement {
         processed = List.copyOf(processed);
         rejected = List.copyOf(rejected);
@@ -37,7 +39,7 @@ public record Acknowledgement(
             List<Long> rejected,
             long redeliveryDelayMs,
             LeaseChanges leases) {
-        this(id, processed, upTo, rejected, redeliveryDelayMs, leases, false, "");
+        this(id, processed, upTo, rejected, redeliveryDelayMs, leases, false, "", HandlerNews.NONE);
     }
 
     /** A report that changes no lease. */
@@ -68,6 +70,20 @@ public record Acknowledgement(
             OptionalInt concurrency,
             OptionalInt prefetch,
             List<LeaseOrder> claims) {}
+
+    /**
+     * What an application states about its handlers.
+     *
+     * @param releaseDelayMs the time before released messages are delivered again
+     * @param haveTimedOut whether the rejected deliveries have reached their time limit
+     * @param areRunning whether the handlers of the rejected deliveries go on, so that a second report follows
+     * @param overdue the number of handlers that ignore their time limit
+     * @param blockedAfter the last started delivery of an application that cannot read its stream; 0 if it can
+     */
+    public record HandlerNews(
+            long releaseDelayMs, boolean haveTimedOut, boolean areRunning, OptionalInt overdue, long blockedAfter) {
+        public static final HandlerNews NONE = new HandlerNews(0, false, false, OptionalInt.empty(), 0);
+    }
 
     /**
      * The effect of an acknowledgement.

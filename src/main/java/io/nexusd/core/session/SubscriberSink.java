@@ -128,6 +128,9 @@ public interface SubscriberSink {
         end(EndReason.NOT_READY);
     }
 
+    /** The subscriber has shown on another connection that it lives, although it cannot answer on this one. */
+    default void onSignOfLife() {}
+
     /** Writes an event that is not a message. */
     void notice(Notice notice);
 

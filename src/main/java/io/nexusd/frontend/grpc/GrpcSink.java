@@ -72,6 +72,11 @@ final class GrpcSink implements SubscriberSink {
     }
 
     @Override
+    public void onSignOfLife() {
+        call.onSignOfLife();
+    }
+
+    @Override
     public void abort(Abort reason) {
         call.abort(reason == Abort.NO_MEMORY);
     }

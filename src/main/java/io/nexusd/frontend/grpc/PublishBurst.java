@@ -114,6 +114,11 @@ final class PublishBurst implements Publisher.Accepted {
         for (Routing.Refused refused : published.refused()) {
             GrpcStatusException status = PublishRules.status(refused);
             responses.refuse(first + refused.index(), status.status().code, refused.reason());
+            if (refused.cause() == Routing.Refused.Cause.UNAVAILABLE) {
+                responses
+                        .remarks(first + refused.index())
+                        .append(PublishResponse.newBuilder().setUnconfirmed(true));
+            }
             routerRefusal = routerRefusal.or(() -> Optional.of(status));
         }
         for (Routing.Repeat repeat : published.repeats()) {

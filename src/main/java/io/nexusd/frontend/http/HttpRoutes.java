@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 
 /** The routes of HTTP on the application port, except for the WebSocket. {@code openapi.json} describes them. */
 final class HttpRoutes {
+    private static final int DEFAULT_AWAIT_INTEREST_MS = 1000;
+
     private static final int PAYLOAD_TOO_LARGE = 413;
     static final Set<String> SUBSCRIBE_PARAMETERS = Set.of(
             "filter",
@@ -149,7 +151,9 @@ final class HttpRoutes {
                 parameters.flag("retained"),
                 Optional.empty(),
                 Optional.empty(),
-                parameters.number("await_interest_ms"),
+                parameters.text("await_interest_ms").isEmpty()
+                        ? DEFAULT_AWAIT_INTEREST_MS
+                        : parameters.number("await_interest_ms"),
                 true,
                 parameters.text("durable"));
         // A library adds its position to the first URL, which may have an older one.

@@ -341,6 +341,11 @@ public final class ServerCall implements OpenCall, RequestAccount.Call {
         }
     }
 
+    /** Keeps the connection open for another keepalive period, because its client has shown elsewhere that it lives. */
+    public void onSignOfLife() {
+        connectionLoop.runOnContext(v -> GuardedConnections.onSignOfLife(request.connection()));
+    }
+
     /** Ends the call with a status, after everything that was written. Further writes and ends have no effect. */
     public void end(GrpcStatus status, String message) {
         if (!ended && !closed) {

@@ -12,9 +12,6 @@ public final class StatusTexts {
     /** The node no longer accepts calls. */
     public static final String DRAINING = "this node is draining; connect to another one or try again";
 
-    /** A part of each refusal of a job with too few copies. */
-    public static final String MIN_COPIES = "jobs.min-copies";
-
     private StatusTexts() {}
 
     /** The status of a call that a draining node has not begun, or of which it has answered all that it accepted. */

@@ -170,6 +170,10 @@ public final class ConnectionGuard extends ChannelDuplexHandler implements Bypas
         context.fireChannelRead(bytes);
     }
 
+    public void onSignOfLife() {
+        heardNs = System.nanoTime();
+    }
+
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         heardNs = System.nanoTime();

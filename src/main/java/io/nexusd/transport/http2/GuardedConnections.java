@@ -63,6 +63,11 @@ public final class GuardedConnections {
         }
     }
 
+    /** Counts a sign of life of the client as data from its connection. To be called on the event loop of the connection. */
+    public static void onSignOfLife(HttpConnection connection) {
+        guard(connection).ifPresent(ConnectionGuard::onSignOfLife);
+    }
+
     /** Whether nothing more is read from a connection or written to it. */
     public static boolean isClosing(HttpConnection connection) {
         return guard(connection).filter(ConnectionGuard::isClosing).isPresent();

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -82,6 +83,7 @@ final class JavaApplication {
                 client.subscribe(
                         subscription(), message -> print("got", message.text() + " " + System.currentTimeMillis()));
             case "work" -> client.subscribe(subscription(), this::work);
+            case "loop" -> client.subscribe(subscription().manual(), this::workAndAcknowledge);
             case "respond" ->
                 client.respond(subscription(), request -> {
                     request.deadline()
@@ -126,8 +128,6 @@ final class JavaApplication {
     private Subscribe subscription() {
         Subscribe subscribe = Subscribe.to(options.get("topic"))
                 .group(options.getOrDefault("group", ""))
-                .awaitInterest(Duration.ofMinutes(1))
-                .inFlight(number("window", 0), Duration.ofMillis(number("limit", 30_000)))
                 .giveUpAfter(number("deliveries", 0), options.getOrDefault("dead", ""))
                 .onEvent(event -> {
                     if (event instanceof SubscriptionEvent.Gap gap
@@ -145,6 +145,15 @@ final class JavaApplication {
                         print("problem", event);
                     }
                 });
+        if (!options.containsKey("hasty")) {
+            subscribe = subscribe.awaitInterest(Duration.ofMinutes(1));
+        }
+        if (options.containsKey("window") || options.containsKey("limit")) {
+            subscribe = subscribe.inFlight(number("window", 0), Duration.ofMillis(number("limit", 30_000)));
+        }
+        if (options.containsKey("allows")) {
+            subscribe = subscribe.timeLimit(Duration.ofMillis(number("allows", 0)));
+        }
         if (options.containsKey("concurrency")) {
             subscribe = subscribe.concurrency(number("concurrency", 0));
         }
@@ -160,6 +169,15 @@ final class JavaApplication {
         return options.containsKey("ack") ? subscribe.acknowledged() : subscribe;
     }
 
+    private void workAndAcknowledge(ReceivedMessage message) {
+        try {
+            work(message);
+            message.acknowledge();
+        } catch (Exception e) {
+            print("caught", e);
+        }
+    }
+
     private void work(ReceivedMessage message) throws Exception {
         String[] job = message.text().split(" ", -1);
         long ms = Long.parseLong(job[2]);
@@ -173,6 +191,33 @@ final class JavaApplication {
                 if (System.currentTimeMillis() < faultEndMs.get()) {
                     throw new IllegalStateException("a fault");
                 }
+            }
+            case "stop" -> {
+                try {
+                    Thread.sleep(ms);
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+                print("stopped", job[0]);
+                return;
+            }
+            // Unlike a sleep, it ignores an interrupt.
+            case "deaf" ->
+                CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS))
+                        .join();
+            case "postpone" -> {
+                if (faultEndMs.compareAndSet(0, 1)) {
+                    message.postpone(Duration.ofMillis(ms));
+                    return;
+                }
+                print("attempt", message.deliveryCount());
+            }
+            case "quit" -> {
+                if (message.deliveryCount() == 1) {
+                    Thread.currentThread().interrupt();
+                    throw new OutOfMemoryError("a fault");
+                }
+                Thread.sleep(1);
             }
             case "json" -> throw new UnreadableMessageException("no JSON");
             case "extend" -> {

@@ -60,6 +60,16 @@ final class JobQueue {
         return add(application.start(command(where).replace(" group=workers", "")));
     }
 
+    /** Starts a worker that takes its jobs in a loop, acknowledges those that succeed, and passes over the others. */
+    Role loop(String where) {
+        return add(application.start(command(where).replaceFirst("work", "loop")));
+    }
+
+    /** Starts a durable subscription without acknowledgements of its own. */
+    Role durable(String where) {
+        return add(application.start("work survives=1 durable=" + topic + " topic=" + topic + " at=" + where));
+    }
+
     /** Publishes jobs, numbered from 0 within the queue, and waits for their receipts. */
     void publish(int count, String action) {
         List<CompletableFuture<?>> receipts = new ArrayList<>();

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Gives answers for which a real mesh needs a fault. It confirms jobs with two copies, and refuses those on {@code lonely}. A subscription gets
+ * Gives answers for which a real mesh needs a fault. It confirms jobs with two copies, and refuses those on {@code lonely}, and leaves those on {@code doubt} unconfirmed. A subscription gets
  * {@link #GAP} and a message when a job is published on {@code gap}. One on {@code cut} ends its stream, and it resumes with a gap of two parts.
  * Groups miss messages on {@code full}, those on {@code plain} become no jobs, and a worker for {@code rant} gets one job.
  */
@@ -188,6 +188,13 @@ final class ScriptedDaemon implements AutoCloseable {
             return PublishResponse.newBuilder()
                     .setErrorCode(GrpcStatus.UNAVAILABLE.code)
                     .setErrorMessage(REFUSAL)
+                    .build();
+        }
+        if (request.getTopic().equals("doubt")) {
+            return PublishResponse.newBuilder()
+                    .setErrorCode(GrpcStatus.UNAVAILABLE.code)
+                    .setUnconfirmed(true)
+                    .setErrorMessage("a node has failed")
                     .build();
         }
         if (request.getTopic().equals("full")) {

@@ -142,6 +142,17 @@ class SingleDaemonIT {
     }
 
     @Test
+    void shouldNotCallItSafeToRepeatAJobThatMayExist() {
+        try (ScriptedDaemon scripted = new ScriptedDaemon()) {
+            for (Application application : applications) {
+                assertThat(outcomeOf(application, "job topic=doubt at=" + scripted.address()))
+                        .containsPattern("(?i)unconfirmed|unanswered|may have been published")
+                        .contains("a node has failed");
+            }
+        }
+    }
+
+    @Test
     void shouldInsistOnAJobAndShowTheGroupsThatMissAMessage() {
         try (ScriptedDaemon scripted = new ScriptedDaemon()) {
             for (Application application : applications) {

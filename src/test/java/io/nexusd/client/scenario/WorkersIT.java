@@ -9,8 +9,10 @@ import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Pause;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -71,7 +73,16 @@ class WorkersIT {
         inEachClient("an extended time limit", this::extended);
         inEachClient("a time limit that extends itself", this::selfExtended);
         inEachClient("a payload that is not JSON", this::badJson);
-        inEachClient("a late acknowledgement", queue -> backlog(queue, " limit=500", 2, 1500));
+        inEachClient("a handler that outlasts its lease", queue -> backlog(queue, " limit=4000 allows=0", 1, 6000));
+        inEachClient("a handler at its time limit", this::stoppedHandler);
+        inEachClient("a handler that ignores its time limit", this::deafHandler);
+        inEachClient("a late acknowledgement", this::lateAcknowledgement);
+        inEachClient("a handler that ends its thread or task", this::quittingHandler);
+        inEachClient("a postponed job", this::postponedJob);
+        inEachClient("a job that is postponed for long", this::delayedByItsHandler);
+        inEachClient("a loop that passes over a job", this::passingLoop);
+        inEachClient("a durable subscription whose handler fails", this::failingDurable);
+        inEachClient("a publish right after subscribing", this::newSubscriptions);
         inEachClient("a concurrency above the default window", this::concurrent);
         inEachClient("a connection breaks during a job", this::brokenConnection);
         inEachClient("requests from all languages", this::requests);
@@ -204,6 +215,103 @@ class WorkersIT {
         queue.worker(mesh.at(1) + " limit=9000 deliveries=1 extends=true");
         queue.publish(1, "sleep 12000");
         queue.assertEachRanOnce();
+    }
+
+    private void stoppedHandler(JobQueue queue) {
+        Role worker = queue.worker(mesh.at(1) + " allows=200 deliveries=2");
+        queue.publish(1, "stop " + FOR_EVER);
+        queue.awaitAll();
+        worker.awaitEvents("stopped", 2);
+        assertThat(queue.deadLetters().get(0).header("nexusd-dead-letter-reason"))
+                .isEqualTo("timed_out");
+        assertThat(queue.deadLetters().get(0).header("nexusd-dead-letter-error"))
+                .contains("has reached its time limit");
+    }
+
+    private void deafHandler(JobQueue queue) {
+        Role worker = queue.worker(mesh.at(1) + " allows=2000 concurrency=2");
+        queue.publish(1, "deaf " + FOR_EVER);
+        Application.waitFor(
+                "the overdue handler of " + queue.topic(), () -> figures(queue).getInteger("overdue_handlers", 0) == 1);
+        assertThat(figures(queue).getJsonArray("warnings").encode()).contains("after their time limit");
+        assertThat(mesh.node(1).body("/metrics")).contains("nexusd_jobs_overdue_handlers");
+        queue.publish(20, "sleep 100");
+        worker.awaitEvents("done", 20);
+        assertThat(worker.events("started")).containsOnlyOnce("0");
+        queue.application()
+                .expect(
+                        "the warning",
+                        () -> (queue.application().errors()
+                                        + queue.application().otherOutput())
+                                .contains("ignores its time limit"));
+    }
+
+    private JsonObject figures(JobQueue queue) {
+        return new JsonObject(mesh.node(0).body("/api/v1/groups"))
+                .getJsonArray("groups").stream()
+                        .map(JsonObject.class::cast)
+                        .filter(group -> group.getString("filter").equals(queue.topic()))
+                        .findFirst()
+                        // The answer may be older than the group.
+                        .orElseGet(JsonObject::new);
+    }
+
+    /** A handler that cannot have noticed its limit has done its work when it returns. An interrupt or a cancellation is always noticed. */
+    private void lateAcknowledgement(JobQueue queue) {
+        if (Set.of(Language.JAVA, Language.ASYNCIO).contains(queue.application().language())) {
+            queue.worker(mesh.at(1) + " limit=500 deliveries=1");
+            queue.publish(1, "deaf 2500");
+            Application.waitFor(
+                    "the dead letter of " + queue.topic(),
+                    () -> queue.deadLetters().size() == 1);
+        } else {
+            backlog(queue, " limit=500", 2, 2500);
+        }
+    }
+
+    private void quittingHandler(JobQueue queue) {
+        queue.worker(mesh.at(1));
+        queue.publish(2, "quit 0");
+        queue.assertEachRanOnce("0", "1");
+    }
+
+    private void postponedJob(JobQueue queue) {
+        Role worker = queue.worker(mesh.at(1) + " deliveries=1");
+        queue.publish(1, "postpone 100");
+        queue.assertEachRanOnce("0");
+        assertThat(worker.events("attempt")).containsExactly("1");
+    }
+
+    private void delayedByItsHandler(JobQueue queue) {
+        Role worker = queue.worker(mesh.at(1));
+        queue.publish(1, "postpone " + FOR_EVER);
+        Application.waitFor(
+                "the delay of " + queue.topic(), () -> figures(queue).getInteger("delayed", 0) == 1);
+        assertThat(worker.events("started")).hasSize(1);
+    }
+
+    private void passingLoop(JobQueue queue) {
+        Role worker = queue.loop(mesh.at(1) + " limit=2000");
+        queue.publish(1, "fail 100");
+        worker.awaitEvents("done", 1);
+        assertThat(worker.events("started")).hasSizeGreaterThan(1);
+    }
+
+    private void failingDurable(JobQueue queue) {
+        Role reader = queue.durable(mesh.at(1));
+        queue.publish(1, "fail 100");
+        reader.awaitEvents("done", 1);
+        assertThat(reader.events("started")).hasSizeGreaterThan(1);
+    }
+
+    private void newSubscriptions(JobQueue queue) {
+        for (int i = 0; i < 3; i++) {
+            String topic = "new/" + queue.topic() + "/" + i;
+            Role listener = queue.application().start("listen hasty=1 topic=" + topic + " at=" + mesh.at(1));
+            publisher.publish(Message.of(topic, "first"));
+            listener.awaitEvents("got", 1);
+            listener.close();
+        }
     }
 
     private void badJson(JobQueue queue) {

@@ -59,6 +59,7 @@ final class JobNotes {
                 .setGroup(state.getGroup())
                 .setWorkers(state.getWorkers())
                 .setPlainMembers(state.getPlainMembers())
+                .setOverdueHandlers(state.getOverdueHandlers())
                 .setMembersHash(state.getMembersHash())
                 .setDeclared(state.getDeclared())
                 .setWhenFull(state.getWhenFull())

@@ -88,6 +88,14 @@ public final class GroupMembers {
         workers.find(handle).ifPresent(worker -> worker.setTerms(terms));
     }
 
+    /** Notes how many handlers of a worker ignore their time limit. Servers state that for a sidecar, so it is announced. */
+    public void setOverdueHandlers(long handle, int handlers) {
+        workers.find(handle).ifPresent(worker -> {
+            worker.overdueHandlers = handlers;
+            announce(worker.groups);
+        });
+    }
+
     /** While this worker stays, the jobs of this node are divided among the workers of all nodes. */
     public void spread(long handle) {
         workers.find(handle).ifPresent(worker -> {
@@ -170,6 +178,8 @@ public final class GroupMembers {
         return GroupState.newBuilder()
                 .setGroup(group.key)
                 .setWorkers(here.size())
+                .setOverdueHandlers(
+                        here.stream().mapToInt(worker -> worker.overdueHandlers).sum())
                 .setPlainMembers(plainByGroup.getOrDefault(group.key, 0))
                 .setMembersHash(hash)
                 .setDeclared(declared.containsKey(group.key))

@@ -44,6 +44,7 @@ public final class Workers {
         BooleanSupplier isCapped = () -> false;
 
         int credit;
+        int overdueHandlers;
         int leases;
         long bytes;
         long lastLease;

@@ -106,7 +106,11 @@ public final class PendingPublish {
         } else {
             return refuse(new Acceptance.Refusal(
                     switch (kind) {
-                        case UNAVAILABLE -> Cause.UNAVAILABLE;
+                        // Another group may have got the job, unless all are still being asked.
+                        case UNAVAILABLE ->
+                            verdict.getNoEffect() && (groups.size() == 1 || isAsking())
+                                    ? Cause.POSTPONED
+                                    : Cause.UNAVAILABLE;
                         case DENIED -> Cause.DENIED;
                         default -> Cause.NO_ROOM;
                     },

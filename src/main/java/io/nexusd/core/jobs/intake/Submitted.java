@@ -113,6 +113,12 @@ public final class Submitted {
         this.rules = rules;
     }
 
+    static Verdict unavailable(String reason, boolean hasNoEffect) {
+        return verdict(Verdict.Kind.UNAVAILABLE, reason).toBuilder()
+                .setNoEffect(hasNoEffect)
+                .build();
+    }
+
     static Verdict verdict(Verdict.Kind kind, String text) {
         return Verdict.newBuilder().setKind(kind).setText(text).build();
     }
@@ -620,9 +626,7 @@ public final class Submitted {
                             i,
                             outcome.areKept() || (!isKeyed && submissions.get(i).getSequence() <= begunThrough)
                                     ? IN_DOUBT.toBuilder().setStays(true).build()
-                                    : verdict(
-                                            Verdict.Kind.UNAVAILABLE,
-                                            outcome.failure().get()));
+                                    : unavailable(outcome.failure().get(), !reliesOnEarlier));
                 } else if (reliesOnEarlier && followsFailure) {
                     verdicts.setJobs(i, IN_DOUBT);
                 }

@@ -44,7 +44,6 @@ import java.util.function.Supplier;
  * is submitted unless all have answered and none has refused.
  */
 public final class Submitter {
-    /** Clients take a status that names {@code jobs.min-copies} for a refusal, and any other UNAVAILABLE for a lost connection. */
     public static final String NO_SERVER =
             "this sidecar reaches no server, and a job needs one whatever jobs.min-copies is; publish again later, or check the servers and the network";
 
@@ -76,6 +75,9 @@ public final class Submitter {
 
         /** Whether an owner may have taken it before the note that is on its way. */
         private boolean isRepeated;
+
+        /** Whether an earlier attempt has ended in doubt, so that no later refusal shows that the job does not exist. */
+        private boolean isInDoubt;
         /** The owner that may be holding room for the job; null for none. */
         private NodeId promiser;
 
@@ -274,6 +276,9 @@ public final class Submitter {
                 sent.get(i).promiser = null;
             }
             if (isTriedAgain(outbox, sent.get(i), verdicts.getJobs(i))) {
+                sent.get(i).isInDoubt |= sent.get(i).isRepeated
+                        || (verdicts.getJobs(i).getKind() == Verdict.Kind.UNAVAILABLE
+                                && !verdicts.getJobs(i).getNoEffect());
                 sent.get(i).sequence = 0;
                 again.add(sent.get(i));
             } else {
@@ -313,7 +318,11 @@ public final class Submitter {
 
     private void decide(Item item, Verdict verdict, Copies copies, Map<List<String>, Refused> refusedKeys) {
         PendingPublish publish = item.publish;
-        Optional<Acceptance.Refusal> refusal = publish.onVerdict(item.group, verdict, copies, parts.effects());
+        Optional<Acceptance.Refusal> refusal = publish.onVerdict(
+                item.group,
+                item.isInDoubt ? verdict.toBuilder().clearNoEffect().build() : verdict,
+                copies,
+                parts.effects());
         if (refusal.isPresent() && !publish.options.orderKey().isEmpty()) {
             fences.onRefused(publish.message, publish.number, publish.options, refusal.get());
             refusedKeys.putIfAbsent(
@@ -456,7 +465,7 @@ public final class Submitter {
             String reason = isAlone || !outbox.lane.isKeyed()
                     ? (item.sequence == 0 ? NO_SERVER : Submitted.IN_DOUBT.getText())
                     : outbox.problem.isEmpty() ? holders.problem(holders.claim(outbox.lane.name())) : outbox.problem;
-            end(item, Submitted.verdict(Verdict.Kind.UNAVAILABLE, reason), Copies.NONE, refusedKeys);
+            end(item, Submitted.unavailable(reason, item.sequence == 0), Copies.NONE, refusedKeys);
         }
         refuseBehind(refusedKeys);
     }

@@ -29,6 +29,12 @@ final class GroupAdvice {
                     + "' are missing on their owner, and run only when another server or a backup supplies them;"
                     + " start all servers, check their logs for a damaged disk, or restore a backup");
         }
+        if (figures.getOverdueHandlers() > 0) {
+            warnings.add(
+                    "handlers of the group '" + group.group() + "' on '" + group.filter()
+                            + "' still run after their time limit (" + figures.getOverdueHandlers()
+                            + "), and take no further job; the logs of their workers name the jobs; restart these workers, and let the handler react to its cancellation");
+        }
         return warnings;
     }
 

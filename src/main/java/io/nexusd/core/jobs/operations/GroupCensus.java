@@ -146,6 +146,7 @@ public final class GroupCensus {
                         .setGroup(state.getGroup())
                         .setWorkers(state.getWorkers())
                         .setPlainMembers(state.getPlainMembers())
+                        .setOverdueHandlers(state.getOverdueHandlers())
                         .build())
                 .toList();
     }
@@ -243,6 +244,7 @@ public final class GroupCensus {
                     .setFailed(store.failed(group.key))
                     .setDone(queue.done())
                     .setPlainMembers(own == null ? 0 : own.getPlainMembers())
+                    .setOverdueHandlers(own == null ? 0 : own.getOverdueHandlers())
                     .addAllOverlaps(group.overlaps())
                     .setPausedMs(pauses.pausedMs(group))
                     .build());

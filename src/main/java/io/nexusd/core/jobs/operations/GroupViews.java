@@ -40,6 +40,7 @@ public final class GroupViews {
                 .setRedelivered(figures.getRedelivered())
                 .setDeadLetters(figures.getDeadLetters())
                 .setWorkers(figures.getWorkers())
+                .setOverdueHandlers(figures.getOverdueHandlers())
                 .setBytes(figures.getBytes())
                 .setSingleCopy(figures.getSingleCopy())
                 .setMissing(figures.getMissing())

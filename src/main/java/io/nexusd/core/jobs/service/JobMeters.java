@@ -77,6 +77,7 @@ final class JobMeters {
                         meter(MeterId.JOBS_RUNNING, figures, Figures::getRunning),
                         meter(MeterId.JOBS_OLDEST_AGE_SECONDS, figures, of -> of.getOldestAgeMs() / 1000.0),
                         meter(MeterId.JOBS_WORKERS, figures, Figures::getWorkers),
+                        meter(MeterId.JOBS_OVERDUE_HANDLERS, figures, Figures::getOverdueHandlers),
                         meter(MeterId.JOBS_REDELIVERED, figures, Figures::getRedelivered),
                         meter(MeterId.JOBS_DEAD_LETTERS, figures, Figures::getDeadLetters)));
     }

@@ -316,14 +316,14 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     private Optional<Routing.Refused> ownRefusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
         if (node.submitter().hasNoServer() || (plan.takers().isEmpty() && mayBeUnknownJob(envelope))) {
-            return Optional.of(new Routing.Refused(index, Submitter.NO_SERVER, Cause.UNAVAILABLE));
+            return Optional.of(new Routing.Refused(index, Submitter.NO_SERVER, Cause.POSTPONED));
         }
         if (refusesAll()
                 || (!plan.takers().isEmpty()
                         && !peers.placement().submitsJobs()
                         && !node.intake().hasEnoughNodes())) {
             return Optional.of(
-                    new Routing.Refused(index, refusesAll() ? NOT_JOINED : Intake.NO_STANDBY, Cause.UNAVAILABLE));
+                    new Routing.Refused(index, refusesAll() ? NOT_JOINED : Intake.NO_STANDBY, Cause.POSTPONED));
         }
         if (plan.refusal().isPresent()
                 || !options.needsGroup()
@@ -337,7 +337,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                         ? new Routing.Refused(
                                 index,
                                 problem + "this node is still joining its mesh, so publish again later",
-                                Cause.UNAVAILABLE)
+                                Cause.POSTPONED)
                         : new Routing.Refused(
                                 index,
                                 problem + "start a worker that acknowledges, or declare its group in jobs.groups",

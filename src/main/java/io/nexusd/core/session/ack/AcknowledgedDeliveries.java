@@ -193,13 +193,19 @@ public abstract class AcknowledgedDeliveries {
     public Outcome apply(Acknowledgement report, long nowNs) {
         long oldest = inFlight.oldestId();
         Acknowledgement.LeaseChanges changes = report.leases();
-        int accepted = applyLeases(changes, nowNs);
+        Acknowledgement.HandlerNews handlers = report.handlers();
+        int accepted = applyLeases(changes, nowNs + InFlightMessages.toNs(handlers.releaseDelayMs()), nowNs);
+        slots.apply(handlers);
+        if (handlers.blockedAfter() > 0) {
+            inFlight.keepThrough(handlers.blockedAfter(), nowNs)
+                    .forEach(message -> deliverAgain(message, nowNs, nowNs));
+        }
         List<QueuedMessage> rejected = new ArrayList<>();
         for (Long id : report.rejected()) {
-            QueuedMessage message = inFlight.remove(id);
+            QueuedMessage message = handlers.areRunning() ? inFlight.markOverdue(id) : inFlight.remove(id);
             if (message != null) {
                 rejected.add(message);
-            } else {
+            } else if (!handlers.areRunning()) {
                 inFlight.removeOverdue(id);
             }
         }
@@ -224,20 +230,19 @@ public abstract class AcknowledgedDeliveries {
             accepted += acknowledgeLate(id) ? 1 : 0;
         }
         inFlight.onReported(oldest, nowNs);
+        DeliveryFailure failure = handlers.haveTimedOut()
+                ? DeliveryFailure.timedOut(report.error())
+                : DeliveryFailure.rejected(report.error());
         if (report.givesUp()) {
-            rejected.forEach(message -> giveUp(message, DeliveryFailure.rejected(report.error())));
+            rejected.forEach(message -> giveUp(message, failure));
             rejected.clear();
         }
-        fail(
-                rejected,
-                DeliveryFailure.rejected(report.error()),
-                nowNs + InFlightMessages.toNs(report.redeliveryDelayMs()),
-                nowNs);
+        fail(rejected, failure, nowNs + InFlightMessages.toNs(report.redeliveryDelayMs()), nowNs);
         return new Outcome(accepted + through.size(), unknown);
     }
 
     /** Returns the number of deliveries that were outstanding. */
-    private int applyLeases(Acknowledgement.LeaseChanges changes, long nowNs) {
+    private int applyLeases(Acknowledgement.LeaseChanges changes, long releasedDueNs, long nowNs) {
         slots.apply(changes);
         int known = 0;
         for (long id : changes.released()) {
@@ -245,7 +250,7 @@ public abstract class AcknowledgedDeliveries {
             if (message == null) {
                 inFlight.removeOverdue(id);
             } else {
-                deliverAgain(message, nowNs, nowNs);
+                deliverAgain(message, releasedDueNs, nowNs);
                 known++;
             }
         }

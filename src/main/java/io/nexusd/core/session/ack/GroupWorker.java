@@ -38,6 +38,7 @@ public final class GroupWorker extends AcknowledgedDeliveries {
     private final List<Redelivery> forOthers = new ArrayList<>(0);
 
     private int credit;
+    private int overdueHandlers;
 
     public GroupWorker(Subscriber subscriber, Sources sources, Meters meters, SessionOutlet outlet) {
         super(subscriber, sources, meters, outlet);
@@ -131,6 +132,10 @@ public final class GroupWorker extends AcknowledgedDeliveries {
             credit = now;
             outlet.credit(subscriber.handle(), now);
         }
+        if (slots.overdue() != overdueHandlers) {
+            overdueHandlers = slots.overdue();
+            outlet.overdueHandlers(subscriber.handle(), overdueHandlers);
+        }
     }
 
     @Override
@@ -195,6 +200,7 @@ public final class GroupWorker extends AcknowledgedDeliveries {
         jobs.forEach(job -> deliverAgain(job, nowNs, nowNs));
         jobs.clear();
         credit = 0;
+        overdueHandlers = 0;
         inFlight.drain().forEach(delayed -> forOthers.add(delayed.redelivery()));
         return takeForOthers();
     }

@@ -9,6 +9,7 @@ final class HandlerSlots {
     private int concurrency;
     private int prefetch;
     private boolean isClosing;
+    private int overdue;
 
     HandlerSlots(AcknowledgementRules rules) {
         this.rules = rules;
@@ -20,6 +21,7 @@ final class HandlerSlots {
         concurrency = newConcurrency;
         prefetch = 0;
         isClosing = false;
+        overdue = 0;
     }
 
     void apply(Acknowledgement.LeaseChanges changes) {
@@ -28,6 +30,16 @@ final class HandlerSlots {
             concurrency = isClosing ? concurrency : stated;
         });
         prefetch = changes.prefetch().orElse(prefetch);
+    }
+
+    void apply(Acknowledgement.HandlerNews handlers) {
+        overdue = handlers.overdue().orElse(overdue);
+        isClosing |= handlers.blockedAfter() > 0;
+    }
+
+    /** The number of handlers that ignore their time limit. */
+    int overdue() {
+        return overdue;
     }
 
     /** Whether the application has stated its concurrency. Otherwise each delivery counts as started. */

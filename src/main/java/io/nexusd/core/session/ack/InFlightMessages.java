@@ -196,6 +196,20 @@ public final class InFlightMessages {
         return true;
     }
 
+    /** Gives the deliveries up to an id at least their usual time from now. Undoes the later ones, and returns their messages. */
+    List<QueuedMessage> keepThrough(long deliveryId, long nowNs) {
+        List<QueuedMessage> later = new ArrayList<>();
+        for (Delivery delivery : List.copyOf(delivered.values())) {
+            long id = delivery.message.deliveryId();
+            if (id > deliveryId) {
+                later.add(release(id));
+            } else if (!delivery.isStarted || delivery.deadlineNs - nowNs < timeoutNs) {
+                extend(id, 0, nowNs);
+            }
+        }
+        return later;
+    }
+
     /** The lease of the job of a delivery; 0 if it is no job, or not outstanding. */
     long leaseOf(long deliveryId) {
         Delivery delivery = delivered.get(deliveryId);
@@ -272,6 +286,12 @@ public final class InFlightMessages {
                 .findFirst()
                 .map(this::markOverdue)
                 .orElse(null);
+    }
+
+    /** Ends a delivery whose handler goes on; returns null if the delivery is not outstanding. */
+    QueuedMessage markOverdue(long deliveryId) {
+        Delivery delivery = delivered.get(deliveryId);
+        return delivery == null ? null : markOverdue(delivery.message);
     }
 
     private QueuedMessage markOverdue(QueuedMessage message) {

@@ -222,6 +222,13 @@ public final class NameSink implements SubscriberSink {
     }
 
     @Override
+    public void onSignOfLife() {
+        if (stream != null) {
+            stream.onSignOfLife();
+        }
+    }
+
+    @Override
     public void abort(Abort reason) {
         if (stream != null) {
             stream.abort(reason);

@@ -156,7 +156,9 @@ public final class DeadLetters {
 
     /** A full group may stay so for days, during which the job would block its own group and could not be repaired. */
     private Result onRefused(QueuedMessage message, String topic, Routing.Refused refusal) {
-        if (refusal.cause() == Routing.Refused.Cause.UNAVAILABLE || refusal.cause() == Routing.Refused.Cause.SHUT_OUT) {
+        if (refusal.cause() == Routing.Refused.Cause.UNAVAILABLE
+                || refusal.cause() == Routing.Refused.Cause.POSTPONED
+                || refusal.cause() == Routing.Refused.Cause.SHUT_OUT) {
             return onRefused(message, topic, refusal.reason());
         }
         onLost(message, topic, refusal.reason());

@@ -13,6 +13,11 @@ public record DeliveryFailure(Redelivered reason, String error) {
     public static final DeliveryFailure DISCONNECTED =
             new DeliveryFailure(Redelivered.DISCONNECTED, "its worker has disconnected");
 
+    /** The client has stopped a handler at its time limit. */
+    public static DeliveryFailure timedOut(String error) {
+        return error.isEmpty() ? TIMED_OUT : new DeliveryFailure(Redelivered.TIMED_OUT, error);
+    }
+
     public static DeliveryFailure rejected(String error) {
         return new DeliveryFailure(Redelivered.REJECTED, error.isEmpty() ? "it was rejected without an error" : error);
     }

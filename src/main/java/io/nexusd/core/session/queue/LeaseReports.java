@@ -13,6 +13,7 @@ public final class LeaseReports {
     private final Vertx vertx;
     private final Bus bus;
     private final Map<Long, Integer> credits = new HashMap<>();
+    private final Map<Long, Integer> overdue = new HashMap<>();
     private final List<Jobs.LeaseEnd> ends = new ArrayList<>();
     private final List<Jobs.Claimed> claims = new ArrayList<>();
 
@@ -26,6 +27,11 @@ public final class LeaseReports {
         credits.put(handle, jobs);
     }
 
+    void onOverdue(long handle, int handlers) {
+        schedule();
+        overdue.put(handle, handlers);
+    }
+
     void onEnded(Jobs.LeaseEnd end) {
         schedule();
         ends.add(end);
@@ -37,9 +43,10 @@ public final class LeaseReports {
     }
 
     private void schedule() {
-        if (claims.isEmpty() && credits.isEmpty() && ends.isEmpty()) {
+        if (claims.isEmpty() && credits.isEmpty() && ends.isEmpty() && overdue.isEmpty()) {
             vertx.runOnContext(v -> {
-                bus.publish(Jobs.REPORTED, new Jobs.Reported(credits, ends, claims));
+                bus.publish(Jobs.REPORTED, new Jobs.Reported(credits, ends, claims, overdue));
+                overdue.clear();
                 claims.clear();
                 credits.clear();
                 ends.clear();

@@ -96,6 +96,11 @@ public class SessionOutlet {
         leases.onCredit(handle, jobs);
     }
 
+    /** Reports how many handlers of a worker ignore their time limit. */
+    public void overdueHandlers(long handle, int handlers) {
+        leases.onOverdue(handle, handlers);
+    }
+
     /** Requests the origins that may have messages after a position. */
     public void survey(Recovery.Survey survey, Consumer<Recovery.Surveyed> reply) {
         bus.request(Recovery.SURVEY, survey)

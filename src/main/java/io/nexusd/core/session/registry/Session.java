@@ -228,6 +228,9 @@ public final class Session {
     /** Applies the report of the application about deliveries, and writes what then has room. */
     public Acknowledgement.Outcome acknowledge(Acknowledgement report, long nowNs) {
         Acknowledgement.Outcome outcome = mailbox.acknowledge(report, nowNs);
+        if (report.handlers().blockedAfter() > 0 && sink() != null) {
+            sink().onSignOfLife();
+        }
         flush(nowNs);
         return outcome;
     }

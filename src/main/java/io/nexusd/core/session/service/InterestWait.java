@@ -130,6 +130,11 @@ final class InterestWait implements SubscriberSink {
     }
 
     @Override
+    public void onSignOfLife() {
+        sink.onSignOfLife();
+    }
+
+    @Override
     public void abort(Abort reason) {
         sink.abort(reason);
     }

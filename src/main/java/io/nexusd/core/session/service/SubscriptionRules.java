@@ -143,6 +143,14 @@ final class SubscriptionRules {
             throw invalid(
                     "extension_ms is " + report.leases().extensionMs() + "; it must be 0 (ack_timeout_ms) or more");
         }
+        checkCount("overdue_handlers", report.handlers().overdue().orElse(0));
+        if (report.handlers().releaseDelayMs() < 0) {
+            throw invalid("release_delay_ms is " + report.handlers().releaseDelayMs() + "; it must be 0 or more");
+        }
+        if (report.handlers().blockedAfter() < 0) {
+            throw invalid("blocked_after is " + report.handlers().blockedAfter()
+                    + "; it must be a delivery_id, or 0 for none");
+        }
         if (report.upTo() < 0) {
             throw invalid("up_to is " + report.upTo() + "; it must be a delivery_id, or 0 for none");
         }

@@ -219,7 +219,7 @@ class SubmitterTest extends JobFixture {
         assertThat(submitter.hasNoServer()).isFalse();
         TestPeers.refuse(peers, server);
         assertThat(hasReplied()).isTrue();
-        assertThat(replies).containsExactly(Acceptance.refused(Cause.UNAVAILABLE, Submitter.NO_SERVER));
+        assertThat(replies).containsExactly(Acceptance.refused(Cause.POSTPONED, Submitter.NO_SERVER));
     }
 
     @ParameterizedTest

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 
 /** A method with {@link NexusdListener}, as the options and the handler of a subscription. */
@@ -48,8 +50,17 @@ final class ListenerMethod implements MessageHandler {
                 "has maxDeliveries; set acknowledged too");
         require(
                 annotation.acknowledged()
-                        || (annotation.deadLetterTopic() + annotation.ackTimeout() + annotation.autoExtend()).isEmpty(),
-                "has a deadLetterTopic, ackTimeout or autoExtend; set acknowledged too");
+                        || (annotation.deadLetterTopic()
+                                        + annotation.ackTimeout()
+                                        + annotation.timeLimit()
+                                        + annotation.autoExtend())
+                                .isEmpty(),
+                "has a deadLetterTopic, ackTimeout, timeLimit or autoExtend; set acknowledged too");
+        require(
+                !(annotation.acknowledged() || !annotation.durable().isEmpty())
+                        || !(AnnotatedElementUtils.hasAnnotation(declared, Async.class)
+                                || AnnotatedElementUtils.hasAnnotation(AopUtils.getTargetClass(bean), Async.class)),
+                "is @Async, so its message would be acknowledged before the work is done; remove @Async, and set concurrency");
         // Through the proxy, so that @Transactional and the like apply.
         method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         ReflectionUtils.makeAccessible(method);
@@ -96,6 +107,7 @@ final class ListenerMethod implements MessageHandler {
         options = options.giveUpAfter(annotation.maxDeliveries(), placeholders.apply(annotation.deadLetterTopic()));
         options =
                 with(options, placeholders.apply(annotation.ackTimeout()), (before, time) -> before.inFlight(0, time));
+        options = with(options, placeholders.apply(annotation.timeLimit()), Subscribe::timeLimit);
         options = with(options, placeholders.apply(annotation.autoExtend()), Subscribe::autoExtend);
         return with(options, placeholders.apply(annotation.awaitInterest()), Subscribe::awaitInterest);
     }

@@ -36,13 +36,16 @@ public @interface NexusdListener {
     /** The topic of messages that were given up: after {@link #maxDeliveries}, or because they are no valid JSON. */
     String deadLetterTopic() default "";
 
-    /** The time from the start of the method after which its message is delivered again, such as {@code 5m}; empty for 30 s. */
+    /** The lease, which the client renews while the method runs; empty for 30 s. If it is set, it is also the default of {@link #timeLimit}. */
     String ackTimeout() default "";
 
-    /** The time from the start of the method for which the client keeps extending {@link #ackTimeout}; empty for none. */
+    /** The time after which the method is interrupted and its attempt fails, such as {@code 5m}; empty for an hour, after which the job is kept as failed. */
+    String timeLimit() default "";
+
+    /** Makes the time limit at least this time and one lease; empty for no effect. */
     String autoExtend() default "";
 
-    /** The longest wait at the start until all nodes know the subscription; empty for none. */
+    /** The longest wait at the start until all nodes know the subscription; empty for a second. */
     String awaitInterest() default "";
 
     /** The name under which a later process continues this subscription on any node, see {@link io.nexusd.client.Subscribe#durable}; empty for none. */

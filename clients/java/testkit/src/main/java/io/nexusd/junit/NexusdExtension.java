@@ -5,13 +5,21 @@ import io.nexusd.client.Subscribe;
 import io.nexusd.client.Subscription;
 import io.nexusd.junit.daemon.MeshNode;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -23,9 +31,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * A mesh of NexusD daemons for tests, in the JVM of the tests and on free ports of the loopback interface. In a static field, it serves all
- * tests of the class; otherwise each test gets its own. After each test, its clients are closed and all links are healed. For Spring's test classes,
- * whose cached context outlives the class, it runs until the JVM ends.
+ * A mesh of NexusD daemons for tests, in the JVM of the tests and on free ports of the loopback interface. Each test begins with empty daemons, and its
+ * clients are closed afterwards. In a static field, the addresses stay the same for all tests of the class. For Spring's test classes, whose
+ * cached context outlives the class, they stay until the JVM ends.
  *
  * <pre>{@code
  * @RegisterExtension
@@ -36,6 +44,8 @@ public final class NexusdExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private static final long MESH_LIMIT_NS = Duration.ofSeconds(120).toNanos();
     private static final Duration INTEREST_LIMIT = Duration.ofSeconds(5);
+    private static final Duration RETURN_LIMIT = Duration.ofSeconds(10);
+    private static final Pattern SUBSCRIPTIONS = Pattern.compile("(?m)^nexusd_active_subscriptions\\S* (\\d+)");
     private static final int POLL_MS = 20;
 
     private final int size;
@@ -47,7 +57,6 @@ public final class NexusdExtension
     private int classes;
 
     private boolean isKept;
-    private boolean cut;
 
     private NexusdExtension(int size) {
         this.size = size;
@@ -89,7 +98,6 @@ public final class NexusdExtension
 
     /** Resets the connections between two nodes, and refuses new ones until {@link #heal}. */
     public void cut(int node, int other) {
-        cut = true;
         nodes.get(node).cut(nodes.get(other).meshPort());
         nodes.get(other).cut(nodes.get(node).meshPort());
     }
@@ -107,7 +115,6 @@ public final class NexusdExtension
     public void heal() {
         nodes.forEach(MeshNode::heal);
         awaitMesh();
-        cut = false;
     }
 
     @Override
@@ -130,8 +137,8 @@ public final class NexusdExtension
         clients.clear();
         if (classes == 0) {
             stop();
-        } else if (cut) {
-            heal();
+        } else {
+            restart();
         }
     }
 
@@ -142,7 +149,42 @@ public final class NexusdExtension
         }
     }
 
-    private synchronized void start() {
+    /** Replaces the daemons by empty ones, and waits for the subscriptions of clients that outlive a test. */
+    private synchronized void restart() {
+        List<Integer> ports = nodes.stream().map(MeshNode::appPort).toList();
+        long subscriptions = subscriptions();
+        stop();
+        start(ports);
+        long startNs = System.nanoTime();
+        while (subscriptions > 0
+                && subscriptions() < subscriptions
+                && System.nanoTime() - startNs < RETURN_LIMIT.toNanos()) {
+            LockSupport.parkNanos(Duration.ofMillis(POLL_MS).toNanos());
+        }
+    }
+
+    /** The number of subscriptions with a stream, as far as the configuration shows the metrics. */
+    private long subscriptions() {
+        long sum = 0;
+        for (MeshNode node : nodes) {
+            try (InputStream metrics = URI.create("http://127.0.0.1:" + node.adminPort() + "/metrics")
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY)
+                    .getInputStream()) {
+                Matcher gauge = SUBSCRIPTIONS.matcher(new String(metrics.readAllBytes(), StandardCharsets.UTF_8));
+                sum += gauge.find() ? Long.parseLong(gauge.group(1)) : 0;
+            } catch (IOException e) {
+                // The admin port needs TLS or a credential.
+            }
+        }
+        return sum;
+    }
+
+    private void start() {
+        start(Collections.nCopies(size, 0));
+    }
+
+    private synchronized void start(List<Integer> appPorts) {
         if (!nodes.isEmpty()) {
             return;
         }
@@ -161,7 +203,7 @@ public final class NexusdExtension
                     "--bind=127.0.0.1",
                     "--advertise=127.0.0.1",
                     "--mesh-port=0",
-                    "--app-port=0",
+                    "--app-port=" + appPorts.get(i),
                     "--admin-port=0",
                     "--multicast=false",
                     // A healed link is renewed soon, however long it was cut.
