@@ -412,10 +412,11 @@ history:
 
 # The last retained message of each topic, for later subscribers.
 retained:
-  # Maximum number of retained messages, one for each topic; 0 retains none.
+  # Number of topics with a retained message from which new topics are refused; 0 retains none.
   # Value: an integer from 0 to 10000000.
   max-messages: 100000
-  # Maximum size of all retained messages. With 0 none are retained.
+  # Size of all retained messages from which new or larger ones are refused. A reserve of half as much is for wills, small
+  # replacements and small principals. With 0 all are refused.
   # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: 67108864
 

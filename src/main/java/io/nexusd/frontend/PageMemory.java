@@ -3,6 +3,7 @@ package io.nexusd.frontend;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
@@ -20,24 +21,36 @@ final class PageMemory {
     /** The buffer of a page, and its copy on the way to the socket. */
     private static final int COPIES = 2;
 
-    private record Waiting(long bytes, BooleanSupplier isOver, Runnable write) {}
+    /** Other holders free memory without notice. */
+    private static final long RETRY_MS = 250;
+
+    /** A watch that waited longer would seem live without being so. */
+    private static final long MAX_WAIT_NS = 20_000_000_000L;
+
+    private record Waiting(long bytes, long sinceNs, BooleanSupplier isOver, Runnable onOverdue, Runnable write) {}
 
     private final MemoryBudget budget;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private int largeWrites;
     private boolean isAdvancing;
+    private boolean isRetryScheduled;
 
     PageMemory(MemoryBudget budget) {
         this.budget = budget;
     }
 
-    /** Encodes and writes a page of about this size, unless its watch is over by then. */
-    void write(long bytes, BooleanSupplier isOver, Supplier<Buffer> encoder, Function<Buffer, Future<Void>> writer) {
+    /** Encodes and writes a page of about this size, unless its watch is over by then, or the page has waited too long. */
+    void write(
+            long bytes,
+            BooleanSupplier isOver,
+            Runnable onOverdue,
+            Supplier<Buffer> encoder,
+            Function<Buffer, Future<Void>> writer) {
         if (bytes <= SMALL_BYTES) {
             charged(encoder.get(), writer);
             return;
         }
-        waiting.add(new Waiting(bytes, isOver, () -> {
+        waiting.add(new Waiting(bytes, System.nanoTime(), isOver, onOverdue, () -> {
             Buffer encoded = encoder.get();
             largeWrites++;
             charged(encoded, writer).onComplete(written -> {
@@ -71,6 +84,8 @@ final class PageMemory {
                 if (largeWrites == 0
                         || budget.held(Holder.QUEUES) + COPIES * page.bytes() <= budget.allowance(Holder.QUEUES) / 2) {
                     page.write().run();
+                } else if (System.nanoTime() - page.sinceNs() > MAX_WAIT_NS) {
+                    page.onOverdue().run();
                 } else {
                     waiting.add(page);
                 }
@@ -80,6 +95,12 @@ final class PageMemory {
         }
         if (largeWrites == 0 && !waiting.isEmpty()) {
             advance();
+        } else if (!waiting.isEmpty() && !isRetryScheduled) {
+            isRetryScheduled = true;
+            Vertx.currentContext().owner().setTimer(RETRY_MS, timer -> {
+                isRetryScheduled = false;
+                advance();
+            });
         }
     }
 }

@@ -228,6 +228,10 @@ public final class StateCalls {
                                 .mapToLong(change -> change.message().memoryBytes())
                                 .sum(),
                         call::isOver,
+                        () -> call.fail(
+                                new GrpcStatusException(
+                                        GrpcStatus.ABORTED,
+                                        "this node has had no memory to send changes to all its watchers; watch again, or give the node more memory")),
                         () -> encoder.apply(changes),
                         bytes -> call.stream
                                 .write(bytes)

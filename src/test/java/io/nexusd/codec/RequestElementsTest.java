@@ -9,6 +9,7 @@ import com.google.protobuf.DynamicMessage;
 import io.nexusd.proto.admin.GetRetainedRequest;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.RestoreRequest;
+import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -54,6 +55,14 @@ class RequestElementsTest {
                 .build()
                 .toByteArray());
         assertThatThrownBy(() -> request.parsedRequest(RestoreRequest.parser()))
+                .hasMessageContaining("more than 100000");
+    }
+
+    @Test
+    void shouldBoundTheValuesOfJson() {
+        String largest = "[" + "{},".repeat(ElementCount.MAX_IN_REQUEST - 2) + "0]";
+        assertThat(JsonElements.areTooMany(largest)).isFalse();
+        assertThatThrownBy(() -> JsonElements.checked(Buffer.buffer("[" + largest + "]")))
                 .hasMessageContaining("more than 100000");
     }
 }

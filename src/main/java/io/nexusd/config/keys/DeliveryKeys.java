@@ -150,7 +150,7 @@ public final class DeliveryKeys {
                     "retained.max-messages",
                     integer(0, MANY),
                     "core.routing, frontend.grpc",
-                    "Maximum number of retained messages, one for each topic; 0 retains none.")
+                    "Number of topics with a retained message from which new topics are refused; 0 retains none.")
             .defaultsTo(100_000)
             .in("messages");
 
@@ -158,10 +158,11 @@ public final class DeliveryKeys {
                     "retained.max-bytes",
                     longInteger(0, ONE_TIB),
                     "config, core.routing, frontend.grpc",
-                    "Maximum size of all retained messages.")
+                    "Size of all retained messages from which new or larger ones are refused.")
             .defaultsTo(64 * MIB)
             .in("bytes")
-            .explained("With 0 none are retained.");
+            .explained(
+                    "A reserve of half as much is for wills, small replacements and small principals. With 0 all are refused.");
 
     public static final Key<Long> MEMORY_LIMIT_BYTES = Key.of(
                     "memory.limit-bytes",

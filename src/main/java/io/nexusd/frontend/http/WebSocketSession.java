@@ -5,6 +5,7 @@ import static io.nexusd.codec.GrpcStatusException.invalid;
 import com.google.protobuf.ByteString;
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.JsonElements;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.frontend.SubscriptionRequests;
 import io.nexusd.model.Bytes;
@@ -178,7 +179,7 @@ final class WebSocketSession implements OpenCall {
     private static JsonObject parse(Buffer message) {
         try {
             // From bytes, the parser would guess the encoding.
-            return new JsonObject(message.toString(StandardCharsets.UTF_8));
+            return new JsonObject(JsonElements.checked(message).toString(StandardCharsets.UTF_8));
         } catch (DecodeException | ClassCastException e) {
             throw invalid("a text message must be a JSON object");
         }

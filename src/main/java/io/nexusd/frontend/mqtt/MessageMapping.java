@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.StringPair;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.UserProperty;
+import io.nexusd.codec.JsonElements;
 import io.nexusd.core.publish.PlainPublication;
 import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.AppliedOptions;
@@ -209,6 +210,10 @@ final class MessageMapping {
     }
 
     private static JsonArray order(String json, Consumer<String> leftOut) {
+        if (json != null && JsonElements.areTooMany(json)) {
+            leftOut.accept(ORDER);
+            return new JsonArray();
+        }
         try {
             return json == null ? new JsonArray() : new JsonArray(json);
         } catch (DecodeException e) {

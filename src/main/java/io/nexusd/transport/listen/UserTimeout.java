@@ -1,7 +1,6 @@
 package io.nexusd.transport.listen;
 
 import io.netty.channel.Channel;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.unix.Socket;
 import java.io.IOException;
@@ -27,7 +26,8 @@ final class UserTimeout {
             return;
         }
         try {
-            Epoll.ensureAvailability();
+            // Loads the native library, which the class Epoll would not do in a process that uses the NIO transport.
+            Class.forName("io.netty.channel.epoll.Native");
             int descriptor = (int)
                     Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal").invoke(nio.ch());
             new Socket(descriptor).setIntOpt(IPPROTO_TCP, TCP_USER_TIMEOUT, timeoutMs);

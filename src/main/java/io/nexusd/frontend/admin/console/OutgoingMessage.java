@@ -2,6 +2,7 @@ package io.nexusd.frontend.admin.console;
 
 import static io.nexusd.codec.GrpcStatusException.invalid;
 
+import io.nexusd.codec.JsonElements;
 import io.nexusd.model.Bytes;
 import io.nexusd.proto.views.PublishBody;
 import io.nexusd.transport.http.ProtoJson;
@@ -20,7 +21,7 @@ final class OutgoingMessage {
     static PublishBody of(Buffer body) {
         JsonObject json;
         try {
-            json = new JsonObject(body);
+            json = new JsonObject(JsonElements.checked(body));
         } catch (DecodeException | ClassCastException e) {
             throw invalid("the body is not a JSON object");
         }

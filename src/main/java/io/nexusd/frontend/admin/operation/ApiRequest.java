@@ -3,6 +3,7 @@ package io.nexusd.frontend.admin.operation;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.JsonElements;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
@@ -82,7 +83,8 @@ public record ApiRequest(Caller caller, Access access, Supplier<MultiMap> query,
             throw GrpcStatusException.invalid("an action has no parameters; put its fields into the JSON body");
         }
         try {
-            if ((isAction ? Json.decodeValue(body) : fields(message)) instanceof JsonObject fields) {
+            if ((isAction ? Json.decodeValue(JsonElements.checked(body)) : fields(message))
+                    instanceof JsonObject fields) {
                 return ProtoJson.read(fields, message).build();
             }
             throw GrpcStatusException.invalid("the body must be a JSON object");
