@@ -170,7 +170,7 @@ class ArchitectureRulesTest {
 
     @Test
     void shouldFindAUseOfFormat1() throws ClassNotFoundException {
-        assertViolated(ArchitectureTest.ONLY_THE_JOB_NODE_KNOWS_FORMAT_1, "core.jobs.dispatch.UsesOlderReleases");
+        assertViolated(ArchitectureTest.ONLY_THE_JOB_NODE_KNOWS_FORMAT_1, "core.jobs.dispatch.UsesFormat1");
     }
 
     @Test
