@@ -79,7 +79,10 @@ final class OriginMerge {
         isInterrupted |= !added.isEmpty() && origin.isGivenUp;
         boolean isNews = isUnheard || !added.isEmpty() || (isNew && fact.getLostAt() > 0);
         long endedNs = clock.nowNs() - fact.getEndedAgoMs() * 1_000_000;
-        if (fact.getWhereabouts() == Whereabouts.HELD) {
+        // A note of a killed process can arrive after its successor. Its log would then be awaited, and reported as
+        // lost, a second time.
+        boolean isFromTheDead = isOfSender && !isGreeting && origin.isReplaced && !peers.isMember(from);
+        if (fact.getWhereabouts() == Whereabouts.HELD && !isFromTheDead) {
             isInterrupted |= origins.hold(origin, from);
             origin.isSilent &= !isGreeting;
         } else if (isNew) {
