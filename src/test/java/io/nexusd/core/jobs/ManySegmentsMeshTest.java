@@ -72,9 +72,9 @@ class ManySegmentsMeshTest {
         mesh.drain(servers.get(1));
         mesh.pass(3 * SECOND);
 
-        assertThat(mesh.open()).isEqualTo(2 * groups);
+        assertThat(mesh.open()).isEqualTo(2L * groups);
         for (MeshNode server : mesh.nodes) {
-            assertThat(server.stored()).isEqualTo(2 * groups);
+            assertThat(server.stored()).isEqualTo(2L * groups);
             assertThat(SegmentInvariants.unsettled(server.node.replication())).isZero();
         }
     }
