@@ -220,7 +220,7 @@ class DataDirectoryIT {
                 .start()
                 .awaitReady()) {
             daemon.awaitLogged("readable rows. It has lost");
-            daemon.awaitLogged("the damaged database is deleted");
+            daemon.awaitLogged("the damaged database is kept");
             assertThat(daemon.metric("nexusd_data_repairs_total")).isOne();
         }
     }
