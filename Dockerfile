@@ -50,6 +50,8 @@ ENV PATH=/opt/java/bin:/usr/local/bin:/usr/bin:/bin \
     LANG=C.UTF-8 \
     # A container has its own network, so access is controlled outside of it.
     NEXUSD_APP_BIND=0.0.0.0 \
+    # The data directory lies here if a volume is mounted. There is no VOLUME: Kubernetes would supply one that ends with the container.
+    NEXUSD_VOLUME=/var/lib/nexusd \
     NEXUSD_JAVA_OPTS="-XX:MaxRAMPercentage=50 -XX:NewRatio=5 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError"
 WORKDIR /app
 USER 65532:65532

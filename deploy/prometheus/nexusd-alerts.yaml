@@ -131,13 +131,6 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has removed confirmed jobs: {{ $labels.cause }}"
           description: "The log names the group and the remedy (jobs dropped)."
-      - alert: NexusdJobsMissed
-        expr: increase(nexusd_jobs_missed_total[10m]) > 0
-        labels:
-          severity: warning
-        annotations:
-          summary: "A full group on {{ $labels.instance }} misses messages"
-          description: "The log names the group. Start its workers, or delete it if it is unused."
       - alert: NexusdJobBacklogHigh
         expr: nexusd_jobs_bytes / nexusd_jobs_limit_bytes > 0.5
         for: 1m
@@ -155,7 +148,8 @@ groups:
           summary: "The data directory of {{ $labels.instance }} is full or fails"
           description: "Publishes that need the disk are refused. The log has the cause; the node recovers without a restart."
       - alert: NexusdDataNearLimit
-        expr: nexusd_data_bytes / (nexusd_data_max_bytes > 0) > 0.6
+        # Half of the room that one group has.
+        expr: nexusd_data_bytes / (nexusd_data_max_bytes > 0) > 0.375
         for: 1m
         labels:
           severity: warning

@@ -265,6 +265,10 @@
           <argLine>@{coverage.agent} -Xms768m -Xmx768m -XX:+UseSerialGC ${quick.compiler} ${huge.pages} -Dnexusd.fork=${surefire.forkNumber}</argLine>
           <forkCount>2</forkCount>
           <trimStackTrace>false</trimStackTrace>
+          <environmentVariables>
+            <!-- The default of data.dir, so that no daemon of a test writes into the user's home. -->
+            <STATE_DIRECTORY>memory</STATE_DIRECTORY>
+          </environmentVariables>
           <systemPropertyVariables>
             <logback.configurationFile>logback-build.xml</logback.configurationFile>
             <java.util.logging.config.file>${root}/src/test/resources/logging-build.properties</java.util.logging.config.file>
@@ -284,6 +288,10 @@
           <includes>
             <include>**/*IT.java</include>
           </includes>
+          <environmentVariables>
+            <!-- The default of data.dir, so that no daemon of a test writes into the user's home. -->
+            <STATE_DIRECTORY>memory</STATE_DIRECTORY>
+          </environmentVariables>
           <systemPropertyVariables>
             <logback.configurationFile>logback-build.xml</logback.configurationFile>
             <java.util.logging.config.file>${root}/src/test/resources/logging-build.properties</java.util.logging.config.file>

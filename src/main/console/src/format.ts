@@ -48,6 +48,10 @@ export function signed(value: number | undefined): string {
 
 /** A duration in its largest unit, with the next one below it where that matters: "45 s", "3 min 20 s", "2 h 5 min", "12 d". */
 export function duration(ms: number): string {
+  // The daemon states a lifetime without an end as more than fifty years.
+  if (ms > 50 * 365 * 86_400_000) {
+    return "never";
+  }
   const seconds = Math.max(0, Math.floor(ms / 1000));
   if (seconds < 60) {
     return `${seconds} s`;

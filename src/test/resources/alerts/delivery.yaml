@@ -13,7 +13,7 @@ tests:
       - {series: 'nexusd_jobs_bytes', values: 50x8}
       - {series: 'nexusd_jobs_limit_bytes', values: 100x8}
       - {series: 'nexusd_jobs_copies', values: 2x8}
-      - {series: 'nexusd_data_bytes', values: 60x8}
+      - {series: 'nexusd_data_bytes', values: 37x8}
       - {series: 'nexusd_data_stalled', values: 0x8}
       - {series: 'nexusd_data_slow', values: 1x3 0x4}
       - {series: 'nexusd_durable_oldest_age_seconds', values: 300x8}
@@ -55,7 +55,7 @@ tests:
       - {series: 'nexusd_memory_committed_ratio', values: 0.81x8}
       - {series: 'nexusd_memory_pressure_total{action="dropped"}', values: 0x4 1x3}
       - {series: 'nexusd_jobs_bytes', values: 51x8}
-      - {series: 'nexusd_data_bytes', values: 61x8}
+      - {series: 'nexusd_data_bytes', values: 38x8}
       - {series: 'nexusd_data_stalled', values: 0x7 1}
       - {series: 'nexusd_data_slow', values: 0x7 1}
       - {series: 'nexusd_retained_fill_ratio', values: 0.5x8}

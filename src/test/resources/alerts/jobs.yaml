@@ -63,11 +63,9 @@ tests:
       - {series: 'nexusd_jobs_failed{group="w",instance="a"}', values: 9x30}
       - {series: 'nexusd_jobs_dead_letters_total{group="w",instance="a"}', values: 9+1x30}
       - {series: 'nexusd_jobs_lost_total{group="w",instance="a"}', values: 0+1x30}
-      - {series: 'nexusd_jobs_missed_total{group="w",instance="a"}', values: 0+1x30}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="NexusdJobsFailed"}', value: 1}
           - {labels: '{alertname="NexusdJobsLost"}', value: 1}
-          - {labels: '{alertname="NexusdJobsMissed"}', value: 1}

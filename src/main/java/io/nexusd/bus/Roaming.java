@@ -104,6 +104,10 @@ public final class Roaming {
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Storage.Room> KEEPER_ROOM = new Address<>("roaming.keeper-room");
 
+    /** The node that stores the sessions of this one has changed in whether it has a place for them. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<KeeperPlace> KEEPER_PLACE = new Address<>("roaming.keeper-place");
+
     /** Changes the rows of the sessions at that node. The reply follows its commit, or when no such node is available. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Query<Storage.Changes, Void> COMMIT = Query.patient("roaming.commit");
@@ -121,6 +125,9 @@ public final class Roaming {
     public static final Query<RollCall, Roll> CLIENTS = new Query<>("roaming.clients");
 
     private Roaming() {}
+
+    /** Whether the keeper has no data directory, although nobody has chosen that. */
+    public record KeeperPlace(boolean isLacking) {}
 
     /** The stored number of other nodes, and the latest reading of the clock of the mesh that the stored sessions may contain. */
     public record Loaded(Members members, long clock) {}

@@ -2,6 +2,7 @@ package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
+import static io.nexusd.bus.Component.LAUNCH;
 import static io.nexusd.bus.Component.STORAGE;
 
 import io.nexusd.model.Bytes;
@@ -29,7 +30,7 @@ public final class Storage {
 
     /** Reads committed rows, and leaves out damaged rows of jobs. An empty page is the last. */
     @Flow(
-            from = {CORE_ROUTING, FRONTEND_GRPC},
+            from = {CORE_ROUTING, FRONTEND_GRPC, LAUNCH},
             to = STORAGE)
     public static final Query<Read, Page> READ = Query.patient("storage.read");
 

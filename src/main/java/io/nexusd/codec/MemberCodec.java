@@ -45,7 +45,8 @@ public final class MemberCodec {
                 .setRole(self.role()
                         .map(role -> LinkHello.Role.valueOf(role.name()))
                         .orElse(LinkHello.Role.UNSTATED))
-                .setHasDisk(self.hasDisk());
+                .setHasDisk(self.hasDisk())
+                .setLacksPlace(self.lacksPlace());
     }
 
     /** The identity in a hello. */
@@ -62,7 +63,8 @@ public final class MemberCodec {
                 hello.getCertificateName(),
                 hello.getZone(),
                 role(hello.getRole()),
-                hello.getHasDisk());
+                hello.getHasDisk(),
+                hello.getLacksPlace());
     }
 
     private static Optional<Settings.Role> role(LinkHello.Role stated) {

@@ -1,5 +1,6 @@
 package io.nexusd.config;
 
+import io.nexusd.config.keys.DataKeys;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.keys.SecurityKeys;
 import io.nexusd.config.keys.SettingsFactory;
@@ -7,7 +8,6 @@ import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.Values;
 import io.nexusd.config.schema.Values.Value;
 import io.nexusd.config.source.ConfigSources;
-import io.nexusd.config.source.Layers;
 import io.nexusd.config.source.NamedFile;
 import io.nexusd.config.source.Snapshot;
 import io.nexusd.model.Settings;
@@ -122,7 +122,17 @@ public final class EffectiveConfig {
 
     /** True if {@code admin.port} is not set. The daemon then starts even if the default port is in use. */
     public boolean isAdminPortDefault() {
-        return value(Keys.ADMIN_PORT).source().equals(Layers.DEFAULT);
+        return !DerivedDefaults.isSet(value(Keys.ADMIN_PORT));
+    }
+
+    /** True if {@code mesh.bind} is not set. */
+    public boolean isMeshBindDefault() {
+        return !DerivedDefaults.isSet(value(Keys.MESH_BIND));
+    }
+
+    /** True if {@code data.dir} is not set. */
+    public boolean isDataDirDefault() {
+        return !DerivedDefaults.isSet(value(DataKeys.DIR));
     }
 
     public ConfigSources sources() {

@@ -1,7 +1,6 @@
 package io.nexusd.config;
 
 import io.nexusd.config.keys.CrossRules;
-import io.nexusd.config.keys.DeliveryKeys;
 import io.nexusd.config.keys.DiscoveryKeys;
 import io.nexusd.config.keys.JobKeys;
 import io.nexusd.config.keys.Keys;
@@ -88,15 +87,8 @@ public final class Evaluation {
             statefulSetPeers((Integer) meshPort.value())
                     .ifPresent(peers -> byKey.put(DiscoveryKeys.PEERS_STATIC, peers));
         }
-        JobKeys.inheritPolicy(byKey);
-        // Until release 0.3, the time of paused subscriptions was that of durable ones too.
-        Value<?> paused = byKey.get(DeliveryKeys.PAUSED_SUBSCRIPTION_TTL_MS);
-        if (paused != null && !paused.source().equals("default")) {
-            byKey.computeIfPresent(
-                    DeliveryKeys.DURABLE_SUBSCRIPTION_TTL_MS,
-                    (key, own) -> own.source().equals("default") ? paused : own);
-        }
-        return new Values(Keys.TABLE, byKey);
+        return DerivedDefaults.addTo(
+                new Values(Keys.TABLE, byKey), new DefaultDirectory(sources.environment(), DefaultDirectory.MOUNTS));
     }
 
     /** Derives peers.static from the variables of a StatefulSet, unless a source with higher precedence sets the key. */

@@ -35,10 +35,10 @@ final class FlagHelp {
     private static final String USUAL_FLAGS = """
             Without a command, it runs the daemon. The usual flags:
               --config PATH            YAML file with any keys; --check-config validates it
-              --cluster ID             only nodes with the same id connect
+              --cluster ID             names the mesh, and opens it to other hosts
               --peers HOST:PORT,...    other nodes, if multicast is unavailable
               --advertise ADDRESS      the address that other nodes dial
-              --data-dir DIR           keep jobs, sessions and retained messages on disk
+              --data-dir DIR           where jobs, sessions and values are kept, or memory
               --role server|sidecar    a sidecar leaves that state to the servers
               --app-bind ADDRESS       0.0.0.0 accepts applications from other hosts
               --app-port PORT          5672; also --mesh-port, --admin-port and --mqtt-port

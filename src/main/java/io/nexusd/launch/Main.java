@@ -166,6 +166,8 @@ public final class Main {
                 config.settings().node().role().name().toLowerCase(Locale.ROOT),
                 config.file().orElse("none"),
                 config.digest());
+        Reach.describe(config.settings()).forEach(log::info);
+        DataNotes.log(log, config.settings(), config.isDataDirDefault());
         loaded.warnings().forEach(warning -> log.warn("config warning {}", warning));
 
         Thread.setDefaultUncaughtExceptionHandler(

@@ -300,6 +300,10 @@ public final class Node implements ProcessSignals.Running {
             boolean sameLevel =
                     changed.before().log().level() == changed.after().log().level();
             settings = changed.after();
+            List<String> reach = Reach.describe(settings);
+            if (!reach.equals(Reach.describe(changed.before()))) {
+                reach.forEach(LOG::info);
+            }
             bus.memory().setLimit(memoryLimit(settings));
             connections.limits(limits(settings));
             tls.onChanged(changed.security().tls(), connections, vertx, bus);
@@ -336,8 +340,11 @@ public final class Node implements ProcessSignals.Running {
         List<Deployable> inOrder = new ArrayList<>();
         manager.ifPresent(found -> inOrder.add(new SystemdVerticle(bus, found)));
         inOrder.add(new AdminVerticle(bus, settings, security, config.isAdminPortDefault(), meters, registry));
-        if (!dataDir.isEmpty()) {
+        if (settings.data().hasDirectory()) {
             inOrder.add(new StorageVerticle(bus, settings, meters));
+        }
+        if (SeparationVerticle.isNeeded(config)) {
+            inOrder.add(new SeparationVerticle(bus, settings));
         }
         inOrder.addAll(List.of(
                 router,

@@ -90,6 +90,11 @@ public final class IpAddress {
                         .orElse(host);
     }
 
+    /** Whether a host is a loopback address or localhost. */
+    public static boolean isLoopback(String host) {
+        return parse(host).map(address -> address.isLoopback()).orElseGet(() -> host.equalsIgnoreCase("localhost"));
+    }
+
     public boolean isIpv6() {
         return bytes.length == IPV6_BYTES;
     }

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param zone its failure domain, {@code node.zone}; may be empty
  * @param role empty in the membership table of another node, which does not state it
  * @param hasDisk whether it states that it has a data directory
+ * @param lacksPlace whether it has no data directory although nobody has chosen that
  */
 public record NodeIdentity(
         NodeId id,
@@ -28,7 +29,8 @@ public record NodeIdentity(
         String certificateName,
         String zone,
         Optional<Settings.Role> role,
-        boolean hasDisk) {
+        boolean hasDisk,
+        boolean lacksPlace) {
     /** The protocol version of this software. */
     public static final int PROTOCOL_VERSION = 2;
 
@@ -56,6 +58,7 @@ public record NodeIdentity(
                 certificateName,
                 zone,
                 Optional.empty(),
+                false,
                 false);
     }
 
@@ -85,7 +88,8 @@ public record NodeIdentity(
                 certificateName,
                 zone,
                 Optional.of(stated),
-                withDisk);
+                withDisk,
+                lacksPlace);
     }
 
     /** The rank that it states; empty if it states no role. */

@@ -29,6 +29,9 @@ public record Settings(
         Tracing tracing,
         Log log) {
 
+    /** A lifetime without an end. A century, so that sums of nanoseconds cannot overflow. */
+    public static final long NEVER_MS = 36_500L * 86_400_000;
+
     /**
      * Section {@code memory}.
      *
@@ -39,12 +42,35 @@ public record Settings(
     /**
      * Section {@code data}.
      *
-     * @param dir empty: nothing is stored
+     * @param dir a path, {@link #MEMORY}, or empty if the node has found no place for a directory
      */
-    public record Data(String dir, long maxBytes, boolean outlivesHost) {}
+    public record Data(String dir, long maxBytes, boolean outlivesHost) {
+        /** The value by which an operator chooses to store nothing. */
+        public static final String MEMORY = "memory";
+
+        /** The file in a data directory that has its data. */
+        public static final String DATABASE = "nexusd.db";
+
+        /** The cause and the remedies of {@link #lacksPlace}. */
+        public static final String NO_PLACE =
+                "it has no data directory; mount a volume at /var/lib/nexusd or set data.dir to a"
+                        + " writable directory, or set data.dir to memory to accept that data ends with the servers";
+
+        public boolean hasDirectory() {
+            return !dir.isEmpty() && !dir.equals(MEMORY);
+        }
+
+        /** Whether the node has no directory, although nobody has chosen that. */
+        public boolean lacksPlace() {
+            return dir.isEmpty();
+        }
+    }
 
     /** Section {@code cluster}. */
-    public record Cluster(String id) {}
+    public record Cluster(String id) {
+        /** The id of a mesh that has no name. */
+        public static final String UNNAMED = "default";
+    }
 
     /**
      * Section {@code node}.
@@ -266,6 +292,16 @@ public record Settings(
         /** For networks without IPv4. Site-local, so routers may forward it within {@code discovery.multicast.ttl}. */
         public static final String SUGGESTED_IPV6_GROUP = "ff05::2a01";
 
+        /** The interface that stands for all networks of the host. */
+        public static final String ALL_INTERFACES = "auto";
+
+        /** The interface that keeps beacons on the host. */
+        public static final String LOOPBACK = "loopback";
+
+        public boolean isOnHostOnly() {
+            return networkInterface.equals(LOOPBACK);
+        }
+
         public static final int DEFAULT_PORT = 5670;
 
         /** Whether the group is an IPv6 address; sockets and beacons then use IPv6 too. */
@@ -373,13 +409,11 @@ public record Settings(
         DROP_NEWEST,
         BLOCK,
         /** The publish fails, and reaches no subscriber. */
-        REFUSE,
-        /** The group misses the message if others want it. Otherwise the publish fails. */
-        KEEP;
+        REFUSE;
 
         /** Whether jobs are dropped at the limit, also confirmed ones. */
         public boolean dropsJobs() {
-            return this != REFUSE && this != KEEP;
+            return this != REFUSE;
         }
 
         /** The policy that treats a backlog as another one treats a queue. */

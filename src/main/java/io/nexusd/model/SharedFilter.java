@@ -68,4 +68,10 @@ public record SharedFilter(String group, String filter) {
     public String declaration() {
         return group + "/" + filter;
     }
+
+    /** The command by which an operator ends this group with its jobs. */
+    public String deleteCommand() {
+        return "nexusd-cli GROUPS DELETE " + ShellWord.first(group) + " "
+                + (group.startsWith("-") ? ShellWord.of(filter) : ShellWord.first(filter));
+    }
 }

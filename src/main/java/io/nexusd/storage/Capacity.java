@@ -2,6 +2,7 @@ package io.nexusd.storage;
 
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.SharedFilter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -106,12 +107,16 @@ final class Capacity {
                         form.formatted(
                                 "the group " + Inventory.groupName(share.group()) + ", which has its",
                                 whole,
-                                "start more workers");
+                                "start more workers, retry or delete its failed jobs"
+                                        + SharedFilter.of(share.group())
+                                                .map(group ->
+                                                        ", end it with `" + group.deleteCommand() + "` if it is unused")
+                                                .orElse(""));
                     case SESSIONS ->
                         form.formatted(
                                 "MQTT sessions and durable subscriptions, which have their",
                                 whole,
-                                "delete unused ones");
+                                "delete unused ones, which `nexusd-cli DURABLES` and `nexusd-cli MQTT` list");
                     case RETAINED ->
                         form.formatted("retained messages, which have their", whole, "clear unused topics");
                     default -> null;

@@ -1,5 +1,6 @@
 package io.nexusd.storage;
 
+import io.nexusd.model.Settings;
 import io.nexusd.telemetry.SafeText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -23,7 +24,7 @@ import org.sqlite.SQLiteException;
 
 /** The files of a data directory, while this process holds its lock. Nothing is written to a database that has not passed its check. */
 final class DataDirectory {
-    static final String DATABASE = "nexusd.db";
+    static final String DATABASE = Settings.Data.DATABASE;
     static final String LOG_FILE = DATABASE + "-wal";
     static final String LOG_INDEX = DATABASE + "-shm";
     /** A checked backup that is about to become the database. */

@@ -51,8 +51,6 @@ public enum MeterId {
     JOBS_DELAYED("nexusd.jobs.delayed", Kind.GAUGE, "Jobs of this node that are not due yet", "group", "filter"),
     JOBS_FAILED("nexusd.jobs.failed", Kind.GAUGE, "Failed jobs that this node keeps", "group", "filter"),
     JOBS_DONE("nexusd.jobs.done", Kind.COUNTER, "Jobs of this node that workers have completed", "group", "filter"),
-    JOBS_MISSED(
-            "nexusd.jobs.missed", Kind.COUNTER, "Messages that a full group did not get, although other receivers did"),
     JOBS_DEDUP_IDS("nexusd.jobs.dedup.ids", Kind.GAUGE, "Deduplication ids that this node remembers"),
     JOBS_LOST(
             "nexusd.jobs.lost", Kind.COUNTER, "Jobs that this node has removed although nobody asked for it", "cause"),
@@ -198,6 +196,8 @@ public enum MeterId {
             "Memory that the requests of all connections hold, and answers that were not read"),
     MQTT_CONNECTIONS("nexusd.mqtt.connections", Kind.GAUGE, "Connected MQTT clients"),
     MQTT_SESSIONS("nexusd.mqtt.sessions", Kind.GAUGE, "MQTT sessions on this node, connected or not"),
+    MQTT_SESSIONS_EVICTED(
+            "nexusd.mqtt.sessions.evicted", Kind.COUNTER, "Absent MQTT sessions that were ended for lack of room"),
     MQTT_CONNECTS("nexusd.mqtt.connects", Kind.COUNTER, "CONNECT packets of MQTT clients, by result", "result"),
     MQTT_TAKEOVERS(
             "nexusd.mqtt.takeovers",

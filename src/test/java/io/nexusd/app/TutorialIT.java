@@ -97,6 +97,8 @@ class TutorialIT {
         ProcessBuilder shell = new ProcessBuilder("bash", "-e", "-c", script)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(output().toFile()));
+        shell.environment().remove("STATE_DIRECTORY");
+        shell.environment().put("XDG_STATE_HOME", dir.resolve("state").toString());
         shell.environment().put("NEXUSD_JAR", TestDaemon.jar().toString());
         shell.environment().put("NEXUSD_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         return shell.start();

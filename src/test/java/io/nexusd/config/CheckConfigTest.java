@@ -121,7 +121,7 @@ class CheckConfigTest {
             history.messages-per-topic: 1000  # default
             history.max-bytes: 52428800  # default
             history.paused-subscription-ttl-ms: 300000  # default
-            history.durable-subscription-ttl-ms: 86400000  # default
+            history.durable-subscription-ttl-ms: never  # default
             history.linger-ms: 30000  # default
             history.log-bytes: 58720256  # default
             retained.max-messages: 100000  # default
@@ -129,7 +129,7 @@ class CheckConfigTest {
             jobs.backlog-bytes: 67108864  # default
             jobs.standby: true  # default
             jobs.min-copies: 1  # default
-            jobs.group-linger-ms: 345600000  # default
+            jobs.group-linger-ms: never  # default
             jobs.groups:   # default, none
             jobs.when-full: refuse  # default
             metrics.topics: 0  # default
@@ -189,7 +189,7 @@ class CheckConfigTest {
             strings = {
                 "mesh:\n  port: 7000\nlog:\n  level: WARN\n",
                 "log.level: warn\nmesh.port: '7000'\n",
-                "{log: {level: Warn}, mesh: {port: 7000, bind: 0.0.0.0}}",
+                "{log: {level: Warn}, mesh: {port: 7000, bind: 127.0.0.1}}",
                 "mesh.port: 7000 # words\nlog.level: WARN\npeers.static: []\nnode.advertise: ''\n"
             })
     void shouldHaveTheSameDigestForEqualValues(String text) {

@@ -7,9 +7,8 @@ import io.nexusd.config.schema.Key;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
-/** Writes the keys of {@code conf/nexusd.yaml}, each with its default and a comment. */
+/** Writes the keys of {@code conf/nexusd.yaml}, each with a comment. Values are commented out, so that a copy of the file pins no default. */
 final class ConfFile {
     static final Path FILE = Path.of("conf", "nexusd.yaml");
 
@@ -32,15 +31,6 @@ final class ConfFile {
             entry("jobs", "Messages for consumer groups of workers."),
             entry("tracing", "OpenTelemetry spans (publish, route, forward, deliver)."));
 
-    /** Keys that act differently when they are set, or whose default a copy of the file must not pin. */
-    static final Set<String> LEFT_UNSET = Set.of(
-            "admin.port",
-            "delivery.backpressure-policy",
-            "history.paused-subscription-ttl-ms",
-            "history.durable-subscription-ttl-ms",
-            "jobs.group-linger-ms",
-            "jobs.undeclared-when-full");
-
     private static final int WIDTH = 130;
 
     private ConfFile() {}
@@ -60,14 +50,14 @@ final class ConfFile {
                     text.append("  ".repeat(i)).append(names.get(i)).append(":\n");
                 }
             }
-            boolean isSet = key.defaultNote().isEmpty() && !LEFT_UNSET.contains(key.path());
+            boolean isFixed = key.defaultNote().isEmpty();
             comment(text, depth, key.effect() + " " + key.detail());
             comment(
                     text,
                     depth,
-                    "Value: " + key.type().rule() + "." + (isSet ? "" : " Not set: " + key.shownDefault() + "."));
+                    "Value: " + key.type().rule() + "." + (isFixed ? "" : " Not set: " + key.shownDefault() + "."));
             text.append("  ".repeat(depth)).append(names.get(depth)).append(':');
-            text.append(isSet ? " " + key.defaultText() : "").append('\n');
+            text.append(isFixed ? " # " + key.defaultText() : "").append('\n');
             previous = key.path();
         }
         return text.toString();

@@ -35,12 +35,8 @@ class ConfFileTest {
         assertThat(documented.keySet())
                 .containsExactlyElementsOf(Keys.ALL.stream().map(Key::path).toList());
         documented.forEach((path, entry) -> {
-            String text = Keys.BY_PATH.get(path).defaultText();
-            boolean isLeftOut = ConfFile.LEFT_UNSET.contains(path);
-            assertThat(entry.value()).as(path).isEqualTo(isLeftOut ? "" : text);
-            if (isLeftOut) {
-                assertThat(entry.comment()).contains("Not set: " + text);
-            }
+            Key<?> key = Keys.BY_PATH.get(path);
+            assertThat(entry.value()).as(path).isEqualTo(key.defaultNote().isEmpty() ? "# " + key.defaultText() : "");
         });
     }
 
@@ -76,7 +72,7 @@ class ConfFileTest {
         // The file does not set values that are determined at the start.
         assertThat(Samples.entry(loaded, "node.name").getSource()).isEqualTo("default");
         assertThat(Samples.entry(loaded, "node.advertise").getSource()).isEqualTo("default");
-        assertThat(loaded.isAdminPortDefault()).isTrue();
+        assertThat(loaded.entries()).allMatch(entry -> entry.getSource().equals("default"));
         assertThat(Samples.value(load(Path.of(""), Map.of("POD_NAME", "n-0")), "node.name"))
                 .isEqualTo("n-0");
     }

@@ -100,13 +100,8 @@ class KeysTouchTest {
 
     /** Multicast is enabled by a method of the settings that reads three keys. */
     private static void addIndirect(Map<String, Set<String>> readers) {
-        Set<String> askers = new TreeSet<>();
-        for (JavaClass type : production) {
-            if (type.getMethodCallsFromSelf().stream()
-                    .anyMatch(call -> name(call).equals(Settings.class.getName() + ".multicastOn"))) {
-                askers.addAll(components(type));
-            }
-        }
+        Set<String> askers = callersOf(Settings.class, "multicastOn");
+        readers.get("data.dir").addAll(callersOf(Settings.Data.class, "hasDirectory"));
         List.of("discovery.multicast.enabled", "peers.static", "peers.dns")
                 .forEach(path -> readers.get(path).addAll(askers));
         // Config reads these files.
@@ -117,6 +112,17 @@ class KeysTouchTest {
                 assertThat(components).as(path).contains("mesh.discovery");
             }
         });
+    }
+
+    private static Set<String> callersOf(Class<?> owner, String method) {
+        Set<String> askers = new TreeSet<>();
+        for (JavaClass type : production) {
+            if (type.getMethodCallsFromSelf().stream()
+                    .anyMatch(call -> name(call).equals(owner.getName() + "." + method))) {
+                askers.addAll(components(type));
+            }
+        }
+        return askers;
     }
 
     private static void accessors(Class<?> record, List<String> accessors) {

@@ -152,6 +152,9 @@ final class Samples {
 
     /** Values for a number, a switch or a choice, so that a new key of these types needs no samples. */
     private static List<String> candidates(Key<?> key) {
+        if (key.defaultText().equals("never")) {
+            return List.of("100", "200");
+        }
         if (key.defaultText().matches("\\d+")) {
             long usual = Long.parseLong(key.defaultText());
             return Stream.of(100, 101, 1, 2, -1, -2)

@@ -41,8 +41,10 @@ class TimesTest {
 
     @Test
     void shouldAcceptTheDefaultOfEachTimeWithItsUnit() {
-        List<Key<?>> times =
-                Keys.ALL.stream().filter(key -> key.path().matches(".*-m?s")).toList();
+        List<Key<?>> times = Keys.ALL.stream()
+                .filter(key ->
+                        key.path().matches(".*-m?s") && !key.defaultText().equals("never"))
+                .toList();
         assertThat(times)
                 .hasSizeGreaterThan(20)
                 .allSatisfy(key -> assertThat(value(

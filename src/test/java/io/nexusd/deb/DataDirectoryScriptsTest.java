@@ -12,8 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the maintainer scripts on a directory instead of the root, and without the programs that manage users and services. */
 @EnabledOnOs(OS.LINUX)
@@ -42,15 +40,15 @@ class DataDirectoryScriptsTest {
     }
 
     @Test
-    void shouldTurnItOnInANewInstallationAndKeepItUntilThePurge() throws IOException {
-        run("postinst", "configure", "");
-        assertThat(Files.readAllLines(root.resolve(VARIABLES))).contains("NEXUSD_DATA_DIR=/var/lib/nexusd");
+    void shouldKeepTheDirectoryOfTheServiceUntilThePurge() throws IOException {
         assertThat(Files.readAllLines(Path.of("deploy/debian/nexusd.service")))
                 .containsSubsequence("EnvironmentFile=-/" + VARIABLES, "EnvironmentFile=-/etc/default/nexusd")
                 .contains("StateDirectory=nexusd", "StateDirectoryMode=0700", "ProtectSystem=strict");
-
+        Files.writeString(root.resolve(VARIABLES), "NEXUSD_DATA_DIR=/var/lib/nexusd\n");
         Path data = Files.createFile(
                 Files.createDirectories(root.resolve("var/lib/nexusd")).resolve("nexusd.db"));
+
+        run("postinst", "configure", "0.6.0");
         run("postrm", "remove", "");
         assertThat(List.of(data, root.resolve(VARIABLES))).allMatch(Files::exists);
         run("postrm", "purge", "");
@@ -58,16 +56,9 @@ class DataDirectoryScriptsTest {
     }
 
     @Test
-    void shouldNotTurnItOnInAnUpgrade() throws IOException {
-        run("postinst", "configure", "0.2.0");
-        assertThat(root.resolve(VARIABLES)).doesNotExist();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"data.dir: /srv/nexusd\n", "data:\n  dir: /srv/nexusd\n", "data: {dir: /srv/nexusd}\n"})
-    void shouldNotOverrideAConfigurationThatWasThereBefore(String yaml) throws IOException {
-        Files.writeString(root.resolve("etc/nexusd/nexusd.yaml"), yaml);
+    void shouldLeaveTheChoiceOfTheDirectoryToTheConfiguration() throws IOException {
         run("postinst", "configure", "");
+
         assertThat(root.resolve(VARIABLES)).doesNotExist();
     }
 }

@@ -85,7 +85,7 @@ final class Daemon {
     }
 
     private static EffectiveConfig load(Map<String, String> settings) {
-        Map<String, String> environment = new HashMap<>();
+        Map<String, String> environment = new HashMap<>(Map.of("NEXUSD_DATA_DIR", "memory"));
         settings.forEach((key, value) ->
                 environment.put("NEXUSD_" + key.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"), value));
         LoadResult result = ConfigLoader.parse(new String[0], environment, NOWHERE);

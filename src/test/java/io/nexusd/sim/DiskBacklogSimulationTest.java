@@ -84,7 +84,7 @@ class DiskBacklogSimulationTest {
     }
 
     @Test
-    void shouldGiveTheRoomOfAnAbandonedGroupToOneWithWorkers() {
+    void shouldKeepTheJobsOfAnIdleGroupWhileAnotherFillsItsShare() {
         Simulation sim = small(2, 1).up();
         GrpcClient client = sim.node(0).client();
         client.unsubscribe(client.subscribe(worker("idle")).id());
@@ -92,32 +92,37 @@ class DiskBacklogSimulationTest {
         sim.run(ofMinutes(61));
         client.subscribe(worker("busy"));
 
-        numbers(0, 100).forEach(number -> client.publish("busy", JOB));
-        sim.run(ofSeconds(2));
-
-        double lost = sim.node(0).metric("nexusd_jobs_lost_total");
-        assertThat(lost).isBetween(50.0, 100.0);
-        assertThat(sim.node(0).metric("nexusd_jobs_backlog", "group", "idle")).isEqualTo(held - lost);
+        client.publish("busy", JOB);
+        assertThatThrownBy(() -> numbers(0, 100).forEach(number -> client.publish("busy", JOB)))
+                .hasMessageContaining("is full");
+        assertThat(sim.node(0).metric("nexusd_jobs_lost_total")).isZero();
+        assertThat(sim.node(0).metric("nexusd_jobs_backlog", "group", "idle")).isEqualTo(held);
         sim.node(0).awaitBalance();
     }
 
     @Test
-    void shouldNotLetFailedJobsBlockTheirGroup() {
+    void shouldRefuseNewJobsInsteadOfEvictingFailedOnes() {
         Simulation sim = small(3, 1).up();
         GrpcClient client = sim.node(0).client();
         GrpcSubscription failing = client.subscribe(worker("busy").setMaxDeliveries(1));
 
-        for (int i = 0; i < 300; i++) {
-            client.publish("busy", JOB);
-            client.acknowledge(AckRequest.newBuilder()
-                    .setSubscriptionId(failing.id())
-                    .addRejected(failing.awaitMessages(i + 1).messages().get(i).getDeliveryId()));
-        }
-        sim.run(ofSeconds(2));
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 300; i++) {
+                        client.publish("busy", JOB);
+                        client.acknowledge(AckRequest.newBuilder()
+                                .setSubscriptionId(failing.id())
+                                .addRejected(failing.awaitMessages(i + 1)
+                                        .messages()
+                                        .get(i)
+                                        .getDeliveryId()));
+                    }
+                })
+                .hasMessageContaining("retry or delete its failed jobs");
 
+        sim.run(ofSeconds(2));
         assertThat(sim.node(0).metric("nexusd_jobs_failed"))
-                .isBetween(140.0, 160.0)
-                .isEqualTo(300 - sim.node(0).metric("nexusd_jobs_lost_total"));
+                .isEqualTo(failing.messages().size());
+        assertThat(sim.node(0).metric("nexusd_jobs_lost_total")).isZero();
     }
 
     @ParameterizedTest(name = "ordered on node {0}")

@@ -1,7 +1,6 @@
 package io.nexusd.sim;
 
 import static java.time.Duration.ofMinutes;
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.proto.sidecar.PublishResponse;
@@ -9,8 +8,6 @@ import io.nexusd.sim.load.Simulated;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Groups that nobody uses. */
 @Simulated
@@ -30,30 +27,21 @@ class ForgottenGroupsSimulationTest {
                 .count();
     }
 
-    @ParameterizedTest(name = "declared: {0}")
-    @ValueSource(booleans = {false, true})
-    void shouldTakeRoomOnlyFromAnUndeclaredGroupAfterAnHour(boolean isDeclared) {
-        Simulation mesh = JobDesk.mesh(2, 1, false).set("jobs.backlog-bytes", 100_000);
-        start(isDeclared ? mesh.declare("w", "j") : mesh);
+    @Test
+    void shouldKeepTheJobsOfAForgottenGroupAndWarnOfItsBacklog() {
+        start(JobDesk.mesh(2, 1, false).set("jobs.backlog-bytes", 100_000));
         long kept = confirmedOf("j", 100);
-        sim.run(ofMinutes(59));
+
+        sim.run(ofMinutes(61));
         desk.client().subscribe(JobDesk.worker("live", "k").setMaxInFlight(1));
+
         assertThat(confirmedOf("k", 30)).isBetween(5L, 15L);
         assertThat(desk.group("w").getWaiting()).isEqualTo(kept);
-
-        sim.run(ofMinutes(2));
-
-        assertThat(confirmedOf("k", 30)).isEqualTo(isDeclared ? 0 : 30);
-        sim.run(ofSeconds(2));
-        assertThat(sim.node(0).metric("nexusd_jobs_lost_total", "cause", "group_abandoned"))
-                .isEqualTo((double) (kept - desk.group("w").getWaiting()));
-        assertThat(sim.node(0).log().stream()
-                        .anyMatch(line -> line.startsWith("ERROR") && line.contains("for an hour")))
-                .isEqualTo(!isDeclared);
+        assertThat(sim.node(0).view("/api/v1/health").encode()).contains("of the room of one group");
     }
 
     @Test
-    void shouldServeANewGroupBesideThousandsOfForgottenOnes() {
+    void shouldServeANewGroupUntilForgottenOnesOnItsTopicAreFull() {
         start(JobDesk.mesh(3, 2, false).set("jobs.backlog-bytes", 1_000_000));
         List<String> early = desk.put("j", 1);
         List<String> filters = IntStream.range(0, 33).mapToObj(i -> "t/" + i).toList();
@@ -71,8 +59,14 @@ class ForgottenGroupsSimulationTest {
 
         List<PublishResponse> responses = fresh.publish(GrpcClient.message("k", "x"), 150);
 
-        assertThat(responses).allMatch(response -> response.getCopies() > 0 && response.getMissedGroupsCount() <= 16);
-        assertThat(worker.awaitMessages(150).messages()).hasSize(150);
+        int confirmed =
+                (int) responses.stream().filter(PublishResponse::getSuccess).count();
+        assertThat(confirmed).isPositive();
+        assertThat(responses)
+                .filteredOn(response -> !response.getSuccess())
+                .isNotEmpty()
+                .allMatch(response -> response.getErrorMessage().contains("GROUPS DELETE pod-"));
+        assertThat(worker.awaitMessages(confirmed).messages()).hasSize(confirmed);
         assertThat(fresh.take("w", "j")).isEqualTo(early);
     }
 }

@@ -62,27 +62,23 @@ class KeptJobsSimulationTest {
     }
 
     @Test
-    void shouldLetAFullGroupMissWhatOthersWantUnlessAJobIsRequired() {
+    void shouldRefuseForAFullGroupAlthoughOthersWantTheMessage() {
         start(JobDesk.mesh(3, 2, false).set("jobs.backlog-bytes", 100_000));
         GrpcSubscription reader = b.client().subscribe(GrpcClient.awaiting("j/#", "other"));
         PublishRequest.Builder message = GrpcClient.message("j/a", "x".repeat(1000));
         String first = a.client().publish(message.clone().setRequireJob(true)).getMessageId();
 
-        List<PublishResponse> missed = a.publish(message, 199).stream()
+        List<PublishResponse> refused = a.publish(message, 199).stream()
                 .filter(response -> response.getCopies() == 0)
                 .toList();
 
-        assertThat(missed)
-                .isNotEmpty()
-                .allSatisfy(
-                        response -> assertThat(response.getMissedGroupsList()).containsExactly("w/j/#"));
-        assertThat(sim.node(0).metric("nexusd_jobs_missed_total")).isEqualTo(missed.size());
+        assertThat(refused).isNotEmpty().noneMatch(PublishResponse::getSuccess);
         assertThatThrownBy(() -> a.client().publish(message.setRequireJob(true)))
                 .hasMessageContainingAll("RESOURCE_EXHAUSTED", "'w'");
         assertThatThrownBy(() -> a.client().publish(message.setTopic("other")))
                 .hasMessageContainingAll("FAILED_PRECONDITION", "jobs.groups");
-        assertThat(b.take("w", "j/#")).startsWith(first).hasSize(200 - missed.size());
-        assertThat(reader.messages()).hasSize(200).allMatch(one -> one.getHeadersCount() == 0);
+        assertThat(b.take("w", "j/#")).startsWith(first).hasSize(200 - refused.size());
+        assertThat(reader.messages()).hasSize(200 - refused.size()).allMatch(one -> one.getHeadersCount() == 0);
         a.awaitBalance();
     }
 
@@ -90,7 +86,7 @@ class KeptJobsSimulationTest {
     void shouldApplyAPolicyThatAnOperatorHasSetAndSaySoOnce() {
         start(JobDesk.mesh(4, 1, false)
                 .set("jobs.backlog-bytes", 20_000)
-                .set("delivery.backpressure-policy", "drop-oldest")
+                .set("jobs.undeclared-when-full", "drop-oldest")
                 .set("jobs.group-linger-ms", 300_000));
 
         List<String> jobs = a.put("j/a", 200);
@@ -100,7 +96,7 @@ class KeptJobsSimulationTest {
                 .filteredOn(line -> line.contains("can drop confirmed jobs"))
                 .singleElement()
                 .asString()
-                .contains("jobs.group-linger-ms", "delivery.backpressure-policy");
+                .contains("jobs.group-linger-ms", "jobs.undeclared-when-full");
     }
 
     @ParameterizedTest(name = "disks: {0}")
@@ -186,25 +182,22 @@ class KeptJobsSimulationTest {
 
     @ParameterizedTest(name = "disks: {0}")
     @ValueSource(booleans = {false, true})
-    void shouldNotLetFailedJobsBlockTheirGroup(boolean hasDisks) {
+    void shouldKeepEveryFailedJob(boolean hasDisks) {
         start(JobDesk.mesh(8, 2, hasDisks).set("jobs.backlog-bytes", 40_000).declare("w", "j/#"));
         List<String> jobs = new ArrayList<>();
 
         for (int i = 0; i < 6; i++) {
-            jobs.addAll(a.put("j/a", 50));
+            a.publish(GrpcClient.message("j/a", "x"), 50).stream()
+                    .filter(PublishResponse::getSuccess)
+                    .forEach(response -> jobs.add(response.getMessageId()));
             b.fail("w", "j/#");
         }
 
-        int lost = (int) sim.node(0).metric("nexusd_jobs_lost_total");
-        assertThat(lost).isBetween(hasDisks ? 0 : 100, hasDisks ? 0 : 200);
-        assertThat(sim.node(0).log().stream()
-                        .anyMatch(line -> line.startsWith("ERROR") && line.contains("exceed their share")))
-                .isEqualTo(!hasDisks);
-        assertThat(a.list("w", JobState.STATE_FAILED))
-                .map(JobView::getId)
-                .containsExactlyInAnyOrderElementsOf(jobs.subList(lost, 300));
+        assertThat(jobs.size() == 300).as("all fit").isEqualTo(hasDisks);
+        assertThat(sim.node(0).metric("nexusd_jobs_lost_total")).isZero();
+        assertThat(a.list("w", JobState.STATE_FAILED)).map(JobView::getId).containsExactlyInAnyOrderElementsOf(jobs);
         b.act("RetryJobs", JobDesk.all("w"));
-        assertThat(b.take("w", "j/#")).containsExactlyInAnyOrderElementsOf(jobs.subList(lost, 300));
+        assertThat(b.take("w", "j/#")).containsExactlyInAnyOrderElementsOf(jobs);
         a.awaitBalance();
     }
 

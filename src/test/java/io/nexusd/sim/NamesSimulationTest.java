@@ -294,8 +294,10 @@ class NamesSimulationTest {
     }
 
     @Test
-    void shouldLastADayByDefault() {
-        Simulation sim = new Simulation(7, 1).up();
+    void shouldShowWhatRemainsOfALifetime() {
+        Simulation sim = new Simulation(7, 1)
+                .set("history.durable-subscription-ttl-ms", "1d")
+                .up();
         GrpcClient publisher = client(sim, 0);
         halfDone(sim, 0, publisher).kill();
 
@@ -312,7 +314,7 @@ class NamesSimulationTest {
     @Test
     void shouldReportAGapAfterTheTimeThatAnOperatorHasSet() {
         Simulation sim = new Simulation(7, 2)
-                .set("history.paused-subscription-ttl-ms", 300_000)
+                .set("history.durable-subscription-ttl-ms", 300_000)
                 .up();
         GrpcClient publisher = client(sim, 0);
         halfDone(sim, 1, publisher).kill();

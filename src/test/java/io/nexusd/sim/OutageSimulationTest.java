@@ -57,11 +57,10 @@ class OutageSimulationTest {
         assertThat(visits.stream().hasGap()).isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"history.durable-subscription-ttl-ms", "history.paused-subscription-ttl-ms"})
-    void shouldAddUpTheAbsenceOverRestartsAndReportTheExpiry(String key) {
+    @Test
+    void shouldAddUpTheAbsenceOverRestartsAndReportTheExpiry() {
         Simulation sim = Visits.mesh(2, 1)
-                .set(key, 100_000)
+                .set("history.durable-subscription-ttl-ms", 100_000)
                 .set("mqtt.max-session-expiry-s", 100)
                 .up();
         new Visits(sim).come(0).leave();

@@ -55,6 +55,8 @@ public final class TestDaemon implements AutoCloseable {
                 new ProcessBuilder(command).redirectError(log.toFile()).redirectOutput(output.toFile());
         // The daemon gets only the variables of the test, not a POD_IP or LOG_LEVEL of the machine.
         start.environment().keySet().removeIf(TestDaemon::isConfiguration);
+        // The default of data.dir, so that a directory which a test names in any way takes precedence.
+        start.environment().put("STATE_DIRECTORY", "memory");
         start.environment().putAll(builder.environment);
         start.directory(logDirectory().toFile());
         try {

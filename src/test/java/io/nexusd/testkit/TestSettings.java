@@ -40,6 +40,7 @@ public final class TestSettings {
     public Settings build(Map<String, String> texts) {
         Map<String, Object> set = Map.ofEntries(
                 entry("node.name", "n1"),
+                entry("data.dir", "memory"),
                 entry("mesh.bind", "127.0.0.1"),
                 entry("mesh.port", 0),
                 entry("mesh.outbound-queue-limit", outboundQueueLimit),

@@ -2,6 +2,7 @@ package io.nexusd.cli.render;
 
 import com.google.protobuf.Message;
 import io.nexusd.codec.Shape;
+import io.nexusd.model.Settings;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +63,9 @@ public final class Layout<M extends Message> {
             return Cell.of(value);
         }
         return switch (member.shape()) {
-            case "duration" -> Cell.duration((long) value);
+            // The daemon states a lifetime without an end as many decades.
+            case "duration" ->
+                (long) value > Settings.NEVER_MS / 2 ? Cell.of(value, "never") : Cell.duration((long) value);
             case "size" -> Cell.bytes((long) value);
             case "time" -> Cell.of(value, Instant.ofEpochMilli((long) value).toString());
             case "state" -> Cell.state((String) value);

@@ -5,6 +5,7 @@ import io.nexusd.config.schema.Key;
 import io.nexusd.config.schema.Values;
 import io.nexusd.config.schema.Values.Value;
 import io.nexusd.config.source.Problem;
+import io.nexusd.model.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,8 +57,9 @@ public final class CrossRules {
     }
 
     private static Optional<Problem> missingDirectory(Values values) {
-        boolean hasNone =
-                values.find(DataKeys.DIR).filter(dir -> dir.value().isEmpty()).isPresent();
+        boolean hasNone = values.find(DataKeys.DIR)
+                .filter(dir -> dir.value().isEmpty() || dir.value().equals(Settings.Data.MEMORY))
+                .isPresent();
         return values.find(DataKeys.OUTLIVES_HOST)
                 .filter(outlives -> outlives.value() && hasNone)
                 .map(outlives -> new Problem(

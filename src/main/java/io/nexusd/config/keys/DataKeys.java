@@ -10,17 +10,17 @@ import io.nexusd.config.schema.ValueTypes;
 public final class DataKeys {
     public static final Key<String> DIR = Key.of(
                     "data.dir",
-                    ValueTypes.file("a path"),
+                    ValueTypes.file("a path, or memory"),
                     "core.routing, frontend.grpc, launch, mesh.gossip, storage",
-                    "Directory in which retained messages, jobs, MQTT sessions and durable subscriptions survive a restart.")
-            .defaultIs("none")
+                    "Directory in which retained messages, jobs, MQTT sessions and durable subscriptions survive a restart; memory stores nothing.")
+            .defaultIs("usual place of the platform")
             .flag("--data-dir")
             .explained("Each node needs its own. A change takes effect at the next start.");
 
     static final Key<Long> MAX_BYTES = Key.of(
                     "data.max-bytes",
                     ValueTypes.longInteger(64 * 1024, ONE_TIB),
-                    "storage",
+                    "frontend.grpc, storage",
                     "Size of the stored data from which publishes that need the disk are refused.")
             .defaultsTo(1024L * MIB)
             .in("bytes");

@@ -124,10 +124,9 @@ public final class DeliveryKeys {
                     longInteger(0, TEN_YEARS),
                     "frontend.grpc",
                     "Time for which a durable subscription and its messages last without a subscriber.")
-            .defaultsTo(DAY)
             .in("ms")
-            .explained(
-                    "Downtime of its node does not count. If only history.paused-subscription-ttl-ms is set, that applies.");
+            .defaultsToNever(Settings.NEVER_MS)
+            .explained("Downtime of its node does not count.");
 
     static final Key<Integer> LINGER_MS = Key.of(
                     "history.linger-ms",

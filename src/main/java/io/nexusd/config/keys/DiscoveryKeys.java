@@ -21,7 +21,7 @@ public final class DiscoveryKeys {
     public static final Key<Switch> MULTICAST_ENABLED = Key.of(
                     "discovery.multicast.enabled",
                     oneOf(Switch.class, ValueTypes::lowerCase),
-                    "core.routing, mesh.dialer, mesh.discovery",
+                    "core.routing, launch, mesh.dialer, mesh.discovery, mesh.link",
                     "Whether nodes discover each other by multicast; auto means only if neither static nor DNS peers are configured.")
             .defaultsTo("auto")
             .flag("--multicast");
@@ -55,12 +55,13 @@ public final class DiscoveryKeys {
             .defaultsTo(1)
             .in("hops");
 
-    static final Key<String> MULTICAST_INTERFACE = Key.of(
+    public static final Key<String> MULTICAST_INTERFACE = Key.of(
                     "discovery.multicast.interface",
                     ValueTypes.networkInterface(),
                     "mesh.discovery",
-                    "Network interface of the beacons; auto uses all interfaces that support multicast.")
-            .defaultsTo("auto");
+                    "Network interface of the beacons; auto uses all interfaces that support multicast, and loopback stays on this host.")
+            .defaultsTo(Settings.Multicast.LOOPBACK)
+            .defaultIs("loopback, or auto with a cluster id or an address of another host");
 
     static final Key<Integer> BEACON_INTERVAL_MS = Key.of(
                     "discovery.beacon-interval-ms",
@@ -81,17 +82,17 @@ public final class DiscoveryKeys {
     public static final Key<List<Endpoint>> PEERS_STATIC = Key.of(
                     "peers.static",
                     endpoints(),
-                    "core.routing, mesh.dialer, mesh.discovery, mesh.gossip",
+                    "core.routing, launch, mesh.dialer, mesh.discovery, mesh.gossip, mesh.link",
                     "Nodes that are always dialed; of two nodes, one needs to list the other.")
             .defaultIs("none")
             .flag("--peers")
             .environment("NEXUSD_PEERS")
             .explained("An IPv6 address needs brackets, and quotes in YAML: \"[fe80::1%eth0]:5671\".");
 
-    static final Key<List<PeerName>> PEERS_DNS = Key.of(
+    public static final Key<List<PeerName>> PEERS_DNS = Key.of(
                     "peers.dns",
                     peerNames(),
-                    "core.routing, mesh.dialer, mesh.discovery",
+                    "core.routing, launch, mesh.dialer, mesh.discovery, mesh.link",
                     "DNS names, such as a headless Service, whose addresses are all dialed; names starting with _ are looked up as SRV records. They are resolved periodically.")
             .defaultIs("none")
             .flag("--peers-dns")

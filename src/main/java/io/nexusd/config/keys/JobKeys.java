@@ -18,19 +18,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** The configuration keys of acknowledged groups. */
 public final class JobKeys {
-    private static final long DEFAULT_LINGER_MS = Duration.ofDays(4).toMillis();
 
     static final Key<Long> BACKLOG_BYTES = Key.of(
                     "jobs.backlog-bytes",
                     longInteger(1024, ONE_TIB),
                     "config, core.routing",
-                    "Memory for the open jobs that this node owns; at most a third of the memory limit. With data.dir, further jobs wait on disk.")
+                    "Memory for the open jobs that this node owns; at most a third of the memory limit. With a data directory, further jobs wait on disk.")
             .defaultsTo(64 * MIB)
             .in("bytes");
 
@@ -45,7 +43,7 @@ public final class JobKeys {
                     "jobs.min-copies",
                     ValueTypes.integer(1, 2),
                     "core.routing",
-                    "Nodes that must have a job before its publish is confirmed. With 2, it is refused otherwise, as is every publish before the node has joined its mesh.")
+                    "Nodes that must have a job before its publish is confirmed. With 2, it is refused otherwise, as is every publish before the node has joined its mesh. A server with a disk counts disks.")
             .defaultsTo(1);
 
     static final Key<Long> GROUP_LINGER_MS = Key.of(
@@ -53,16 +51,16 @@ public final class JobKeys {
                     longInteger(0, TEN_YEARS),
                     "config, core.routing",
                     "Time for which a group keeps and collects jobs after its last worker has left.")
-            .defaultsTo(DEFAULT_LINGER_MS)
-            .in("ms");
+            .in("ms")
+            .defaultsToNever(Settings.NEVER_MS);
 
     static final Key<Long> FAILED_RETENTION_MS = Key.of(
                     "jobs.failed-retention-ms",
                     longInteger(0, TEN_YEARS),
                     "core.routing",
                     "Time for which a failed job stays in its group.")
-            .defaultsTo(Duration.ofDays(14).toMillis())
-            .in("ms");
+            .in("ms")
+            .defaultsToNever(Settings.NEVER_MS);
 
     static final Key<Long> DEDUP_WINDOW_MS = Key.of(
                     "jobs.dedup-window-ms",
@@ -112,25 +110,9 @@ public final class JobKeys {
                     ValueTypes.oneOf(Settings.BacklogPolicy.class, Settings.BacklogPolicy::text),
                     "config, core.routing",
                     "The same for other groups, unless a worker chooses a policy.")
-            .defaultsTo("keep")
-            .explained("If only delivery.backpressure-policy is set, that applies.");
+            .defaultsTo("refuse");
 
     private JobKeys() {}
-
-    /** Applies a policy that an operator has set for all queues to the groups too, unless these have their own. */
-    public static void inheritPolicy(Map<Key<?>, Values.Value<?>> byKey) {
-        Values.Value<?> general = byKey.get(DeliveryKeys.BACKPRESSURE_POLICY);
-        if (general != null && !isDefault(general)) {
-            byKey.computeIfPresent(
-                    UNDECLARED_WHEN_FULL,
-                    (key, own) -> isDefault(own)
-                            ? new Values.Value<>(
-                                    Settings.BacklogPolicy.named(general.text()).orElseThrow(),
-                                    general.text(),
-                                    DeliveryKeys.BACKPRESSURE_POLICY.path())
-                            : own);
-        }
-    }
 
     /** The problem of an entry of jobs.retries that would have no effect. */
     public static List<Problem> problemsOfRetries(Values values) {
@@ -188,20 +170,16 @@ public final class JobKeys {
                 + (group.filter().equals("#") ? "every topic" : topics + group.filter() + "'");
     }
 
-    private static boolean isDefault(Values.Value<?> value) {
-        return value.source().equals("default");
-    }
-
     /** The settings that remove confirmed jobs which the defaults keep, each with its remedy. */
     public static List<String> droppingJobs(Settings.Jobs jobs) {
         List<String> found = new ArrayList<>();
-        if (jobs.groupLingerMs() < DEFAULT_LINGER_MS) {
+        if (jobs.groupLingerMs() < Settings.NEVER_MS) {
             found.add("jobs.group-linger-ms is " + jobs.groupLingerMs()
-                    + ", after which a group without workers loses its jobs (remove it for four days)");
+                    + ", after which a group without workers loses its jobs (remove it to keep them)");
         }
         if (jobs.undeclaredWhenFull().dropsJobs()) {
-            found.add("delivery.backpressure-policy or jobs.undeclared-when-full is "
-                    + jobs.undeclaredWhenFull().text() + " (set the latter to keep)");
+            found.add("jobs.undeclared-when-full is "
+                    + jobs.undeclaredWhenFull().text() + " (remove it to refuse new jobs instead)");
         }
         if (jobs.whenFull().dropsJobs()) {
             found.add("jobs.when-full is " + jobs.whenFull().text() + " (remove it to refuse new jobs instead)");

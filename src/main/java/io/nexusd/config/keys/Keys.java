@@ -26,14 +26,15 @@ import java.util.Set;
  * The table of all configuration keys in the order of the documentation, and those of the node, its listeners, metrics, tracing and log.
  */
 public final class Keys {
-    static final Key<String> CLUSTER_ID = Key.of(
+    public static final Key<String> CLUSTER_ID = Key.of(
                     "cluster.id",
                     visible(128),
                     "core.routing, frontend.grpc, launch, mesh.discovery, mesh.gossip, mesh.link, storage",
                     "Only nodes with the same cluster id connect to each other.")
-            .defaultsTo("default")
+            .defaultsTo(Settings.Cluster.UNNAMED)
             .flag("--cluster")
-            .environment("NEXUSD_CLUSTER", "CLUSTER_ID");
+            .environment("NEXUSD_CLUSTER", "CLUSTER_ID")
+            .explained("Setting it, even to default, opens the mesh port and the beacons to other hosts.");
 
     public static final Key<String> NODE_NAME = Key.of(
                     "node.name",
@@ -43,7 +44,7 @@ public final class Keys {
             .defaultIs("host name")
             .flag("--name")
             .environment("POD_NAME");
-    static final Key<String> NODE_ADVERTISE = Key.of(
+    public static final Key<String> NODE_ADVERTISE = Key.of(
                     "node.advertise",
                     ValueTypes.optionalAddress(),
                     "mesh.discovery, mesh.gossip",
@@ -62,7 +63,7 @@ public final class Keys {
     public static final Key<Settings.Role> NODE_ROLE = Key.of(
                     "node.role",
                     oneOf(Settings.Role.class, ValueTypes::lowerCase),
-                    "config, core.routing, frontend.grpc, launch, mesh.dialer, mesh.gossip",
+                    "config, core.routing, frontend.grpc, launch, mesh.dialer, mesh.gossip, mesh.link",
                     "A sidecar runs beside an application; servers keep the state of the mesh, and give sidecars the access rules.")
             .defaultsTo("server")
             .flag("--role")
@@ -75,12 +76,13 @@ public final class Keys {
             .defaultsTo("ranked")
             .explained("A change takes effect at the next start.");
 
-    static final Key<String> MESH_BIND = Key.of(
+    public static final Key<String> MESH_BIND = Key.of(
                     "mesh.bind",
                     address(),
-                    "mesh.dialer, mesh.discovery, mesh.gossip, mesh.link",
+                    "launch, mesh.dialer, mesh.discovery, mesh.gossip, mesh.link",
                     "Address of the listener for other nodes.")
-            .defaultsTo("0.0.0.0")
+            .defaultsTo("127.0.0.1")
+            .defaultIs("127.0.0.1, or 0.0.0.0 with a cluster id or an address of another host")
             .flag("--bind")
             .environment("NEXUSD_BIND_ADDR")
             .explained("0.0.0.0 and \"::\" stand for all addresses, IPv4 and IPv6.");
@@ -129,13 +131,13 @@ public final class Keys {
             .defaultsTo(90_000)
             .in("ms");
 
-    static final Key<String> APP_BIND = Key.of(
-                    "app.bind", address(), "frontend.grpc", "Address of the listener for applications.")
+    public static final Key<String> APP_BIND = Key.of(
+                    "app.bind", address(), "frontend.grpc, launch", "Address of the listener for applications.")
             .defaultsTo("127.0.0.1")
             .flag("--app-bind", "--bind")
             .environment("NEXUSD_BIND_ADDR")
             .explained("127.0.0.1 serves this host only.");
-    static final Key<Integer> APP_PORT = Key.of(
+    public static final Key<Integer> APP_PORT = Key.of(
                     "app.port",
                     integer(0, 65535),
                     "frontend.grpc",
@@ -170,13 +172,13 @@ public final class Keys {
     static final Key<String> ADMIN_BIND = Key.of(
                     "admin.bind",
                     address(),
-                    "frontend.admin",
+                    "frontend.admin, launch",
                     "Address of the HTTP server for probes, metrics and views.")
             .defaultsTo("127.0.0.1");
     public static final Key<Integer> ADMIN_PORT = Key.of(
                     "admin.port",
                     integer(0, 65535),
-                    "frontend.admin",
+                    "frontend.admin, launch",
                     "TCP port of the HTTP server for probes, metrics and views; 0 turns it off.")
             .defaultsTo(9090)
             .flag("--admin-port")

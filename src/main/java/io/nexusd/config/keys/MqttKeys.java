@@ -10,17 +10,18 @@ import io.nexusd.config.schema.ValueTypes;
 import io.nexusd.model.Settings.RefusedPublish;
 
 /** The keys of the MQTT port. */
-final class MqttKeys {
-    static final Key<String> BIND = Key.of(
-                    "mqtt.bind", address(), "frontend.grpc", "Address of the listener for MQTT clients.")
-            .defaultsTo("0.0.0.0")
+public final class MqttKeys {
+    public static final Key<String> BIND = Key.of(
+                    "mqtt.bind", address(), "frontend.grpc, launch", "Address of the listener for MQTT clients.")
+            .defaultsTo("127.0.0.1")
+            .defaultIs("that of app.bind")
             .flag("--mqtt-bind", "--bind")
             .environment("NEXUSD_BIND_ADDR");
 
     static final Key<Integer> PORT = Key.of(
                     "mqtt.port",
                     integer(0, 65535),
-                    "frontend.grpc",
+                    "frontend.grpc, launch",
                     "TCP port for MQTT, also with TLS and over WebSockets; 0 turns it off.")
             .defaultsTo(0)
             .flag("--mqtt-port")
@@ -62,7 +63,7 @@ final class MqttKeys {
                     "mqtt.max-sessions",
                     integer(1, MANY),
                     "frontend.grpc",
-                    "Number of MQTT sessions, connected or not, from which new ones are refused.")
+                    "Number of MQTT sessions, connected or not, from which a new one ends the session that has been absent longest, or is refused if all are connected.")
             .defaultsTo(20_000)
             .in("sessions");
 
@@ -71,8 +72,8 @@ final class MqttKeys {
                     integer(0, Integer.MAX_VALUE),
                     "frontend.grpc",
                     "Longest time for which the session of a disconnected MQTT client is kept, and that of version 3.1.1.")
-            .defaultsTo(86_400)
-            .in("s");
+            .in("s")
+            .defaultsToNever(Integer.MAX_VALUE);
 
     static final Key<RefusedPublish> ON_REFUSED_PUBLISH = Key.of(
                     "mqtt.on-refused-publish",

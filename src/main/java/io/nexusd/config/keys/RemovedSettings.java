@@ -8,6 +8,10 @@ final class RemovedSettings {
     private RemovedSettings() {}
 
     static List<Removal> all() {
-        return List.of();
+        String refuses = "a full group refuses the publish";
+        return List.of(
+                Removal.ofValue(JobKeys.WHEN_FULL, "keep", refuses).into(JobKeys.WHEN_FULL, "refuse"),
+                Removal.ofValue(JobKeys.UNDECLARED_WHEN_FULL, "keep", refuses)
+                        .into(JobKeys.UNDECLARED_WHEN_FULL, "refuse"));
     }
 }

@@ -90,6 +90,23 @@ public record Key<T>(
                 secret);
     }
 
+    /** Makes a time accept the word never, which is its default and stands for the given value. To be called after {@link #in}. */
+    public Key<T> defaultsToNever(T never) {
+        ValueType<T> wider = ValueTypes.orNever(type, never);
+        return new Key<>(
+                path,
+                wider,
+                ValueTypes.NEVER,
+                defaultNote,
+                flags,
+                plainNames,
+                effect,
+                detail,
+                unit,
+                components,
+                secret);
+    }
+
     public Key<T> explained(String sentences) {
         return new Key<>(
                 path, type, defaultText, defaultNote, flags, plainNames, effect, sentences, unit, components, secret);

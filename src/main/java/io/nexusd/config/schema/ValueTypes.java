@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 
 /** The value types of keys. */
 public final class ValueTypes {
+    static final String NEVER = "never";
+
     private static final int MAX_INTEGER_LENGTH = 18;
     private static final Pattern PLAIN_INTEGER = Pattern.compile("-?(0|[1-9][0-9]*)");
 
@@ -200,6 +202,26 @@ public final class ValueTypes {
                 text -> !text.contains("-----BEGIN") && text.chars().noneMatch(Character::isISOControl));
     }
 
+    /** A time, or the word never, which stands for the given value. */
+    static <T> ValueType<T> orNever(ValueType<T> time, T never) {
+        return new ValueType<>() {
+            @Override
+            public ParseResult<T> parse(String text) {
+                return text.equalsIgnoreCase(NEVER) ? ParseResult.of(never) : time.parse(text);
+            }
+
+            @Override
+            public String rule() {
+                return time.rule() + ", or " + NEVER;
+            }
+
+            @Override
+            public String text(T value) {
+                return value.equals(never) ? NEVER : time.text(value);
+            }
+        };
+    }
+
     /** Permissions in octal digits, as chmod accepts them. */
     public static ValueType<String> permissions() {
         return type(
@@ -271,7 +293,7 @@ public final class ValueTypes {
 
     public static ValueType<String> networkInterface() {
         return matching(
-                "auto, or the name of a network interface (1 to 64 characters without whitespace, '/' or ',')",
+                "auto, loopback, or the name of a network interface (1 to 64 characters without whitespace, '/' or ',')",
                 "cannot be the name of a network interface",
                 text -> INTERFACE.matcher(text).matches());
     }

@@ -23,10 +23,14 @@ public final class EnvironmentLayer {
     public static final String CONFIG = "NEXUSD_CONFIG";
     public static final String BRIDGE_CONFIG = "NEXUSD_BRIDGE_CONFIG";
 
+    /** The place at which a container image expects a volume. */
+    public static final String VOLUME = "NEXUSD_VOLUME";
+
     /** Variables for the loader, the scripts in {@code bin} and the command line client, which are not keys. */
     private static final Set<String> NOT_KEYS = Set.of(
             CONFIG,
             BRIDGE_CONFIG,
+            VOLUME,
             "NEXUSD_JAR",
             "NEXUSD_ADDRESS",
             "NEXUSD_BRIDGE_JAR",

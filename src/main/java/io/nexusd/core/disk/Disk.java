@@ -51,7 +51,7 @@ public final class Disk {
 
     /** To be called on the event loop of the verticle. */
     public Disk(Vertx vertx, Bus bus, Settings settings) {
-        this(vertx, bus, !settings.data().dir().isEmpty(), changes -> bus.request(Storage.COMMIT, changes));
+        this(vertx, bus, settings.data().hasDirectory(), changes -> bus.request(Storage.COMMIT, changes));
         if (isOn) {
             bus.on(Storage.ROOM, this::onRoom);
         }

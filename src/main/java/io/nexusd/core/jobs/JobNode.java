@@ -37,7 +37,6 @@ import io.nexusd.core.jobs.operations.JobOperations;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.store.ClockSteps;
-import io.nexusd.core.jobs.store.DiskRoom;
 import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
@@ -82,7 +81,6 @@ public final class JobNode {
     private final GroupTable groups;
     private final JobStore store;
     private final Room room;
-    private final DiskRoom diskRoom;
     private final Admissions admissions;
     private final Intake intake;
     private final Attempts attempts;
@@ -127,8 +125,7 @@ public final class JobNode {
         store = new JobStore(peers, groups, effects, replication);
         JobParts parts = new JobParts(peers, groups, store, replication, effects, disk, freezes);
         room = new Room(parts, () -> this.rules);
-        diskRoom = new DiskRoom(peers.clock(), groups, store, disk);
-        admissions = new Admissions(groups, store, room, diskRoom, effects, disk, () -> this.rules);
+        admissions = new Admissions(groups, store, room, effects, disk, () -> this.rules);
         attempts = new Attempts(peers, groups, store);
         retention = new JobRetention(peers.clock(), groups, store, effects);
         groups.onFull(retention::evictGroups);
@@ -152,18 +149,14 @@ public final class JobNode {
             public void onChanged(Group group, NodeId node, boolean isLearned) {
                 mayWorkersDiffer = true;
                 grants.offerAgain(store.queue(group.key), node);
-                if (isLearned && !group.hasPlainMembers()) {
+                if (isLearned) {
                     late.add(group, effects.missedBy(group.key, group.since()));
                 }
             }
 
             @Override
             public void onOlder(Group group, long since) {
-                if (!group.hasPlainMembers()) {
-                    late.add(
-                            group,
-                            effects.missedBy(group.key, Math.max(since, groups.endedAt(group.key)), group.since()));
-                }
+                late.add(group, effects.missedBy(group.key, Math.max(since, groups.endedAt(group.key)), group.since()));
             }
         });
         grants = new Grants(peers, groups, members, store, attempts, pauses, effects, post);
@@ -529,7 +522,6 @@ public final class JobNode {
         pauses.tick();
         retention.tick(rules, disk.isOn());
         room.tick();
-        diskRoom.tick();
         grants.tick();
         pollers.tick();
         holders.tick();

@@ -48,6 +48,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private final KeptSessions kept;
     private boolean isStarted;
     private boolean isDeclined;
+    private boolean keeperLacksPlace;
     /** Whether sessions are stored, on the disk of this node or at a keeper. */
     private boolean hasDisk;
     /** The commits that are awaited, and whether the last one has succeeded. */
@@ -160,6 +161,15 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     private void reportRoom() {
+        boolean lacksPlace = placement
+                .keeper()
+                .flatMap(notes.peers()::identity)
+                .filter(NodeIdentity::lacksPlace)
+                .isPresent();
+        if (keeperLacksPlace != lacksPlace) {
+            keeperLacksPlace = lacksPlace;
+            bus.publish(Roaming.KEEPER_PLACE, new Roaming.KeeperPlace(lacksPlace));
+        }
         if (isDeclined != journal.isDeclined()) {
             isDeclined = !isDeclined;
             Optional<String> refusal = Optional.of(NO_KEEPER).filter(text -> isDeclined);

@@ -66,7 +66,6 @@ final class Confirmations {
                 self,
                 batch.deliveries().stream().mapToInt(Routing.Delivery::targets).sum()
                         + batch.jobs().size()
-                        + batch.missedJobs()
                         + batch.takeDeferredJobs());
         for (Forwarding forwarding : batch.forwardings()) {
             forwarding.receivers().forEach(receiver -> receipts.expect(receipt, receiver.id(), 1));

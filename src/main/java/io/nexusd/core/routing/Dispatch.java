@@ -185,9 +185,9 @@ final class Dispatch {
         if (shutOut.isPresent()) {
             return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
         }
-        boolean needsGroup =
-                options.needsGroup() && !"false".equals(accepted.headers().get(JobHeaders.REQUIRE_JOB));
-        Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !needsGroup
+        boolean mayNeedGroup = (options.needsGroup() || options.isKeyed())
+                && !"false".equals(accepted.headers().get(JobHeaders.REQUIRE_JOB));
+        Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !mayNeedGroup
                 ? Optional.empty()
                 : backlogs.refusal(plan, accepted, options, index);
         return refusal.isPresent() || !accepted.retain() || !isRefusable(accepted)
@@ -220,7 +220,7 @@ final class Dispatch {
             receivers = peers.receivers();
         }
         int subscriptions = route.subscriptions().size() + assignments.size();
-        int jobs = plan.takers().size() + plan.missedCount();
+        int jobs = plan.takers().size();
         if (jobs > 0 && !batch.isSubmitted(index)) {
             backlogs.add(plan, envelope, options, subscriptions + interestedPeers > 0, index, batch);
         }

@@ -66,7 +66,7 @@ final class DispatchBatch implements JobBatch {
     private final Set<Integer> unrefusable = new HashSet<>(0);
 
     private int unstored;
-    private int missedJobs;
+
     private int deferredJobs;
     private Copies copies = Copies.NONE;
     private long receipt;
@@ -124,13 +124,6 @@ final class DispatchBatch implements JobBatch {
         if (hasDropped || isUnattended) {
             ofDispatch.add(new OverflowCount(index, hasDropped ? 1 : 0, 0, isUnattended ? 1 : 0));
         }
-    }
-
-    @Override
-    public void addMissed(int index, List<String> named, int groups) {
-        named.forEach(group -> missed.add(new Routing.Missed(index, group)));
-        missedJobs += groups;
-        ofDispatch.add(new OverflowCount(index, groups, 0, 0));
     }
 
     /** Gives the response to a publish the message id of an earlier one. Indexes may come in any order. */
@@ -200,7 +193,8 @@ final class DispatchBatch implements JobBatch {
         outcome.refusal()
                 .ifPresent(refusal -> refused.add(new Routing.Refused(index, refusal.reason(), refusal.cause())));
         if (!outcome.missed().isEmpty()) {
-            addMissed(index, outcome.missed(), outcome.missed().size());
+            outcome.missed().forEach(group -> missed.add(new Routing.Missed(index, group)));
+            ofDispatch.add(new OverflowCount(index, outcome.missed().size(), 0, 0));
         }
         if (outcome.unattended() + outcome.displacing() > 0) {
             ofDispatch.add(new OverflowCount(index, outcome.displacing(), 0, outcome.unattended()));
@@ -212,11 +206,6 @@ final class DispatchBatch implements JobBatch {
                 addRepeat(index, outcome.messageId(), outcome.isDuplicate());
             }
         }
-    }
-
-    @Override
-    public int missedJobs() {
-        return missedJobs;
     }
 
     /** Adds a publish that is not routed. */

@@ -134,7 +134,7 @@ public final class RouterVerticle extends VerticleBase {
         notes.peers()
                 .setRole(
                         settings.node().role(),
-                        !settings.data().dir().isEmpty(),
+                        settings.data().hasDirectory(),
                         settings.node().placement());
         retained = new RetainedMessages(
                 vertx,

@@ -321,6 +321,11 @@ final class ClientFilters {
         return session.node().settings().retained().maxMessages() + movedMessages;
     }
 
+    /** The memory of the messages that wait for the client. */
+    long heldBytes() {
+        return feed == null ? 0 : feed.subscription().heldBytes();
+    }
+
     /** The number of messages that wait for the client or for its acknowledgement. */
     long waiting() {
         return Stream.concat(Stream.ofNullable(feed), members.values().stream())

@@ -15,6 +15,7 @@ final class MqttMeters {
     final Counter accepted;
     final Counter refused;
     final Counter takeovers;
+    final Counter evictedSessions;
     final Counter droppedPublishes;
     int sharedFilters;
     long packetsReceived;
@@ -28,6 +29,7 @@ final class MqttMeters {
         node.gauge(MeterId.MQTT_SESSIONS, sessions);
         accepted = MeterId.MQTT_CONNECTS.counter(node.registry(), "accepted");
         refused = MeterId.MQTT_CONNECTS.counter(node.registry(), "refused");
+        evictedSessions = MeterId.MQTT_SESSIONS_EVICTED.counter(node.registry());
         takeovers = MeterId.MQTT_TAKEOVERS.counter(node.registry());
         droppedPublishes = MeterId.MQTT_PUBLISHES_DROPPED.counter(node.registry());
     }

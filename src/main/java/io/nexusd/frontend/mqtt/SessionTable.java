@@ -36,6 +36,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     private final SessionServices services;
     private final Account memory;
     private final Runnable onUsed;
+    private final SessionEviction eviction;
     /** The will of the session that is being released, for the node that takes its client id. */
     private Optional<Testament> surrendered = Optional.empty();
 
@@ -43,6 +44,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
     SessionTable(MqttNode node, Wills wills, Runnable onUsed) {
         this.node = node;
         this.onUsed = onUsed;
+        eviction = new SessionEviction(node);
         held = new HeldSessions<>(
                 node.vertx(), node.bus(), node.meters().node, node.sessions().store(), this);
         memory = node.bus().memory().open(Holder.SUBSCRIPTIONS);
@@ -156,6 +158,9 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         }
         boolean isPresent = known != null && !known.hasEnded();
         int limit = node.settings().mqtt().maxSessions();
+        if (!isPresent && !connection.isClosed() && held.size() >= limit) {
+            eviction.makeRoomForSession(held.opened());
+        }
         if (!isPresent && held.size() >= limit) {
             connection.fail(
                     Reason.QUOTA_EXCEEDED,
@@ -304,6 +309,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     void tick(long nowNs) {
         held.tick();
+        eviction.makeRoomOnDisk(held.opened());
         long earlyBytes = 0;
         for (ClientSession session : held.opened()) {
             session.tick(nowNs);

@@ -151,7 +151,10 @@ public final class DiscoveryVerticle extends VerticleBase {
 
     /** On a host without IPv4 addresses, beacons to an IPv4 group reach only this host, over the loopback interface. */
     private void warnOfOtherFamily(List<MulticastInterface> chosen, boolean isIpv6) {
-        if (isIpv6 || otherFamilyLogged || !chosen.stream().allMatch(MulticastInterface::loopback)) {
+        if (isIpv6
+                || otherFamilyLogged
+                || settings.discovery().multicast().isOnHostOnly()
+                || !chosen.stream().allMatch(MulticastInterface::loopback)) {
             return;
         }
         vertx.executeBlocking(() -> MulticastInterface.ofSystem(true)).onSuccess(ipv6 -> {
@@ -208,6 +211,12 @@ public final class DiscoveryVerticle extends VerticleBase {
     }
 
     private void onDatagram(DatagramPacket packet) {
+        // The socket also gets datagrams that are sent to an address of this host, and a beacon would make this node
+        // dial its sender.
+        if (settings.discovery().multicast().isOnHostOnly()
+                && !IpAddress.isLoopback(packet.sender().hostAddress())) {
+            return;
+        }
         if (!filter.tryAcquire(MonotonicClock.nowMs())) {
             if (!floodLogged) {
                 floodLogged = true;

@@ -1,6 +1,7 @@
 package io.nexusd.mesh.discovery;
 
 import io.nexusd.model.IpAddress;
+import io.nexusd.model.Settings;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Comparator;
@@ -15,7 +16,7 @@ import java.util.Optional;
  */
 record MulticastInterface(String name, int index, String address, boolean loopback) {
     /** Selects interfaces automatically. */
-    static final String AUTO = "auto";
+    static final String AUTO = Settings.Multicast.ALL_INTERFACES;
 
     /**
      * Returns the interfaces of this host that can carry multicast to the group. Blocks, so it must not run on an event loop.
@@ -38,9 +39,12 @@ record MulticastInterface(String name, int index, String address, boolean loopba
     /**
      * Selects the interfaces to use.
      *
-     * @param configured an interface name, or auto: all but the loopback interface, or only that if there is no other
+     * @param configured an interface name, loopback, or auto: all but the loopback interface, or only that if there is no other
      */
     static List<MulticastInterface> choose(List<MulticastInterface> all, String configured) {
+        if (configured.equals(Settings.Multicast.LOOPBACK)) {
+            return all.stream().filter(MulticastInterface::loopback).toList();
+        }
         if (!configured.equals(AUTO)) {
             return all.stream()
                     .filter(network -> network.name.equals(configured))

@@ -79,7 +79,8 @@ public final class GossipVerticle extends VerticleBase {
     private final NodeId self;
     private final String version;
     private final Settings.Role role;
-    private final boolean hasDisk;
+    /** As at the start, since a change of the directory needs a restart. */
+    private final Settings.Data data;
     /** Wall clock at the start. A change of the cluster renews it, so that peers treat this node as a new incarnation. */
     private long startedAtMs;
 
@@ -122,7 +123,7 @@ public final class GossipVerticle extends VerticleBase {
         this.self = self;
         this.version = version;
         this.role = settings.node().role();
-        this.hasDisk = !settings.data().dir().isEmpty();
+        this.data = settings.data();
         this.certificateName = InstanceOwners.ownName(tls);
         this.startedAtMs = startedAtMs;
         this.clusterId = settings.cluster().id();
@@ -388,7 +389,8 @@ public final class GossipVerticle extends VerticleBase {
                 certificateName,
                 settings.node().zone(),
                 Optional.of(role),
-                hasDisk);
+                data.hasDirectory(),
+                data.lacksPlace());
     }
 
     private KnownMembers knownMembers() {

@@ -29,10 +29,10 @@ class JobNodeTest {
     }
 
     @Test
-    void shouldKeepAGroupForFourDaysAndItsFailedJobsForFourteen() {
+    void shouldEndAGroupAndItsFailedJobsOnlyAtTimesThatAreSet() {
         Settings.Jobs defaults = new TestSettings().build().jobs();
         assertThat(List.of(defaults.groupLingerMs(), defaults.failedRetentionMs()))
-                .containsExactly(4 * DAY, 14 * DAY);
+                .containsOnly(Settings.NEVER_MS);
         lone.publish(1);
         lone.work(GROUP, Result.FAILED);
         lone.publish(1);
@@ -51,8 +51,8 @@ class JobNodeTest {
     @Test
     void shouldRefuseOnlyThePrincipalThatHasReachedItsLimit() {
         Sender limited = new Sender("shop", Sender.Allowance.UNLIMITED, new Sender.Allowance(3000, "acl.yaml:1"));
-        Function<Sender, JobPlan> plan = sender ->
-                lone.node.admissions().plan(lone.message("j/1").sentBy(sender), JobOptions.NONE, groups -> false);
+        Function<Sender, JobPlan> plan =
+                sender -> lone.node.admissions().plan(lone.message("j/1").sentBy(sender), JobOptions.NONE);
         lone.sender = limited;
         lone.publish(2);
         assertThat(plan.apply(limited).refusal()).contains("the limit of shop");

@@ -89,11 +89,6 @@ public final class RecordedEffects implements JobEffects {
     }
 
     @Override
-    public void missed(String group, String topic, int groups) {
-        events.add("missed " + group);
-    }
-
-    @Override
     public void settled(long receipt, NodeId node, boolean isDelivered) {
         events.add((isDelivered ? "delivered " : "undelivered ") + receipt + " at " + node.value());
     }

@@ -17,7 +17,8 @@ public final class TestRules implements Supplier<JobRules> {
     public boolean hasStandby = true;
     public int minCopies = 1;
     public boolean isDiskACopy;
-    public BacklogPolicy whenFull = BacklogPolicy.KEEP;
+    public boolean lacksPlace;
+    public BacklogPolicy whenFull = BacklogPolicy.REFUSE;
     public int maxIds = 16;
     public long holderWaitMs = 10 * JobFixture.MINUTE;
     public final Map<String, JobRules.Declaration> declared = new TreeMap<>();
@@ -33,6 +34,7 @@ public final class TestRules implements Supplier<JobRules> {
                 hasStandby,
                 minCopies,
                 isDiskACopy,
+                lacksPlace,
                 TimeUnit.DAYS.toNanos(4),
                 TimeUnit.DAYS.toNanos(14),
                 whenFull,

@@ -18,7 +18,6 @@ class BoundsTest {
     private static final List<String> NOT_SCALED = List.of(
             "jobs/dispatch/Pollers.POLL_BYTES",
             "jobs/groups/GroupIndex.CACHED_TOPICS",
-            "jobs/groups/GroupIndex.MAX_IDLE",
             "jobs/groups/GroupTable.MAX_GROUPS",
             "jobs/groups/Pauses.MAX_ENTRIES",
             "jobs/groups/Rosters.MAX_NODES",

@@ -46,9 +46,6 @@ public interface JobEffects {
 
     void dropped(Removal reason, JobCopy job);
 
-    /** Groups have not got a message that others have, for lack of room. One of them is named. */
-    void missed(String group, String topic, int groups);
-
     /** Spilled jobs were dropped unread. */
     void dropped(Removal reason, String group, long jobs);
 

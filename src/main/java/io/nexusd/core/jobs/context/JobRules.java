@@ -10,6 +10,7 @@ import java.util.Optional;
  *
  * @param backlogBytes the limit for the jobs that the node owns
  * @param isDiskACopy whether the data directory counts for {@code minCopies}
+ * @param lacksPlace whether the node has no data directory although nobody has chosen that, so that it confirms no new job
  * @param whenFull the policy of groups that have chosen none
  * @param declared the declared groups with their policies
  */
@@ -18,6 +19,7 @@ public record JobRules(
         boolean hasStandby,
         int minCopies,
         boolean isDiskACopy,
+        boolean lacksPlace,
         long groupLingerNs,
         long failedRetentionNs,
         Settings.BacklogPolicy whenFull,

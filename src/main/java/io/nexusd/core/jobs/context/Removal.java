@@ -11,23 +11,15 @@ public enum Removal {
     POLICY(
             End.OPERATOR,
             Dropped.QUEUE_FULL,
-            "the backlog is full and the policy of the group drops jobs; choose keep or refuse instead"),
+            "the backlog is full and the policy of the group drops jobs; choose refuse instead"),
     GROUP_EXPIRED(
             End.RETENTION,
             Dropped.DISCONNECTED,
             "the group has had no worker for jobs.group-linger-ms; declare it in jobs.groups to keep its jobs"),
-    GROUP_ABANDONED(
-            End.RETENTION,
-            Dropped.QUEUE_FULL,
-            "the group has had no worker for an hour and others need its room; delete it, or declare it in jobs.groups"),
     FAILED_EXPIRED(
             End.RETENTION,
             Dropped.UNDELIVERABLE,
             "they failed more than jobs.failed-retention-ms ago; retry or delete failed jobs sooner"),
-    FAILED_OVERFLOW(
-            End.RETENTION,
-            Dropped.UNDELIVERABLE,
-            "failed jobs exceed their share and new jobs need the room; retry or delete failed jobs"),
     /** It continues elsewhere: on another node, in another group, or as a dead letter. */
     MOVED(End.NONE, Dropped.SUPERSEDED, ""),
     /** Its publish has failed. */

@@ -400,7 +400,7 @@ public final class GroupMembers {
     /** Whether a group is known, and all members on nodes that announce groups are workers. */
     public boolean hasOnlyWorkers(String key) {
         Group group = groups.get(key);
-        return group != null && !group.isExpired && !group.hasPlainMembers;
+        return group != null && !group.isExpired;
     }
 
     /** Whether the groups of a worker existed before it joined, and meet a condition. */

@@ -23,9 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 
-/** The acknowledged groups of the mesh, with their workers by node. A group outlives its last worker for some time. Does no I/O. Not thread-safe. */
+/** The acknowledged groups of the mesh, with their workers by node. A group outlives its last worker. Does no I/O. Not thread-safe. */
 public final class GroupTable {
     /** The messages of further groups are pushed to their members, like those of groups without acknowledgements. */
     private static final int MAX_GROUPS = 16_384;
@@ -35,9 +34,6 @@ public final class GroupTable {
 
     private static final int DECLARER_BYTES = 96;
     private static final int MAX_DECLARERS = 16;
-    /** A group without a worker for this time yields to groups with workers. */
-    private static final long ABANDONED_NS = TimeUnit.HOURS.toNanos(1);
-
     /** A node that has failed, where it was reached, and until when it is expected back. */
     record Absence(Endpoint endpoint, long untilNs) {}
 
@@ -65,7 +61,7 @@ public final class GroupTable {
         long since;
         long idleSinceNs;
         int workers;
-        boolean hasPlainMembers;
+
         boolean isDeclared;
         /** These two stay as they were when the last worker leaves. */
         long membersHash;
@@ -105,10 +101,6 @@ public final class GroupTable {
             return workers;
         }
 
-        public boolean hasPlainMembers() {
-            return hasPlainMembers;
-        }
-
         public boolean isDeclared() {
             return isDeclared;
         }
@@ -145,18 +137,9 @@ public final class GroupTable {
             return workers > 0 || isDeclared;
         }
 
-        public boolean isLongIdle(long nowNs) {
-            return !isWanted() && nowNs - idleSinceNs >= ABANDONED_NS;
-        }
-
         /** Whether a node that is away may still declare it, so that its jobs stay. */
         public boolean mayBeDeclared() {
             return !declarers.isEmpty();
-        }
-
-        /** Workers that are cut off may still be running. */
-        public boolean isAbandoned(long nowNs) {
-            return isLongIdle(nowNs) && !isCutOff && !mayBeDeclared();
         }
 
         /** When the time without workers began, or will begin if the absent nodes stay away. */
@@ -256,9 +239,6 @@ public final class GroupTable {
         Collection<GroupState> states = group.nodes.values();
         boolean wasDeclared = group.isDeclared;
         group.workers = states.stream().mapToInt(GroupState::getWorkers).sum();
-        // They do not count in a group of jobs.groups, whose messages are always jobs.
-        group.hasPlainMembers = states.stream().anyMatch(one -> one.getPlainMembers() > 0)
-                && states.stream().noneMatch(GroupState::getConfigured);
         group.isDeclared = states.stream().anyMatch(GroupState::getDeclared);
         group.retries = states.stream()
                 .flatMap(one -> RetryPolicy.parse(one.getRetries()).stream())
@@ -356,7 +336,7 @@ public final class GroupTable {
     }
 
     /** The groups whose filters match a topic. */
-    public List<GroupIndex.OfFilter> matching(String topic) {
+    public List<Group> matching(String topic) {
         return index.matching(topic);
     }
 }

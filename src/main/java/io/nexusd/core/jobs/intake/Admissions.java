@@ -3,11 +3,9 @@ package io.nexusd.core.jobs.intake;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
-import io.nexusd.core.jobs.groups.GroupIndex;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.replication.IdTable;
-import io.nexusd.core.jobs.store.DiskRoom;
 import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobStore;
@@ -17,6 +15,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Sender;
+import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.ShellWord;
 import io.nexusd.telemetry.SafeText;
@@ -25,14 +24,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-/** Decides which groups take a message as a job, which miss it, and whether it is refused. Does no I/O. Not thread-safe. */
+/** Decides which groups take a message as a job, and whether it is refused. Does no I/O. Not thread-safe. */
 public final class Admissions {
-    private static final int MAX_NAMED = 16;
+
+    private static final String NO_PLACE = "this server cannot keep a job: " + Settings.Data.NO_PLACE;
 
     /** The room that is promised to other jobs, in all groups and in that of a new job. */
     record Promised(long bytes, long bytesInGroup) {
@@ -42,23 +40,15 @@ public final class Admissions {
     private final GroupTable groups;
     private final JobStore store;
     private final Room room;
-    private final DiskRoom diskRoom;
     private final JobEffects effects;
     private final JobDisk disk;
     private final Supplier<JobRules> rules;
 
     public Admissions(
-            GroupTable groups,
-            JobStore store,
-            Room room,
-            DiskRoom diskRoom,
-            JobEffects effects,
-            JobDisk disk,
-            Supplier<JobRules> rules) {
+            GroupTable groups, JobStore store, Room room, JobEffects effects, JobDisk disk, Supplier<JobRules> rules) {
         this.groups = groups;
         this.store = store;
         this.room = room;
-        this.diskRoom = diskRoom;
         this.effects = effects;
         this.disk = disk;
         this.rules = rules;
@@ -71,16 +61,7 @@ public final class Admissions {
 
     /** The groups for which a message on this topic is a job. */
     public List<String> groupsOf(String topic) {
-        return groups.matching(topic).stream()
-                .flatMap(of -> Stream.concat(of.singles().stream(), of.crowd().stream()))
-                .filter(group -> isPulled(group, false))
-                .map(group -> group.key)
-                .toList();
-    }
-
-    /** A member without acknowledgements does not keep a publisher that insists on a job from a group that is in use. */
-    private static boolean isPulled(Group group, boolean isRequired) {
-        return !group.hasPlainMembers() || (isRequired && group.isWanted());
+        return groups.matching(topic).stream().map(group -> group.key).toList();
     }
 
     /** Whether one of some groups has the name and the workers of this one: a worker with two matching filters gets a message once. */
@@ -90,98 +71,46 @@ public final class Admissions {
                 && others.stream().anyMatch(other -> groups.get(other).isTwinOf(group));
     }
 
-    /**
-     * Plans a message, and makes room for its jobs.
-     *
-     * @param hasOtherReceivers whether anybody wants it besides the given groups
-     */
-    public JobPlan plan(Envelope message, JobOptions options, Predicate<List<String>> hasOtherReceivers) {
-        boolean isRequired = options.isRequired();
-        boolean isDelayed = options.dueMs() > 0;
+    /** Plans a message, and makes room for its jobs. One group without room refuses it. */
+    public JobPlan plan(Envelope message, JobOptions options) {
+        if (rules.get().lacksPlace()) {
+            return JobPlan.refused(NO_PLACE);
+        }
         int bytes = Job.bytes(message);
         Sender sender = message.sender();
         long allowed = sender.jobs().bytes() - (sender.jobs().isLimited() ? store.bytesOf(sender.principal()) : 0);
         List<String> pulling = new ArrayList<>(1);
         List<String> takers = new ArrayList<>(1);
-        List<String> missed = new ArrayList<>(0);
-        List<GroupIndex.OfFilter> matching = groups.matching(message.topic());
-        for (GroupIndex.OfFilter of : matching) {
-            for (Group group : of.singles()) {
-                if (!isPulled(group, options.needsGroup())) {
-                    continue;
-                }
-                boolean isTwin = !pulling.isEmpty() && hasTwin(group.key, pulling);
-                pulling.add(group.key);
-                if (isTwin) {
-                    continue;
-                }
-                long needed = (long) bytes * (takers.size() + 1);
-                if (needed > allowed) {
-                    return JobPlan.refused(effects.refusedForLimit(sender));
-                }
-                if (isDelayed && !maySchedule(needed)) {
-                    return JobPlan.refused(tooManyDelayed());
-                }
-                if (diskRoom.reserve(group, bytes) && hasRoom(group, needed, options.needsGroup())) {
-                    takers.add(group.key);
-                } else if (isRequired || !mayMiss(group)) {
-                    return refusal(group, needed);
-                } else {
-                    missed.add(group.key);
-                }
-            }
-        }
-        int missedCount = missed.size();
-        for (GroupIndex.OfFilter of : matching) {
-            List<Group> crowd = of.crowd();
-            if (crowd.isEmpty()) {
+        for (Group group : groups.matching(message.topic())) {
+            boolean isTwin = !pulling.isEmpty() && hasTwin(group.key, pulling);
+            pulling.add(group.key);
+            if (isTwin) {
                 continue;
             }
-            long needed = (long) bytes * (takers.size() + crowd.size());
-            if (!disk.isRefusing()
-                    && needed <= allowed
-                    && room.isFree(needed)
-                    && crowd.stream().allMatch(group -> disk.refusal(group.key).isEmpty())) {
-                crowd.forEach(group -> takers.add(group.key));
-            } else {
-                missed.add(crowd.get(0).key);
-                missedCount += crowd.size();
+            long needed = (long) bytes * (takers.size() + 1);
+            if (needed > allowed) {
+                return JobPlan.refused(effects.refusedForLimit(sender));
             }
+            if (options.dueMs() > 0 && !maySchedule(needed)) {
+                return JobPlan.refused(tooManyDelayed());
+            }
+            if (disk.refusal(group.key).isPresent() || !hasRoom(group, needed, options.needsGroup())) {
+                return refusal(group, needed);
+            }
+            takers.add(group.key);
         }
-        if (missedCount > 0 && (isRequired || (takers.isEmpty() && (isDelayed || !hasOtherReceivers.test(pulling))))) {
-            return refusal(groups.get(missed.get(0)), bytes);
-        }
-        return new JobPlan(
-                takers,
-                missed.size() > MAX_NAMED ? missed.subList(0, MAX_NAMED) : missed,
-                missedCount,
-                pulling,
-                Optional.empty());
+        return new JobPlan(takers, pulling, Optional.empty());
     }
 
     /** Plans a message that takes no room here, because it is submitted or repeats a publish. */
     public JobPlan planWithoutRoom(Envelope message, JobOptions options) {
-        String topic = message.topic();
         List<String> pulling = new ArrayList<>(1);
-        List<String> missed = new ArrayList<>(0);
-        int missedCount = 0;
-        for (GroupIndex.OfFilter of : groups.matching(topic)) {
-            for (Group group : of.singles()) {
-                if (isPulled(group, options.isKeyed() || options.needsGroup())) {
-                    pulling.add(group.key);
-                }
-            }
-            if (!of.crowd().isEmpty()) {
-                missed.add(of.crowd().get(0).key);
-                missedCount += of.crowd().size();
-            }
-        }
+        groups.matching(message.topic()).forEach(group -> pulling.add(group.key));
         if (!options.isKeyed() && !pulling.isEmpty() && !room.hasMemory(message.memoryBytes())) {
             return JobPlan.refused(effects.refusedForMemory());
         }
         Collections.sort(pulling);
-        return new JobPlan(
-                pulling.size() > 1 ? distinct(pulling) : pulling, missed, missedCount, pulling, Optional.empty());
+        return new JobPlan(pulling.size() > 1 ? distinct(pulling) : pulling, pulling, Optional.empty());
     }
 
     /** Those of these groups that get a job of their own. */
@@ -195,6 +124,9 @@ public final class Admissions {
     /** Makes room for a submitted job, whose order key may be empty; returns why there is none. */
     Optional<String> reserve(
             Group group, JobCopy job, boolean hasId, String key, boolean isRequired, Promised promised) {
+        if (rules.get().lacksPlace()) {
+            return Optional.of(NO_PLACE);
+        }
         int bytes = Job.bytes(job.message());
         long needed = room.spills() ? bytes : bytes + promised.bytes();
         long idLimit = rules.get().keys().limitBytes();
@@ -214,7 +146,7 @@ public final class Admissions {
                     + ShellWord.first(group.shared.group()) + " what holds them up");
         }
         boolean isKeyed = hasId || !key.isEmpty();
-        boolean fits = diskRoom.reserve(group, bytes)
+        boolean fits = disk.refusal(group.key).isEmpty()
                 && (isKeyed ? room.reserveKeyed(group, needed) : hasRoom(group, needed, isRequired));
         // The room beyond the limit is for small groups, and a group with this many promises only looks small.
         boolean isOverbooked = !room.spills()
@@ -232,11 +164,6 @@ public final class Admissions {
                 : room.hasMemory(bytes);
     }
 
-    /** Whether a full group lets a message pass to its other receivers. */
-    boolean mayMiss(Group group) {
-        return room.policy(group) == BacklogPolicy.KEEP && !(disk.isFailing() && group.isWanted());
-    }
-
     private boolean maySchedule(long bytes) {
         return room.spills() || room.maySchedule(bytes);
     }
@@ -244,7 +171,7 @@ public final class Admissions {
     private String tooManyDelayed() {
         return "delayed and failed jobs fill three quarters of the "
                 + rules.get().backlogBytes()
-                + " bytes for jobs (jobs.backlog-bytes), which is their limit; raise it, or use data.dir";
+                + " bytes for jobs (jobs.backlog-bytes), which is their limit; raise it, or give the server a data directory";
     }
 
     private boolean hasRoom(Group group, long bytes, boolean isRequired) {
@@ -284,10 +211,11 @@ public final class Admissions {
                 + "' is full: this node has "
                 + store.bytes() + " bytes of jobs, and " + rules.get().backlogBytes()
                 + " are allowed (jobs.backlog-bytes); publish later, start more workers, "
-                + (group.isWanted()
+                + (store.failed(group.key) > 0 ? "retry or delete its failed jobs, " : "")
+                + (group.workers() > 0
                         ? ""
-                        : "delete the group if its " + (group.isCutOff() ? "unreachable " : "")
-                                + "workers are gone for good, ")
+                        : "run `" + group.shared.deleteCommand() + "` if its "
+                                + (group.isCutOff() ? "unreachable " : "") + "workers are gone for good, ")
                 + "or raise the limit");
     }
 }

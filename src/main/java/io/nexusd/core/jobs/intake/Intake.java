@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  */
 public final class Intake {
     public static final String NO_STANDBY =
-            "no second node can keep a copy of the job, and jobs.min-copies is 2; publish again later, or start another server with free memory";
+            "no second node can keep a copy of the job, and jobs.min-copies is 2; publish again later, or start another server with room, and with a disk if this one has a disk";
 
     /** A group without a completed job in this time does not slow its publishers. */
     private static final long STALLED_NS = 1_000_000_000L;
@@ -229,7 +229,8 @@ public final class Intake {
             // A replica confirms a submission that is repeated there, so an end that it learns later would lose the
             // job.
             boolean mustStay = entry == JobStore.Entry.UNWRITTEN && outcome.mayBeCopied();
-            Optional<String> failure = outcome.isCommitted() && nodes == 1 && needsStandby && hasJobs
+            boolean lacksCopy = nodes == 1 || (disk.isOn() && !isStoredThere);
+            Optional<String> failure = outcome.isCommitted() && lacksCopy && needsStandby && hasJobs
                     ? Optional.of(NO_STANDBY)
                     : outcome.failure().filter(any -> !(mustStay && isStoredThere));
             for (Job job : unconfirmed) {

@@ -7,18 +7,15 @@ import java.util.Optional;
  * What becomes of a message in the groups of workers for its topic.
  *
  * @param takers the groups that get it as a job
- * @param missed some of the groups that have no room for it
- * @param missedCount the number of all of these
  * @param pulling the groups to whose members it is not pushed
  * @param refusal why it is not published at all, for lack of room
  */
-public record JobPlan(
-        List<String> takers, List<String> missed, int missedCount, List<String> pulling, Optional<String> refusal) {
+public record JobPlan(List<String> takers, List<String> pulling, Optional<String> refusal) {
     /** The message is no job. */
-    public static final JobPlan NONE = new JobPlan(List.of(), List.of(), 0, List.of(), Optional.empty());
+    public static final JobPlan NONE = new JobPlan(List.of(), List.of(), Optional.empty());
 
     public static JobPlan refused(String reason) {
-        return new JobPlan(List.of(), List.of(), 0, List.of(), Optional.of(reason));
+        return new JobPlan(List.of(), List.of(), Optional.of(reason));
     }
 
     /** Whether no group of workers is concerned. */

@@ -89,8 +89,6 @@ public final class PendingPublish {
         }
         undecided.remove();
         Verdict.Kind kind = verdict.getKind();
-        boolean mayBeMissed = !options.isRequired()
-                && (!undecided.isEmpty() || copies.isJob() || (hasOtherReceivers && !options.needsGroup()));
         if (kind == Verdict.Kind.TAKEN || kind == Verdict.Kind.DUPLICATE) {
             isDuplicate = kind == Verdict.Kind.DUPLICATE;
             isRepeat |= isDuplicate;
@@ -100,9 +98,6 @@ public final class PendingPublish {
             displacing += verdict.getDisplacing() ? 1 : 0;
         } else if (kind == Verdict.Kind.DROPPED) {
             missed.add(group);
-        } else if (kind == Verdict.Kind.MISSED && mayBeMissed) {
-            missed.add(group);
-            effects.missed(group, message.topic(), 1);
         } else {
             return refuse(new Acceptance.Refusal(
                     switch (kind) {

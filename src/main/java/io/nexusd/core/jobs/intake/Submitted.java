@@ -582,9 +582,7 @@ public final class Submitted {
             }
             if (refusal.isPresent() && (waits || !isPromised || !admissions.canKeepPromise(job))) {
                 return verdict(
-                        waits
-                                ? Verdict.Kind.LATER
-                                : admissions.mayMiss(group) ? Verdict.Kind.MISSED : Verdict.Kind.NO_ROOM,
+                        waits ? Verdict.Kind.LATER : Verdict.Kind.NO_ROOM,
                         "on the node " + peers.name(peers.self()) + ", " + refusal.get());
             }
             boolean isSoleReceiver = isKeyed || !submission.getShared();

@@ -231,11 +231,7 @@ public final class Submitter {
             if (isTriedAgain(outbox, item, verdict)) {
                 continue;
             }
-            if (verdict.getKind() == Verdict.Kind.MISSED && !item.publish.options.isRequired()) {
-                onAsked(item);
-            } else {
-                decide(item, verdict, Copies.NONE, refusedKeys);
-            }
+            decide(item, verdict, Copies.NONE, refusedKeys);
         }
         refuseBehind(refusedKeys);
     }

@@ -47,6 +47,6 @@ final class GroupAdvice {
 
     static String plainMember(SharedFilter group, String member) {
         return member + " is in the group '" + group.group() + "' on '" + group.filter()
-                + "' without acknowledgements: it gets no job, and unless jobs.groups declares the group, new messages are not kept as jobs while it stays; let it acknowledge, or take it out of the group";
+                + "' without acknowledgements: it gets no job; let it acknowledge, or take it out of the group";
     }
 }

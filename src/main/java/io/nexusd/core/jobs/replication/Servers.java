@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.IpAddress;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.ServerGreeting;
 import io.nexusd.proto.jobs.StoredServer;
@@ -96,6 +97,16 @@ public final class Servers {
                     row.key(),
                     new Server(row.key(), stored.toBuilder(), peers.clock().nowNs()));
         }
+    }
+
+    /** Returns the names of the servers in rows of {@link Table#SERVERS} that may run on another host than a node with this name. */
+    public static List<String> onOtherHosts(List<Row> rows, String ownName) {
+        return rows.stream()
+                .filter(row -> !row.key().isEmpty() && !row.key().equals(DirectoryAge.KEY))
+                .map(row -> RowStates.parse(row, StoredServer.parser()))
+                .filter(server -> !server.getOnSameHost() && !server.getName().equals(ownName))
+                .map(StoredServer::getName)
+                .toList();
     }
 
     /** To be called after the last row, with whether the directory has been used before. */
@@ -187,6 +198,9 @@ public final class Servers {
                 store(stranded.get(0));
             }
             server.row.setName(peers.name(from)).setStranded(false);
+            server.row.setOnSameHost(peers.identity(from)
+                    .filter(other -> IpAddress.isLoopback(other.mesh().host()))
+                    .isPresent());
             setPhase(server, StoredServer.Phase.RUNNING);
         }
         // The sender was with such a server at least as late as this node was, and has all ends that it passed on.

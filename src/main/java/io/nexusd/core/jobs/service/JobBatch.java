@@ -13,16 +13,11 @@ public interface JobBatch {
     /** Adds a job, which its backlog counts as a target. */
     void addJob(int index, JobId job, Admission admission);
 
-    /** Adds the groups that had no room for a message, of which some are named. */
-    void addMissed(int index, List<String> named, int groups);
-
     /** Notes that the jobs of a publish are decided later, and returns what takes the outcome. */
     Consumer<Acceptance> defer(int index, int groups);
 
     /** Completes when the other jobs are confirmed, and the outcomes of the deferred ones are added. */
     Future<?> withDeferred(Future<?> others);
-
-    int missedJobs();
 
     /** Refuses the publishes whose jobs were taken back. */
     void withdrawJobs(String reason);

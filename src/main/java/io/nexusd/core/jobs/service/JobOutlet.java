@@ -45,7 +45,6 @@ public final class JobOutlet implements JobEffects {
     private static final int MAX_FAILURE_LINES = 10;
 
     /** A full group may miss messages for days. */
-    private static final int TICKS_BETWEEN_MISSES = 60;
 
     /** The receipts of publishers that wait for their jobs. */
     public interface Receipts {
@@ -64,15 +63,10 @@ public final class JobOutlet implements JobEffects {
     /** The jobs that were lost since the last log line, by group and reason. */
     private final Map<Map.Entry<String, Removal>, Long> lost = new LinkedHashMap<>();
 
-    /** The messages that groups have missed since the last log line. */
-    private final Map<String, Long> missed = new LinkedHashMap<>();
-
     private final Map<Map.Entry<Move, String>, Long> moves = new LinkedHashMap<>();
 
     private final Map<Removal, Counter> losses = new EnumMap<>(Removal.class);
-    private final Counter misses;
     private final Audit audit;
-    private int ticks;
 
     /** The jobs that have failed since the last tick. */
     private int failures;
@@ -101,7 +95,6 @@ public final class JobOutlet implements JobEffects {
         this.receipts = receipts;
         this.onArrived = onArrived;
         audit = new Audit(meters.security());
-        misses = counter(MeterId.JOBS_MISSED);
         Stream.of(Removal.values())
                 .filter(Removal::isLoss)
                 .forEach(cause -> losses.put(cause, counter(MeterId.JOBS_LOST, Meters.text(cause))));
@@ -249,14 +242,6 @@ public final class JobOutlet implements JobEffects {
     }
 
     @Override
-    public void missed(String group, String topic, int groups) {
-        meters.targets(groups);
-        meters.dropped(Meters.Dropped.QUEUE_FULL, topic, groups);
-        misses.increment(groups);
-        missed.merge(missed.size() < MAX_LINES || missed.containsKey(group) ? group : "others", 1L, Long::sum);
-    }
-
-    @Override
     public void groupsEvicted(int groups) {
         evictedGroups = Objects.requireNonNullElse(evictedGroups, 0) + groups;
     }
@@ -313,15 +298,6 @@ public final class JobOutlet implements JobEffects {
             LOG.warn("more jobs failed jobs={}; JOBS LIST shows them", failures - MAX_FAILURE_LINES);
         }
         failures = 0;
-        ticks = Math.max(0, ticks - 1);
-        if (ticks == 0 && !missed.isEmpty()) {
-            missed.forEach((group, messages) -> LOG.warn(
-                    "a full group misses messages group={} messages={}; start workers, or delete the group if it is unused",
-                    shown(group),
-                    messages));
-            missed.clear();
-            ticks = TICKS_BETWEEN_MISSES;
-        }
         if (evictedGroups != null) {
             LOG.error(
                     "too many groups: idle ones end early, and without any a new one gets no jobs ended={}; reuse the names of groups",

@@ -127,6 +127,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                 jobs.standby() || jobs.minCopies() > 1,
                 jobs.minCopies(),
                 disk.isOn() && settings.data().outlivesHost(),
+                !disk.isOn() && settings.data().lacksPlace(),
                 jobs.groupLingerMs() * 1_000_000,
                 jobs.failedRetentionMs() * 1_000_000,
                 jobs.undeclaredWhenFull(),
@@ -271,7 +272,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                 && node.resends().isKnown(node.resends().idOf(envelope, options));
         return isResent || isSubmitted(options)
                 ? node.admissions().planWithoutRoom(envelope, options)
-                : node.admissions().plan(envelope, options, pulling -> hasOtherReceivers(envelope, pulling));
+                : node.admissions().plan(envelope, options);
     }
 
     /** A sidecar that has not joined knows no group. A message that nobody is known to want would end with it. */
@@ -314,6 +315,11 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         return refusal;
     }
 
+    /** An id or a key shows that the message is meant as a job, unless a plain subscriber takes it. */
+    private boolean needsGroup(Envelope envelope, JobOptions options) {
+        return options.needsGroup() || (options.isKeyed() && !hasOtherReceivers(envelope, List.of()));
+    }
+
     private Optional<Routing.Refused> ownRefusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
         if (node.submitter().hasNoServer() || (plan.takers().isEmpty() && mayBeUnknownJob(envelope))) {
             return Optional.of(new Routing.Refused(index, Submitter.NO_SERVER, Cause.POSTPONED));
@@ -326,11 +332,15 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                     new Routing.Refused(index, refusesAll() ? NOT_JOINED : Intake.NO_STANDBY, Cause.POSTPONED));
         }
         if (plan.refusal().isPresent()
-                || !options.needsGroup()
+                || !needsGroup(envelope, options)
                 || !plan.takers().isEmpty()) {
             return plan.refusal().map(reason -> new Routing.Refused(index, reason, Cause.NO_ROOM));
         }
-        String problem = (options.isRequired() ? "the publish requires a job" : "only a job can be delayed")
+        String problem = (options.isRequired()
+                        ? "the publish requires a job"
+                        : options.needsGroup()
+                                ? "only a job can be delayed"
+                                : "a deduplication id or an order key is for a job")
                 + ", but no group of workers is known for the topic '" + envelope.topic() + "'; ";
         return Optional.of(
                 peers.joining().isMissingItsMesh() || awaitsGroups()
@@ -350,10 +360,6 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         if (!plan.takers().isEmpty()) {
             publishes.add(plan.takers(), envelope, options, hasOtherReceivers, index, batch);
         }
-        if (plan.missedCount() > 0) {
-            outlet.missed(plan.missed().get(0), envelope.topic(), plan.missedCount());
-            batch.addMissed(index, plan.missed(), plan.missedCount());
-        }
         charge();
     }
 
@@ -364,9 +370,6 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     /** Reports the outcomes of the jobs of a batch under its receipt. */
     public void track(JobBatch batch) {
-        for (int i = 0; i < batch.missedJobs(); i++) {
-            outlet.settled(batch.receipt(), peers.self(), false);
-        }
         for (JobId job : batch.jobs()) {
             long receipt = batch.receipt();
             node.intake().follow(job, peers.self(), (at, isDelivered) -> outlet.settled(receipt, at, isDelivered));

@@ -10,9 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
-/** Ends groups without workers, and failed jobs, when their time is up. Does no I/O. Not thread-safe. */
+/** Ends groups without workers, and failed jobs, when a time that an operator has set is up. Does no I/O. Not thread-safe. */
 public final class JobRetention {
     /** After an outage or a restore, an operator has this time for the failed jobs that were found on disk. */
     private static final long GRACE_NS = TimeUnit.DAYS.toNanos(1);
@@ -73,20 +72,16 @@ public final class JobRetention {
         }
     }
 
-    /** Makes room in a full table by ending the groups that are idle longest: empty ones if there are any, else abandoned ones. */
+    /** Makes room in a full table by ending the empty groups that are idle longest. */
     public void evictGroups() {
-        List<Group> empty = longestIdle(group -> !store.has(group.key));
-        List<Group> evicted = empty.isEmpty() ? longestIdle(group -> group.isAbandoned(clock.nowNs())) : empty;
-        for (Group group : evicted) {
-            store.remove(group.key, Removal.GROUP_ABANDONED);
-            groups.remove(group);
-        }
+        List<Group> evicted = longestIdle();
+        evicted.forEach(groups::remove);
         effects.groupsEvicted(evicted.size());
     }
 
-    private List<Group> longestIdle(Predicate<Group> condition) {
+    private List<Group> longestIdle() {
         return groups.all().stream()
-                .filter(group -> !group.isWanted() && condition.test(group))
+                .filter(group -> !group.isWanted() && !store.has(group.key))
                 .sorted(Comparator.comparingLong(group -> group.idleSinceNs() - startedNs))
                 .limit(EVICTED_AT_ONCE)
                 .toList();

@@ -11,18 +11,16 @@ import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.Settings.BacklogPolicy;
-import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Divides the memory for jobs among the groups. A job keeps its room, unless it has failed and failed jobs exceed their share, its group
- * is abandoned, or the policy of its group drops jobs. Does no I/O. Not thread-safe.
+ * Divides the memory for jobs among the groups. A job keeps its room, unless somebody has chosen a policy for its group that
+ * drops jobs. Does no I/O. Not thread-safe.
  */
 public final class Room {
     /** The part of the limit above it that small groups may use, and below it from which publishers are slowed. */
@@ -37,9 +35,6 @@ public final class Room {
     private final JobDisk disk;
     private final Replication replication;
     private final Supplier<JobRules> rules;
-    /** The queues of abandoned groups at the last tick, the largest first. */
-    private final Deque<GroupQueue> abandoned = new ArrayDeque<>();
-
     /** The queues whose policy drops jobs. */
     private final Set<GroupQueue> dropping = new LinkedHashSet<>();
 
@@ -59,10 +54,10 @@ public final class Room {
     }
 
     public BacklogPolicy policy(Group group) {
-        if (group.isCutOff()) {
-            return group.isLongIdle(peers.clock().nowNs()) ? BacklogPolicy.KEEP : BacklogPolicy.REFUSE;
-        }
-        return group.whenFull().orElse(rules.get().whenFull());
+        // Workers that are cut off may still be running, so nothing of theirs is dropped.
+        return group.isCutOff()
+                ? BacklogPolicy.REFUSE
+                : group.whenFull().orElse(rules.get().whenFull());
     }
 
     /** Whether jobs for which the memory is full are kept on disk alone. */
@@ -93,7 +88,7 @@ public final class Room {
         return replication.overheadBytes() < limit() || hasMemory(jobBytes);
     }
 
-    /** The room that failed jobs keep when new ones need it. With a disk for them, it is what they keep in memory. */
+    /** The room that delayed jobs leave for failed ones. With a disk, it is what failed jobs keep in memory. */
     private long failedShare() {
         return limit() / (spills() ? 4 : 2);
     }
@@ -113,8 +108,7 @@ public final class Room {
         return bytes <= effects.memoryLeft(store.memory());
     }
 
-    /** Whether jobs fit without the margin, and without displacing any. */
-    public boolean isFree(long bytes) {
+    private boolean isFree(long bytes) {
         return store.bytes() + bytes <= limit() && hasMemory(bytes);
     }
 
@@ -127,7 +121,7 @@ public final class Room {
         DiskBacklog.OfGroup onDisk = store.backlog().of(group.key);
         return (onDisk.queued() == 0 || (OrderKey.of(job.message()) == null ? onDisk.plain() : onDisk.ordered()) == 0)
                 && hasMemory(bytes)
-                && (fits(bytes, limit()) || fitsInMargin(group, bytes, limit()));
+                && (fits(bytes, limit()) || fitsInMargin(group, bytes));
     }
 
     /** Whether delayed jobs may take this much more memory. They leave a quarter for the jobs that are due. */
@@ -144,7 +138,7 @@ public final class Room {
 
     /** Whether a job with a key has room. It displaces no job of its own group. */
     public boolean reserveKeyed(Group group, long bytes) {
-        return spills() ? hasRoomForIndex(bytes) : reserve(group, bytes, limit());
+        return spills() ? hasRoomForIndex(bytes) : reserve(group, bytes);
     }
 
     private boolean fits(long bytes, long limit) {
@@ -152,32 +146,19 @@ public final class Room {
     }
 
     /** Half of the margin is reserved for groups that are in use, however many idle ones there are. */
-    private boolean fitsInMargin(Group group, long bytes, long base) {
-        return bytes(group) < margin() && store.bytes() + bytes <= base + (group.isWanted() ? margin() : margin() / 2);
+    private boolean fitsInMargin(Group group, long bytes) {
+        return bytes(group) < margin()
+                && store.bytes() + bytes <= limit() + (group.isWanted() ? margin() : margin() / 2);
     }
 
-    private long base(Group group) {
-        return spills() || policy(group) != BacklogPolicy.KEEP ? limit() : capacity();
-    }
-
-    /** Whether a group that drops none of its own jobs has room for more, if need be at the cost of those that yield. */
+    /** Whether a group that drops none of its own jobs has room for more, if need be at the cost of groups whose policy drops jobs. */
     public boolean reserve(Group group, long bytes) {
-        return reserve(group, bytes, base(group));
-    }
-
-    private boolean reserve(Group group, long bytes, long base) {
-        while (!hasMemory(bytes) || !fits(bytes, base)) {
-            if (!fits(bytes, base) && dropOfLarger(group)) {
-                continue;
-            }
-            if (hasMemory(bytes) && fitsInMargin(group, bytes, base)) {
-                return true;
-            }
-            if (!reclaim(group)) {
-                return false;
+        while (!fits(bytes, limit())) {
+            if (!dropOfLarger(group)) {
+                return hasMemory(bytes) && fitsInMargin(group, bytes);
             }
         }
-        return true;
+        return hasMemory(bytes);
     }
 
     /** Makes room for a job of a group whose policy drops jobs. */
@@ -189,17 +170,15 @@ public final class Room {
             if (dropOfLarger(group)) {
                 continue;
             }
-            if (fitsInMargin(group, bytes, base(group))) {
+            if (fitsInMargin(group, bytes)) {
                 break;
             }
-            if (!reclaim(group)) {
-                GroupQueue own = store.queue(group.key);
-                if (policy(group) == BacklogPolicy.DROP_NEWEST || own == null || own.oldest() == null) {
-                    return Admission.DROPPED;
-                }
-                store.drop(own.oldest(), Removal.POLICY);
-                admission = Admission.DISPLACING;
+            GroupQueue own = store.queue(group.key);
+            if (policy(group) == BacklogPolicy.DROP_NEWEST || own == null || own.oldest() == null) {
+                return Admission.DROPPED;
             }
+            store.drop(own.oldest(), Removal.POLICY);
+            admission = Admission.DISPLACING;
         }
         Optional.ofNullable(store.queue(group.key)).ifPresent(dropping::add);
         return admission;
@@ -220,27 +199,6 @@ public final class Room {
     private boolean drops(GroupQueue queue) {
         Group group = groups.get(queue.group);
         return group != null && policy(group).dropsJobs();
-    }
-
-    private boolean isAbandoned(GroupQueue queue) {
-        Group group = groups.get(queue.group);
-        return group != null && group.isAbandoned(peers.clock().nowNs());
-    }
-
-    /** Removes one job that has to yield to a group; false if there is none. */
-    private boolean reclaim(Group group) {
-        for (; group.workers() > 0 && !abandoned.isEmpty(); abandoned.remove()) {
-            if (abandoned.element().oldest() != null && isAbandoned(abandoned.element())) {
-                store.drop(abandoned.element().oldest(), Removal.GROUP_ABANDONED);
-                return true;
-            }
-        }
-        if (store.table().failedBytes > failedShare()
-                && (group.isWanted() || mostFailed().group.equals(group.key))) {
-            store.drop(mostFailed().failed().first(), Removal.FAILED_OVERFLOW);
-            return true;
-        }
-        return false;
     }
 
     private GroupQueue mostFailed() {
@@ -276,9 +234,7 @@ public final class Room {
         Group group = groups.get(key);
         return hasMemoryForPage()
                 && (isHalfEmpty()
-                        || (group != null
-                                && group.workers() > 0
-                                && (isRunningOut(key) || fitsInMargin(group, 0, base(group)))));
+                        || (group != null && group.workers() > 0 && (isRunningOut(key) || fitsInMargin(group, 0))));
     }
 
     boolean hasRoomForFailed() {
@@ -320,15 +276,8 @@ public final class Room {
     /** To be called about once a second. */
     public void tick() {
         mostFailed = null;
-        abandoned.clear();
+
         dropping.clear();
-        if (store.queues().isEmpty()) {
-            return;
-        }
-        store.queues().stream()
-                .filter(queue -> queue.bytes > 0 && isAbandoned(queue))
-                .sorted(Comparator.comparingLong(queue -> -queue.bytes))
-                .forEach(abandoned::add);
         store.queues().stream().filter(this::drops).forEach(dropping::add);
     }
 }

@@ -168,6 +168,11 @@ public final class HeldSubscription {
         return session.mailbox().queued() + session.mailbox().inFlight();
     }
 
+    /** The memory of these messages. */
+    public long heldBytes() {
+        return session.mailbox().heldBytes();
+    }
+
     /** Writes what the sink accepts. */
     public void flush() {
         session.flush(System.nanoTime());

@@ -49,6 +49,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
     private final NameMeters gauges;
     private final Supplier<Settings> settings;
     private final HeldSessions<NamedSubscription> held;
+    private boolean keeperLacksPlace;
     private long timer = NO_TIMER;
     private long ticks;
     private long sealedNs;
@@ -69,6 +70,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
 
     public void listen() {
         held.listen();
+        services.bus().on(Roaming.KEEPER_PLACE, place -> keeperLacksPlace = place.isLacking());
         services.bus().answer(Roaming.NAMES, selection -> Future.succeededFuture(select(selection)));
     }
 
@@ -128,6 +130,13 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
     private void begin(NameHolder holder, Title epoch) {
         if (registry.limited() + held.size() >= settings.get().app().maxSubscriptions()) {
             throw limit(registry.limited() + held.size() + " subscriptions");
+        }
+        if (services.store().isStoring()
+                ? keeperLacksPlace
+                : settings.get().data().lacksPlace()) {
+            throw new SessionException(
+                    SessionException.Reason.LIMIT,
+                    "the server cannot keep a durable subscription: " + Settings.Data.NO_PLACE);
         }
         services.store().refusal().ifPresent(problem -> {
             throw new SessionException(SessionException.Reason.LIMIT, problem);

@@ -587,7 +587,7 @@ public final class Mailbox {
     }
 
     /** The memory of the messages if no other subscription had them. */
-    long heldBytes() {
+    public long heldBytes() {
         return memory.weight();
     }
 

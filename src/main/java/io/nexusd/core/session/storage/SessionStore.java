@@ -243,6 +243,16 @@ public final class SessionStore {
         return disk == null ? Optional.empty() : disk.refusal(Table.SESSIONS, "");
     }
 
+    /** Whether sessions have used up their share of a disk that works and has other room. */
+    public boolean isShareFull() {
+        return refusal().isPresent() && disk.refusal().isEmpty();
+    }
+
+    /** Whether sessions are committed to a disk of this node, or to another node. */
+    public boolean isStoring() {
+        return disk != null;
+    }
+
     /** Why the last commit is only in memory: the nodes of a higher rank have declined it. Clients can still take their messages. */
     public Optional<String> shortfall() {
         return shortfall;

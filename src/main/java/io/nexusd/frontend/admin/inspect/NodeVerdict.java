@@ -1,5 +1,6 @@
 package io.nexusd.frontend.admin.inspect;
 
+import io.nexusd.model.Settings;
 import io.nexusd.proto.admin.NodeHealth;
 import io.nexusd.proto.admin.Peer;
 import io.nexusd.proto.survey.SurveyWire.Backlog;
@@ -89,6 +90,7 @@ final class NodeVerdict {
         addQueue(backlog.getLinks(), "message", " waiting for other nodes");
         addQueue(backlog.getJobs(), "open job", "");
         addUsage(usage);
+        addRoom(summary);
         addRetained(summary);
         addClock(summary.getContactsList());
         // The server that reports a pair is sound itself.
@@ -198,6 +200,28 @@ final class NodeVerdict {
                         "its clock is " + count(Math.round(Math.abs(medianMs) / 1000.0), "second")
                                 + (medianMs > 0 ? " ahead of" : " behind") + " its peers; check NTP");
             }
+        }
+    }
+
+    private void addRoom(NodeSummary summary) {
+        int percent = summary.getJobsPercent();
+        if (percent >= 50) {
+            add(
+                    percent >= 100 ? Level.BAD : Level.WATCH,
+                    "its backlog takes " + percent
+                            + "% of the room of one group, and publishes are refused at 100%; `nexusd-cli GROUPS` shows which group needs workers or is unused");
+        }
+        if (summary.getEvictedSessions() > 0) {
+            add(
+                    Level.WATCH,
+                    count(summary.getEvictedSessions(), "absent MQTT session")
+                            + " ended for lack of room; raise mqtt.max-sessions or data.max-bytes");
+        }
+        if (summary.getLacksPlace()) {
+            add(
+                    Level.WATCH,
+                    "keeps retained messages and MQTT sessions only in memory, and needs another server for jobs: "
+                            + Settings.Data.NO_PLACE);
         }
     }
 

@@ -102,6 +102,9 @@ public final class OwnSummary {
                         .setIsolation(isolation)
                         .setRefusedNode(meters.security().recentlyRefusedNode().orElse(""))
                         .setSlowDisk(MeterSums.of(meters.registry(), MeterId.DATA_SLOW) > 0)
+                        .setJobsPercent(jobsPercent())
+                        .setEvictedSessions(MeterSums.of(meters.registry(), MeterId.MQTT_SESSIONS_EVICTED))
+                        .setLacksPlace(self.lacksPlace())
                         .setRetainedPercent(MeterSums.percent(meters.registry(), MeterId.RETAINED_FILL_RATIO))
                         .setRetainedMissing(MeterSums.of(meters.registry(), MeterId.RETAINED_MISSING))
                         .setRetainedUnstored(meters.recentUnstored().sum(MonotonicClock.nowMs()))
@@ -227,5 +230,13 @@ public final class OwnSummary {
 
     private static boolean isSound(PeerView neighbour) {
         return neighbour.linked() && neighbour.state() == State.ALIVE;
+    }
+
+    /** One group may fill three quarters of a data directory. */
+    private int jobsPercent() {
+        long diskBytes = MeterSums.of(meters.registry(), MeterId.DATA_MAX_BYTES) * 3 / 4;
+        long limitBytes = diskBytes > 0 ? diskBytes : MeterSums.of(meters.registry(), MeterId.JOBS_LIMIT_BYTES);
+        long usedBytes = MeterSums.of(meters.registry(), diskBytes > 0 ? MeterId.DATA_BYTES : MeterId.JOBS_BYTES);
+        return limitBytes == 0 ? 0 : (int) (100 * usedBytes / limitBytes);
     }
 }

@@ -53,7 +53,7 @@ class GroupMembersTest extends JobFixture {
         members.addPlain(9, List.of(GROUP));
         assertThat(groups.all()).isEmpty();
         worker(GROUP);
-        assertThat(members.hasOnlyWorkers(GROUP)).isFalse();
+        assertThat(members.hasOnlyWorkers(GROUP)).isTrue();
         members.remove(8);
         members.remove(9);
         members.remove(77);
@@ -175,7 +175,7 @@ class GroupMembersTest extends JobFixture {
         assertAfter(HOUR, () -> !members.mayMissNodes());
         assertAfter(23 * HOUR, () -> {
             members.tick();
-            return group(GROUP).isAbandoned(nowNs);
+            return !group(GROUP).isCutOff();
         });
     }
 

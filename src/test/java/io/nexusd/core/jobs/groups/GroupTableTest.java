@@ -15,9 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class GroupTableTest extends JobFixture {
     private List<Group> collecting() {
-        return groups.matching("j/1").stream()
-                .flatMap(of -> of.singles().stream())
-                .toList();
+        return groups.matching("j/1");
     }
 
     private GroupTable restarted() {
@@ -28,14 +26,13 @@ class GroupTableTest extends JobFixture {
     }
 
     @Test
-    void shouldFindGroupsByTopicThoseWithMembersFirst() {
+    void shouldFindGroupsByTopic() {
         group("$share/w/x");
         assertThat(collecting()).isEmpty();
         Group idle = group(GROUP);
         Group active = group(OTHER);
         assertThat(collecting()).containsExactly(idle, active);
-        worker(OTHER);
-        assertThat(collecting()).containsExactly(active, idle);
+
         groups.expire(idle);
         assertThat(collecting()).containsExactly(active);
         groups.remove(active);
@@ -55,23 +52,13 @@ class GroupTableTest extends JobFixture {
     }
 
     @Test
-    void shouldGatherAllButTheLatestIdleGroupsInACrowd() {
-        IntStream.range(0, 256).forEach(i -> group("$share/g" + i + "/j/#"));
-        assertThat(collecting()).hasSize(256);
-        Group last = group(GROUP);
-        assertThat(groups.matching("j/1").get(0).crowd()).hasSize(241);
-        assertThat(collecting()).hasSize(16).endsWith(last);
-    }
-
-    @Test
     void shouldChargeAGroupAndUpToSixteenDeclarers() {
         Group group = group(GROUP);
         IntStream.range(0, 20).forEach(i -> groups.setDeclarer(group, "n" + i, true));
         groups.setDeclarer(group, "n0", false);
         assertThat(groups.bytes()).isEqualTo(600 + 2L * GROUP.length() + 15 * 96);
         assertThat(restarted().get(GROUP).declarers).isEqualTo(group.declarers);
-        pass(DAY);
-        assertThat(group.isAbandoned(nowNs)).isFalse();
+        assertThat(group.mayBeDeclared()).isTrue();
         groups.remove(group);
         assertThat(groups.bytes()).isZero();
         assertThat(disk.rows(Table.DECLARERS)).isEmpty();
@@ -103,7 +90,7 @@ class GroupTableTest extends JobFixture {
         assertThat(groups.named("w")).containsExactly(sibling);
         Group again = groups.obtain(GROUP, 1, MINUTE);
         assertThat(again.since()).isPositive().isEqualTo(groups.endedAt(GROUP));
-        assertAfter(59 * MINUTE, () -> again.isAbandoned(nowNs));
+        assertThat(again.idleFromNs()).isEqualTo(nowNs - ns(MINUTE));
         assertThat(groups.takeChangedNames()).containsExactly("w");
         assertThat(groups.takeChangedNames()).isEmpty();
     }

@@ -108,8 +108,8 @@ class PausesTest extends JobFixture {
         order("w/j/#", INDEFINITE);
         pass(DAY);
         pauses.tick();
-        assertThat(group.isAbandoned(nowNs)).isFalse();
-        assertThat(sibling.isAbandoned(nowNs)).isTrue();
+        assertThat(group.idleFromNs()).isEqualTo(nowNs);
+        assertThat(sibling.idleFromNs()).isEqualTo(nowNs - ns(DAY));
     }
 
     @Test

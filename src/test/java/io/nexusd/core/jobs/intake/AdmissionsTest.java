@@ -3,7 +3,6 @@ package io.nexusd.core.jobs.intake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.jobs.JobFixture;
-import io.nexusd.core.jobs.store.DiskRoom;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
@@ -18,10 +17,8 @@ class AdmissionsTest extends JobFixture {
     private static final JobOptions REQUIRED = new JobOptions(true, "", 0, "", "");
     private static final JobOptions DELAYED = new JobOptions(false, "", 1, "", "");
     private static final JobOptions KEYED = new JobOptions(false, "", 0, "id", "");
-    private final Admissions admissions =
-            new Admissions(groups, store, room, new DiskRoom(clock, groups, store, disk), effects, disk, rules);
+    private final Admissions admissions = new Admissions(groups, store, room, effects, disk, rules);
     private Sender sender = Sender.UNKNOWN;
-    private boolean hasSubscribers;
 
     @BeforeEach
     void useNoDisk() {
@@ -29,7 +26,7 @@ class AdmissionsTest extends JobFixture {
     }
 
     private JobPlan plan(JobOptions options) {
-        return admissions.plan(message().sentBy(sender), options, pulling -> hasSubscribers);
+        return admissions.plan(message().sentBy(sender), options);
     }
 
     private JobPlan plan() {
@@ -63,14 +60,13 @@ class AdmissionsTest extends JobFixture {
     }
 
     @Test
-    void shouldMakeOnlyRequiredJobsBesideAPlainMember() {
+    void shouldMakeJobsBesideAPlainMember() {
         worker(GROUP);
         members.addPlain(9, List.of(GROUP));
-        assertThat(List.of(plan(), submitted(JobOptions.NONE))).allMatch(JobPlan::isEmpty);
-        assertThat(List.of(plan(REQUIRED), submitted(REQUIRED), submitted(KEYED)))
-                .noneMatch(JobPlan::isEmpty);
+        assertThat(List.of(plan(), submitted(JobOptions.NONE)))
+                .allMatch(plan -> plan.takers().equals(List.of(GROUP)));
         members.remove(1);
-        assertThat(plan(REQUIRED).takers()).isEmpty();
+        assertThat(plan().takers()).containsExactly(GROUP);
     }
 
     @Test
@@ -94,18 +90,22 @@ class AdmissionsTest extends JobFixture {
     }
 
     @Test
-    void shouldLetAFullGroupMissAMessageThatOthersWant() {
+    void shouldRefuseForAFullGroupAndNameTheCommandThatEndsIt() {
         admit(64, GROUP);
-        assertThat(refusal(JobOptions.NONE)).contains("'w' on 'j/#' is full", "if its workers");
-        hasSubscribers = true;
-        assertThat(plan().missed()).containsExactly(GROUP);
-        assertThat(refusal(REQUIRED)).contains("is full");
+        assertThat(refusal(JobOptions.NONE))
+                .contains("'w' on 'j/#' is full", "`nexusd-cli GROUPS DELETE w 'j/#'` if its workers");
         assertThat(refusal(DELAYED)).contains("is full");
-        hasSubscribers = false;
         worker(OTHER, GROUP);
-        assertThat(plan().takers()).containsExactly(OTHER);
-        rules.whenFull = BacklogPolicy.REFUSE;
-        assertThat(refusal(JobOptions.NONE)).contains("is full").doesNotContain("delete");
+        assertThat(refusal(JobOptions.NONE)).contains("is full").doesNotContain("DELETE");
+    }
+
+    @Test
+    void shouldRefuseJobsOnAServerWithoutAPlace() {
+        worker(GROUP);
+        rules.lacksPlace = true;
+        assertThat(refusal(JobOptions.NONE)).contains("mount a volume", "set data.dir to memory");
+        assertThat(admissions.reserve(group(GROUP), job(), false, "", false, Admissions.Promised.NOTHING))
+                .contains(refusal(JobOptions.NONE));
     }
 
     @Test
@@ -120,12 +120,9 @@ class AdmissionsTest extends JobFixture {
     }
 
     @Test
-    void shouldRefuseForAGroupInUseWhileTheDiskFails() {
+    void shouldRefuseWhileTheDiskFails() {
         disk.setFailing(true);
-        hasSubscribers = true;
         group(GROUP);
-        assertThat(plan().missedCount()).isOne();
-        worker(GROUP);
         assertThat(plan().refusal()).contains("broken disk");
     }
 
@@ -171,27 +168,13 @@ class AdmissionsTest extends JobFixture {
     }
 
     @Test
-    void shouldAdmitACrowdAsAWhole() {
+    void shouldGiveAJobToEachOfManyIdleGroupsOrToNone() {
         addIdleGroups(300);
         rules.backlogBytes = bytes(300);
-        limitTo(bytes(300));
         assertThat(plan().takers()).hasSize(300);
-        assertThat(submitted(KEYED).missedCount()).isEqualTo(284);
+        assertThat(submitted(KEYED).takers()).hasSize(300);
         disk.full.add("$share/g1/j/#");
-        assertThat(plan().missedCount()).isEqualTo(284);
-        disk.full.clear();
-        rules.backlogBytes--;
-        assertThat(plan().missedCount()).isEqualTo(284);
-        assertThat(refusal(REQUIRED)).contains("'g0'");
-    }
-
-    @Test
-    void shouldNameSixteenOfTheGroupsThatMissAMessage() {
-        addIdleGroups(20);
-        effects.memoryBytes = 0;
-        hasSubscribers = true;
-        assertThat(plan().missed()).hasSize(16);
-        assertThat(plan().missedCount()).isEqualTo(20);
+        assertThat(plan().refusal()).isPresent();
     }
 
     @Test

@@ -105,7 +105,7 @@ class IntakeTest extends JobFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"KEEP, true, 1000", "BLOCK, false, 5000"})
+    @CsvSource({"REFUSE, true, 1000", "BLOCK, false, 5000"})
     void shouldStopWaitingForStalledWorkers(BacklogPolicy policy, boolean isSoleReceiver, long ms) {
         nearlyFill();
         rules.whenFull = policy;

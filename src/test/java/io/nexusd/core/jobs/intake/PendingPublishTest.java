@@ -1,8 +1,6 @@
 package io.nexusd.core.jobs.intake;
 
 import static io.nexusd.model.JobHeaders.DEDUP_ID;
-import static io.nexusd.model.JobHeaders.DELAY_MS;
-import static io.nexusd.model.JobHeaders.REQUIRE_JOB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Routing.Refused.Cause;
@@ -54,16 +52,8 @@ class PendingPublishTest extends JobFixture {
     }
 
     @Test
-    void shouldLetAGroupMissAMessageOnlyIfAnotherReceiverGetsIt() {
-        assertThat(decide(message(), false, Kind.MISSED, Kind.TAKEN, Kind.MISSED)
-                        .missed())
-                .containsExactly("g0", "g2");
-        assertThat(effects.events).containsExactly("missed g0", "missed g2");
-        assertThat(decide(message(), true, Kind.MISSED).refusal()).isEmpty();
-        assertThat(List.of(
-                        decide(message(), false, Kind.MISSED),
-                        decide(message(DELAY_MS, "5"), true, Kind.MISSED),
-                        decide(message(REQUIRE_JOB, "true"), true, Kind.MISSED, Kind.TAKEN)))
+    void shouldRefuseWhatAGroupMissesAlthoughAnotherReceiverWantsIt() {
+        assertThat(List.of(decide(message(), true, Kind.MISSED), decide(message(), false, Kind.MISSED, Kind.TAKEN)))
                 .containsOnly(Acceptance.refused(Cause.NO_ROOM, "text0"));
     }
 

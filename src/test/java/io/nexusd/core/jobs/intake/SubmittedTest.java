@@ -8,7 +8,6 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.keys.KeyHolders;
 import io.nexusd.core.jobs.replication.IdTable;
-import io.nexusd.core.jobs.store.DiskRoom;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
@@ -37,8 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What an owner answers to the notes of one sidecar. */
 class SubmittedTest extends JobFixture {
     private final NodeId sidecar = TestPeers.add(peers, "sidecar", Rank.SIDECAR);
-    private final Admissions admissions =
-            new Admissions(groups, store, room, new DiskRoom(clock, groups, store, disk), effects, disk, rules);
+    private final Admissions admissions = new Admissions(groups, store, room, effects, disk, rules);
     private final Submitted submitted = new Submitted(parts, admissions, new Intake(parts, room, rules), post, rules);
     private final KeyHolders holders = new KeyHolders(parts, submitted::isBusy, new NoFormat1Keys());
     private boolean isKeyed;

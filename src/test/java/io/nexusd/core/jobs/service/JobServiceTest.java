@@ -112,17 +112,11 @@ class JobServiceTest {
         private final List<Acceptance> deferred = new ArrayList<>();
         private Optional<Routing.Refused> refusal;
         private Copies copies;
-        private int missed;
         private String withdrawn;
 
         @Override
         public void addJob(int index, JobId job, Admission admission) {
             jobs.add(job);
-        }
-
-        @Override
-        public void addMissed(int index, List<String> named, int groups) {
-            missed += groups;
         }
 
         @Override
@@ -133,11 +127,6 @@ class JobServiceTest {
         @Override
         public Future<?> withDeferred(Future<?> others) {
             return others;
-        }
-
-        @Override
-        public int missedJobs() {
-            return missed;
         }
 
         @Override
@@ -405,20 +394,11 @@ class JobServiceTest {
     }
 
     @Test
-    void shouldCountMissedMessagesAndLogThemOnceAMinute() {
+    void shouldRefuseAJobWithoutRoomAlthoughItsTopicHasSubscribers() {
         join(1, "$share/o/x", true);
         fillMemory();
-        assertThat(publish("x").refusal).isPresent();
         routes.hasSubscribers = true;
-        for (int i = 0; i < 61; i++) {
-            assertThat(publish("x").missed).isOne();
-            outlet.logLosses();
-        }
-        assertThat(receipts).hasSize(61).containsOnly(false);
-        assertThat(Stream.of(MeterId.JOBS_MISSED, MeterId.MESSAGES_TARGETS, MeterId.MESSAGES_DROPPED)
-                        .map(id -> router.metric(id)))
-                .containsOnly(61.0);
-        assertThat(router.log("misses messages")).hasSize(2).last().asString().contains("group=o/x messages=60");
+        assertThat(refusal(publish("x"))).startsWith("NO_ROOM");
     }
 
     @Test
@@ -429,7 +409,6 @@ class JobServiceTest {
         outlet.dropped(Removal.DELETED, job);
         for (int i = 0; i < 25; i++) {
             outlet.dropped(Removal.GROUP_EXPIRED, "$share/g" + i + "/j", 2);
-            outlet.missed("g" + i, "j", 1);
             outlet.failed(job);
             outlet.groupsEvicted(1);
         }
@@ -439,12 +418,11 @@ class JobServiceTest {
                                 "WARN jobs dropped",
                                 "ERROR jobs dropped",
                                 "jobs=12:",
-                                "group=others messages=5",
                                 "job failed",
                                 "more jobs failed jobs=15",
                                 "ended=25")
                         .map(text -> router.log(text).size()))
-                .containsExactly(1, 20, 1, 1, 10, 1, 1);
+                .containsExactly(1, 20, 1, 10, 1, 1);
         assertThat(router.metric(MeterId.JOBS_LOST)).isEqualTo(50);
     }
 
@@ -459,8 +437,8 @@ class JobServiceTest {
                 .singleElement()
                 .asString()
                 .contains("s2");
-        assertThat(jobs.isPulled(OTHER)).isFalse();
-        assertThat(jobs.distinct(jobs.groupsOf("j/1"))).containsExactly(GROUP);
+        assertThat(jobs.isPulled(OTHER)).isTrue();
+        assertThat(jobs.distinct(jobs.groupsOf("j/1"))).containsExactlyInAnyOrder(GROUP, OTHER);
     }
 
     @Test

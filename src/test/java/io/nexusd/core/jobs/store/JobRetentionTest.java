@@ -7,7 +7,6 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.model.JobStatus;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +51,7 @@ class JobRetentionTest extends JobFixture {
     }
 
     @Test
-    void shouldEvictEmptyGroupsBeforeAbandonedOnesAndNoneInUse() {
+    void shouldEvictOnlyEmptyGroupsWithoutWorkers() {
         worker(GROUP);
         admit(1, OTHER);
         pass(HOUR);
@@ -63,11 +62,9 @@ class JobRetentionTest extends JobFixture {
         retention.evictGroups();
         assertThat(groups.named("g0")).hasSize(1);
         retention.evictGroups();
+        retention.evictGroups();
+        assertThat(effects.events).containsExactly("evicted 256", "evicted 1", "evicted 0");
         assertThat(effects.removed).isEmpty();
-        retention.evictGroups();
-        retention.evictGroups();
-        assertThat(effects.events).containsExactly("evicted 256", "evicted 1", "evicted 1", "evicted 0");
-        assertThat(effects.removed).isEqualTo(Map.of(Removal.GROUP_ABANDONED, 1L));
-        assertThat(groups.all()).hasSize(2);
+        assertThat(groups.all()).hasSize(3);
     }
 }

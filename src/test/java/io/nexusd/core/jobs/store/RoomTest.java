@@ -45,10 +45,8 @@ class RoomTest extends JobFixture {
     @Test
     void shouldBeFreeUpToTheLimitAndTheMemory() {
         admit(60, GROUP);
-        assertFitsExactly(bytes(4), room::isFree);
         assertFitsExactly(bytes(4), size -> room.reserve(group, size));
         effects.memoryBytes = bytes(62) + 60 * 100;
-        assertFitsExactly(bytes(2), room::isFree);
         assertFitsExactly(bytes(2), size -> room.reserve(group, size));
     }
 
@@ -149,7 +147,7 @@ class RoomTest extends JobFixture {
         assertThat(room.reserve(group, JOB_BYTES)).isTrue();
         assertThat(room.displace(group, 2 * JOB_BYTES)).isEqualTo(Admission.QUEUED);
         assertThat(ended(largest)).containsExactly(largest.get(0), largest.get(1));
-        rules.whenFull = BacklogPolicy.KEEP;
+        rules.whenFull = BacklogPolicy.REFUSE;
         assertThat(room.reserve(group, bytes(3))).isFalse();
     }
 
@@ -174,40 +172,15 @@ class RoomTest extends JobFixture {
     }
 
     @Test
-    void shouldGiveTheRoomOfTheLargestAbandonedGroupToOneWithWorkers() {
+    void shouldTakeNoRoomFromIdleGroupsOrFailedJobs() {
         admit(10, "$share/m/j");
-        List<Job> largest = admit(40, OTHER);
+        admit(40, OTHER, failed());
         admit(14, GROUP);
-        pass(HOUR);
+        pass(DAY);
         room.tick();
+        worker(GROUP);
         assertThat(room.reserve(group, JOB_BYTES)).isFalse();
-        worker(GROUP);
-        assertThat(room.reserve(group, JOB_BYTES)).isTrue();
-        assertThat(ended(largest)).containsExactly(largest.get(0));
-        worker(OTHER, "$share/m/j");
-        assertThat(room.reserve(group, bytes(2))).isFalse();
-        assertThat(effects.removed).isEqualTo(Map.of(Removal.GROUP_ABANDONED, 1L));
-    }
-
-    @Test
-    void shouldDropFailedJobsOnlyBeyondHalfTheRoom() {
-        admit(4, GROUP, failed());
-        List<Job> most = admit(30, OTHER, failed());
-        admit(30, GROUP);
-        assertThat(room.reserve(group, JOB_BYTES)).isFalse();
-        worker(GROUP);
-        assertFitsExactly(bytes(2), size -> room.reserve(group, size));
-        assertThat(ended(most)).containsExactly(most.get(0), most.get(1));
-    }
-
-    @Test
-    void shouldDropFailedJobsOfTheLargestGroupAPageAtATime() {
-        admit(28, OTHER, failed());
-        admit(27, GROUP, failed());
-        admit(9, GROUP);
-        worker(GROUP);
-        assertThat(room.reserve(group, bytes(12))).isTrue();
-        assertThat(List.of(store.failed(OTHER), store.failed(GROUP))).containsExactly(19L, 24L);
+        assertThat(effects.removed).isEmpty();
     }
 
     @Test
@@ -300,12 +273,11 @@ class RoomTest extends JobFixture {
     }
 
     @Test
-    void shouldRefuseForAnHourWhileTheWorkersAreCutOff() {
+    void shouldRefuseWhileTheWorkersAreCutOff() {
         rules.whenFull = BacklogPolicy.DROP_OLDEST;
         NodeId peer = server("a");
         announce(peer, GroupState.newBuilder().setWorkers(1));
         members.onDown(peer, RemovalReason.DEAD);
         assertThat(room.policy(group)).isEqualTo(BacklogPolicy.REFUSE);
-        assertAfter(HOUR, () -> room.policy(group) == BacklogPolicy.KEEP);
     }
 }

@@ -1,0 +1,66 @@
+package io.nexusd.config;
+
+import io.nexusd.config.keys.DataKeys;
+import io.nexusd.config.keys.DiscoveryKeys;
+import io.nexusd.config.keys.Keys;
+import io.nexusd.config.keys.MqttKeys;
+import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.Values;
+import io.nexusd.config.schema.Values.Value;
+import io.nexusd.config.source.Layers;
+import io.nexusd.model.Endpoint;
+import io.nexusd.model.IpAddress;
+import io.nexusd.model.Settings;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The defaults that depend on other keys: which hosts can reach a node, and where it keeps its data. */
+final class DerivedDefaults {
+    private static final String ALL_ADDRESSES = "0.0.0.0";
+
+    private DerivedDefaults() {}
+
+    /** Returns the values with these defaults. Values that lack a key belong to an invalid configuration, and stay as they are. */
+    static Values addTo(Values values, DefaultDirectory directory) {
+        if (!values.isComplete()) {
+            return values;
+        }
+        Map<Key<?>, Value<?>> byKey = new HashMap<>(values.byKey());
+        if (isMeantForNetwork(values)) {
+            derive(byKey, Keys.MESH_BIND, ALL_ADDRESSES);
+            derive(byKey, DiscoveryKeys.MULTICAST_INTERFACE, Settings.Multicast.ALL_INTERFACES);
+        }
+        derive(byKey, MqttKeys.BIND, values.get(Keys.APP_BIND));
+        if (!isSet(byKey.get(DataKeys.DIR))) {
+            derive(
+                    byKey,
+                    DataKeys.DIR,
+                    values.get(Keys.NODE_ROLE) == Settings.Role.SIDECAR
+                            ? Settings.Data.MEMORY
+                            : directory.of(values.get(Keys.CLUSTER_ID), values.get(Keys.APP_PORT)));
+        }
+        return new Values(values.keys(), byKey);
+    }
+
+    /** Whether the operator has named the mesh, or something of it that lies beyond this host. */
+    private static boolean isMeantForNetwork(Values values) {
+        String advertised = values.get(Keys.NODE_ADVERTISE);
+        return isSet(values.byKey().get(Keys.CLUSTER_ID))
+                || !(advertised.isEmpty() || IpAddress.isLoopback(advertised))
+                || !values.get(DiscoveryKeys.PEERS_STATIC).stream()
+                        .map(Endpoint::host)
+                        .allMatch(IpAddress::isLoopback)
+                || !values.get(DiscoveryKeys.PEERS_DNS).isEmpty()
+                || !values.get(DiscoveryKeys.MULTICAST_INTERFACE).equals(Settings.Multicast.LOOPBACK);
+    }
+
+    private static void derive(Map<Key<?>, Value<?>> byKey, Key<String> key, String text) {
+        if (!isSet(byKey.get(key))) {
+            byKey.put(key, new Value<>(text, text, Layers.DEFAULT));
+        }
+    }
+
+    static boolean isSet(Value<?> value) {
+        return !value.source().equals(Layers.DEFAULT);
+    }
+}

@@ -1,0 +1,51 @@
+package io.nexusd.frontend.mqtt;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/**
+ * Ends absent sessions when room has run out. Any tool can leave a session behind, and sessions do not expire, so forgotten ones would finally
+ * keep new clients out and stop publishers. A device learns from its CONNACK that its session has ended.
+ */
+final class SessionEviction {
+    /** A session with less than this part of the disk is not what fills it. */
+    private static final int SMALL_DIVISOR = 1024;
+
+    private final MqttNode node;
+
+    SessionEviction(MqttNode node) {
+        this.node = node;
+    }
+
+    /** Ends the session that has been absent longest, if any is absent. */
+    void makeRoomForSession(Collection<ClientSession> sessions) {
+        long nowNs = System.nanoTime();
+        absent(sessions)
+                .max(Comparator.comparingLong(session -> nowNs - session.sinceNs()))
+                .ifPresent(session -> end(session, "a new client needs its place (mqtt.max-sessions)"));
+    }
+
+    /** Ends the absent session with the largest backlog, if sessions have used up their share of the disk. */
+    void makeRoomOnDisk(Collection<ClientSession> sessions) {
+        if (node.sessions().store().isShareFull()) {
+            long smallBytes = node.settings().data().maxBytes() / SMALL_DIVISOR;
+            absent(sessions)
+                    .max(Comparator.comparingLong(session -> session.filters().heldBytes()))
+                    .filter(session -> session.filters().heldBytes() >= smallBytes)
+                    .ifPresent(
+                            session -> end(session, "sessions have filled their share of the disk (data.max-bytes)"));
+        }
+    }
+
+    private static Stream<ClientSession> absent(Collection<ClientSession> sessions) {
+        return sessions.stream().filter(session -> session.connection() == null && !session.hasEnded());
+    }
+
+    private void end(ClientSession session, String cause) {
+        session.warn(
+                "its absent session ends with " + session.filters().waiting() + " waiting messages, because " + cause);
+        node.meters().evictedSessions.increment();
+        session.end(Reason.QUOTA_EXCEEDED, cause);
+    }
+}
