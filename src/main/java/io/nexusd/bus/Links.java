@@ -87,7 +87,9 @@ public final class Links {
     public static final Address<PeerActive> PEER_ACTIVE = new Address<>("links.peer-active");
 
     /** A member has named a node that this node does not know. Dialer dials it unless it has a link to it. */
-    @Flow(from = MESH_GOSSIP, to = MESH_DIALER)
+    @Flow(
+            from = MESH_GOSSIP,
+            to = {MESH_DIALER, MESH_LINK})
     public static final Address<PeerLearned> PEER_LEARNED = new Address<>("links.peer-learned");
 
     /**

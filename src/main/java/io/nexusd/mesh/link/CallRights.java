@@ -11,10 +11,19 @@ import io.nexusd.transport.grpc.GrpcMethod.ControlHandler;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The methods of the MeshService that a restricted sidecar may call. One without an entry is refused. */
-record CallRights(Supplier<Access> access, Supplier<DeclaredSidecars> sidecars, Audit audit) {
+record CallRights(
+        Supplier<Access> access, Supplier<DeclaredSidecars> sidecars, Audit audit, Predicate<Caller> isStranger) {
+    static final String NOT_INTRODUCED =
+            "this sidecar serves only nodes that a member of its mesh has named; give the dialing node the address of a server";
+
+    /** The methods by which a dial begins. */
+    private static final Set<String> GREETINGS = Set.of("Link", "GetNodeState");
+
     enum Rule {
         ALLOWED,
         /** The handler applies the rights of the caller. */
@@ -40,7 +49,7 @@ record CallRights(Supplier<Access> access, Supplier<DeclaredSidecars> sidecars, 
 
     /** Returns a method that applies its rule. */
     GrpcMethod guarded(GrpcMethod method) {
-        if (RULES.getOrDefault(method.name(), Rule.REFUSED) != Rule.REFUSED) {
+        if (GREETINGS.contains(method.name())) {
             return method;
         }
         GrpcMethod.Handler guarded;
@@ -58,9 +67,14 @@ record CallRights(Supplier<Access> access, Supplier<DeclaredSidecars> sidecars, 
     }
 
     private Optional<String> refusal(Caller caller, String method) {
-        return of(caller).map(rights -> {
-            rights.refuse(method);
-            return "'" + rights.principal() + "' is a sidecar; " + method + " needs a node certificate";
-        });
+        if (isStranger.test(caller)) {
+            return Optional.of(NOT_INTRODUCED);
+        }
+        return of(caller)
+                .filter(rights -> RULES.getOrDefault(method, Rule.REFUSED) == Rule.REFUSED)
+                .map(rights -> {
+                    rights.refuse(method);
+                    return "'" + rights.principal() + "' is a sidecar; " + method + " needs a node certificate";
+                });
     }
 }

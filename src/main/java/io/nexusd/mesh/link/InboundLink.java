@@ -18,6 +18,7 @@ import io.nexusd.codec.MeshProtocol;
 import io.nexusd.codec.MessageSlice;
 import io.nexusd.codec.TransitTime;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.IpAddress;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
@@ -78,6 +79,7 @@ final class InboundLink {
             NodeId self,
             ReceivedSequences sequences,
             InstanceOwners owners,
+            Introductions introductions,
             Audit audit,
             Supplier<Access> access,
             Supplier<DeclaredSidecars> sidecars,
@@ -96,6 +98,9 @@ final class InboundLink {
     private final BatchReader batches;
     private final DelayedAcks acks;
     private NodeIdentity peer;
+
+    /** Null unless {@link #awaitsIntroduction}. */
+    private LinkFrame heldHello;
 
     /** Null unless the peer is a restricted sidecar. */
     private MessageRights restricted;
@@ -258,6 +263,13 @@ final class InboundLink {
             throw new GrpcStatusException(GrpcStatus.FAILED_PRECONDITION, problem);
         });
         verify(stated);
+        // A node that dials itself must learn that, and does so from one of its own addresses.
+        if (!shared.introductions().admits(stated.id())
+                && !(stated.id().equals(shared.self()) && fromIp.equals(localIp))) {
+            heldHello = frame;
+            return;
+        }
+        heldHello = null;
         peer = stated;
         write(LinkFrame.newBuilder()
                 .setHello(MemberCodec.hello(own)
@@ -269,6 +281,26 @@ final class InboundLink {
                     .publish(Links.PEER_CONNECTED, new PeerConnected(peer, fromIp, hello.getTopicStateHash(), localIp));
             sendHeartbeat(own);
         }
+    }
+
+    /** Whether the hello waits until a member names its sender. A new node often dials a sidecar before the sidecar has heard of it. */
+    boolean awaitsIntroduction() {
+        return heldHello != null;
+    }
+
+    /** Answers a waiting hello, if its sender is admitted by now. */
+    void onIntroduction() {
+        try {
+            onHello(heldHello);
+        } catch (GrpcStatusException e) {
+            end(e.status(), e.getMessage());
+        }
+    }
+
+    /** Whether this is an accepted link of another node on the host of an address, which is host:port. */
+    boolean isPeerAt(String address) {
+        return peer != null
+                && address.startsWith(fromIp.contains(":") ? "[" + IpAddress.canonical(fromIp) + "]:" : fromIp + ":");
     }
 
     private void verify(NodeIdentity stated) {

@@ -85,6 +85,7 @@ public final class MeshApiVerticle extends VerticleBase {
     private final CallDispatcher calls;
     private final InboundLink.Shared shared;
     private final MeshQueryCalls queryCalls;
+    private final Introductions introductions = new Introductions();
     private final Set<InboundLink> links = new HashSet<>();
     private final Set<String> loggedRefusals = new HashSet<>();
     /** The nodes to which this node has an outbound link; bounded by dialer. */
@@ -106,8 +107,9 @@ public final class MeshApiVerticle extends VerticleBase {
         this.access = access;
         this.bus = bus;
         this.settings = settings;
+        introductions.apply(settings);
         Audit audit = new Audit(meters.security());
-        this.rights = new CallRights(() -> this.access, this::sidecars, audit);
+        this.rights = new CallRights(() -> this.access, this::sidecars, audit, this::isStranger);
         this.queryCalls = new MeshQueryCalls(bus, rights);
         List<GrpcMethod> methods = methods();
         this.rpcs = new RpcMeters(
@@ -126,6 +128,7 @@ public final class MeshApiVerticle extends VerticleBase {
                 self,
                 new ReceivedSequences(MAX_REMEMBERED_NODES),
                 new InstanceOwners(),
+                introductions,
                 audit,
                 () -> this.access,
                 this::sidecars,
@@ -137,8 +140,16 @@ public final class MeshApiVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         bus.on(Links.LOCAL_HEARTBEAT, this::onLocalHeartbeat);
-        bus.on(Membership.PEER_UP, up -> shared.owners().onMember(up.peer()));
-        bus.on(Links.LINK_UP, up -> linkedBack.add(up.peer().id()));
+        bus.on(Membership.PEER_UP, up -> {
+            shared.owners().onMember(up.peer());
+            introductions.onUp(up.peer().id());
+            answerWaitingHellos();
+        });
+        bus.on(Links.PEER_LEARNED, learned -> onNamed(learned.member().id()));
+        bus.on(Links.LINK_UP, up -> {
+            linkedBack.add(up.peer().id());
+            onNamed(up.peer().id());
+        });
         bus.on(Links.LINK_DOWN, down -> linkedBack.remove(down.id()));
         bus.on(Gossip.NEIGHBOURS, changed -> neighbours = changed);
         bus.on(Membership.PEER_DOWN, this::onPeerDown);
@@ -156,6 +167,7 @@ public final class MeshApiVerticle extends VerticleBase {
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
             settings = changed.after();
             access = changed.security().access();
+            introductions.apply(settings);
             List.copyOf(links).forEach(InboundLink::applyAccess);
             listener.move(settings.mesh().bind(), settings.mesh().port());
         });
@@ -174,7 +186,24 @@ public final class MeshApiVerticle extends VerticleBase {
         return listener.close();
     }
 
+    private void onNamed(NodeId node) {
+        introductions.onNamed(node);
+        answerWaitingHellos();
+    }
+
+    private void answerWaitingHellos() {
+        if (introductions.isRequired()) {
+            links.stream().filter(InboundLink::awaitsIntroduction).toList().forEach(InboundLink::onIntroduction);
+        }
+    }
+
+    /** Queries show retained messages and members, so a node that chooses its links answers only the addresses of those links. */
+    private boolean isStranger(Caller caller) {
+        return introductions.isRequired() && links.stream().noneMatch(link -> link.isPeerAt(caller.address()));
+    }
+
     private void onPeerDown(Membership.PeerDown down) {
+        introductions.onDown(down.id());
         linkedBack.remove(down.id());
         if (down.reason() == RemovalReason.DEAD) {
             // A host that vanishes does not close its connections. If the peer is alive, its next hello makes it a
@@ -276,7 +305,9 @@ public final class MeshApiVerticle extends VerticleBase {
         }
         int helloMs = settings.peers().dialTimeoutMs();
         long helloTimer = vertx.setTimer(helloMs, timer -> {
-            if (!link.hasIdentity()) {
+            if (link.awaitsIntroduction()) {
+                link.end(GrpcStatus.FAILED_PRECONDITION, CallRights.NOT_INTRODUCED);
+            } else if (!link.hasIdentity()) {
                 link.end(GrpcStatus.INVALID_ARGUMENT, "no hello within " + helloMs + " ms");
             }
         });
