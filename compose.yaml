@@ -2,7 +2,6 @@
 #   docker compose up --build --wait
 # Grafana: http://127.0.0.1:3000, Prometheus: http://127.0.0.1:9090. See docs/operating/docker.md.
 # For MQTT, add: -f compose.yaml -f deploy/compose/mqtt.yaml
-# For data that survives a restart of all nodes, add: -f compose.yaml -f deploy/compose/data.yaml
 x-node: &node
   image: nexusd:0.6.0
   build: .
@@ -10,7 +9,7 @@ x-node: &node
   environment:
     # Empty, so that the mounted file sets app.bind instead of the image.
     NEXUSD_APP_BIND: ""
-  volumes: ["./deploy/compose/nexusd:/etc/nexusd:ro"]
+    NEXUSD_DATA_DIR: /var/lib/nexusd
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
@@ -32,14 +31,17 @@ services:
   node-1:
     <<: *node
     hostname: node-1
+    volumes: ["./deploy/compose/nexusd:/etc/nexusd:ro", "data-1:/var/lib/nexusd"]
     ports: ["127.0.0.1:5672:5672"]
   node-2:
     <<: *node
     hostname: node-2
+    volumes: ["./deploy/compose/nexusd:/etc/nexusd:ro", "data-2:/var/lib/nexusd"]
     ports: ["127.0.0.1:5673:5672"]
   node-3:
     <<: *node
     hostname: node-3
+    volumes: ["./deploy/compose/nexusd:/etc/nexusd:ro", "data-3:/var/lib/nexusd"]
     ports: ["127.0.0.1:5674:5672"]
 
   prometheus:
@@ -67,3 +69,8 @@ services:
     ports: ["127.0.0.1:3000:3000"]
     depends_on: [prometheus]
     restart: unless-stopped
+
+volumes:
+  data-1:
+  data-2:
+  data-3:

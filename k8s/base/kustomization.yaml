@@ -19,3 +19,11 @@ resources:
   - statefulset.yaml
   - poddisruptionbudget.yaml
   - networkpolicy.yaml
+# Kubernetes refuses any change of a template of claims, so it gets no labels. Unlike a patch, a transformer runs after the labels are added.
+transformers:
+  - |-
+    apiVersion: builtin
+    kind: PatchTransformer
+    metadata: {name: claims}
+    target: {kind: StatefulSet}
+    patch: '[{"op": "remove", "path": "/spec/volumeClaimTemplates/0/metadata/labels"}]'

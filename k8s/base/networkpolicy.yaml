@@ -1,5 +1,5 @@
-# Only daemons can connect to the mesh port. Applications and Prometheus can connect from any namespace; add a `from` to restrict
-# them. The daemons can connect only to each other and to name servers.
+# Only daemons can connect to the mesh port. Applications and Prometheus can connect from this namespace, and from those with the
+# label nexusd.io/mesh. The daemons can connect only to each other and to name servers.
 # Sidecars count as daemons: pods with the label nexusd.io/mesh, in this namespace or in one with that label. Their selectors are
 # expressions, to which kustomize does not add the labels of this installation.
 apiVersion: networking.k8s.io/v1
@@ -30,10 +30,20 @@ spec:
       ports:
         - protocol: TCP
           port: mesh
-    - ports:
+    - from:
+        - podSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              nexusd.io/mesh: nexusd
+      ports:
         - protocol: TCP
           port: app
-    - ports:
+    - from:
+        - podSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              nexusd.io/mesh: nexusd
+      ports:
         - protocol: TCP
           port: admin
   egress:

@@ -38,6 +38,8 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
+        # Otherwise each start would give the group access to all files.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -68,6 +70,9 @@ spec:
               value: >-
                 -XX:MaxRAMPercentage=50 -XX:NewRatio=5 -XX:MaxDirectMemorySize=64m -XX:MaxMetaspaceSize=80m
                 -XX:ReservedCodeCacheSize=48m -Xss512k -XX:+UseSerialGC -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
+            # The root of a volume belongs to root, so the daemon creates a directory of its own.
+            - name: NEXUSD_DATA_DIR
+              value: /var/lib/nexusd/data
           ports:
             - name: mesh
               containerPort: 5671
@@ -129,7 +134,18 @@ spec:
             - name: config
               mountPath: /etc/nexusd
               readOnly: true
+            - name: data
+              mountPath: /var/lib/nexusd
       volumes:
         - name: config
           configMap:
             name: nexusd-config
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests:
+            # Twice data.max-bytes, which leaves room for the log of the database.
+            storage: 2Gi

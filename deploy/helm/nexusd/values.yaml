@@ -131,7 +131,7 @@ priorityClassName: ""
 
 persistence:
   # Whether each pod has a claim for its data directory. Kubernetes cannot change the claims of an existing StatefulSet.
-  enabled: false
+  enabled: true
   # Size of each claim; twice config.data.max-bytes.
   size: 2Gi
   # Storage class of the claims. Empty: the default of the cluster. If its volumes outlive their machine, set config.data.outlives-host.
@@ -182,10 +182,11 @@ networkPolicy:
   # Whether to create a NetworkPolicy that opens the mesh port only to the release and its sidecars. Not created with discovery
   # multicast, because policies do not apply to pods on the network of their machines.
   enabled: true
-  # Peers, as in a NetworkPolicy, that can connect to the application port. Empty: all.
+  # Peers, as in a NetworkPolicy, that can connect to the application port. Empty: the namespace of the release and those with
+  # its label nexusd.io/mesh, or all if service.type is not ClusterIP.
   appFrom: []
-  # Peers that can connect to the port for probes and metrics, such as the monitoring. Empty: all. Probes of the kubelet are
-  # always allowed.
+  # Peers that can connect to the port for probes and metrics, such as the monitoring. Empty: the namespace of the release and
+  # those with its label nexusd.io/mesh. Probes of the kubelet are always allowed.
   adminFrom: []
   # Additional rules for incoming connections, for example from nodes outside the cluster.
   extraIngress: []

@@ -32,9 +32,19 @@ spec:
       ports:
         - protocol: TCP
           port: mesh
-    - ports:
+    - from:
+        - podSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              nexusd.io/mesh: nexusd
+      ports:
         - protocol: TCP
           port: app
-    - ports:
+    - from:
+        - podSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              nexusd.io/mesh: nexusd
+      ports:
         - protocol: TCP
           port: admin

@@ -5,3 +5,7 @@ patches:
   - target: {kind: Service, name: nexusd-lb}
     patch: |-
       - {op: replace, path: /spec/type, value: LoadBalancer}
+  # A policy cannot tell those clients from pods, so the application port admits all.
+  - target: {kind: NetworkPolicy, name: nexusd}
+    patch: |-
+      - {op: remove, path: /spec/ingress/1/from}

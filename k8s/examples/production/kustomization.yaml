@@ -5,7 +5,6 @@ kind: Kustomization
 resources:
   - ../../base
 components:
-  - ../../components/data
   - ../../components/monitoring
   - ../../components/tls
   - ../../components/zones

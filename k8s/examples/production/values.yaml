@@ -1,6 +1,4 @@
 # The mesh of kustomization.yaml, for the release nexusd in the namespace nexusd.
-persistence:
-  enabled: true
 zoneLabel: topology.kubernetes.io/zone
 serviceMonitor:
   enabled: true

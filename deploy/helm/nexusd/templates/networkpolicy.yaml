@@ -5,6 +5,12 @@
           port: {{ dig "discovery" "multicast" "port" 5670 .Values.config | int }}
     {{- end }}
 {{- end }}
+{{- define "nexusd.neighbours" -}}
+- podSelector: {}
+- namespaceSelector:
+    matchLabels:
+      nexusd.io/mesh: {{ include "nexusd.mesh" . | quote }}
+{{- end }}
 {{- define "nexusd.ingress" }}
     - from:
         - podSelector:
@@ -29,14 +35,22 @@
             matchLabels:
               {{- include "nexusd.bridgeSelectorLabels" $ | nindent 14 }}
         {{- end }}
+      {{- else }}
+      {{- /* A policy cannot tell the clients of a load balancer from pods. */}}
+      {{- if eq .Values.service.type "ClusterIP" }}
+      from:
+        {{- include "nexusd.neighbours" . | nindent 8 }}
+      {{- end }}
       {{- end }}
     - ports:
         - protocol: TCP
           port: admin
-      {{- with .Values.networkPolicy.adminFrom }}
       from:
+        {{- with .Values.networkPolicy.adminFrom }}
         {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- else }}
+        {{- include "nexusd.neighbours" . | nindent 8 }}
+        {{- end }}
     {{- with .Values.networkPolicy.extraIngress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

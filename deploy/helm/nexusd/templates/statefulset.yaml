@@ -1,9 +1,8 @@
 {{- include "nexusd.validate" . }}
 {{- include "nexusd.rules" . }}
-{{- /* `helm upgrade --reuse-values` of an earlier release has no persistence. */}}
 {{- $persistence := default dict .Values.persistence }}
 {{- if and $persistence.enabled (dig "data" "dir" "" .Values.config) }}
-{{- fail (printf "config.data.dir (%s) has no effect with persistence.enabled, which uses the claim; remove it" .Values.config.data.dir) }}
+{{- fail (printf "config.data.dir (%s) has no effect with persistence.enabled, which uses the claim; remove it, or set persistence.enabled to false" .Values.config.data.dir) }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet

@@ -61,6 +61,6 @@ class CiKubernetesTest {
     }
 
     private Program run(String cluster) {
-        return new Program(List.of("env", "NEXUSD_CONTEXT=", "NEXUSD_CLUSTER=" + cluster, "bash", script.toString()));
+        return new Program(List.of("env", "NEXUSD_CONTEXT=", "NEXUSD_KUBE_LAB=" + cluster, "bash", script.toString()));
     }
 }

@@ -86,11 +86,12 @@ class ComposeTest {
     @Test
     void shouldMountFilesReadOnlyAndPublishPortsOnLoopbackOnly() {
         services.forEach((name, service) -> {
-            mounts(service)
-                    .values()
+            mounts(service).values().stream()
+                    .filter(source -> !source.equals(name.replace("node", "data")))
                     .forEach(source -> assertThat(Path.of(source)).exists());
             assertThat((List<?>) service.get("volumes"))
-                    .allMatch(volume -> volume.toString().endsWith(":ro"));
+                    .allMatch(volume -> volume.toString().endsWith(":ro")
+                            || volume.equals(name.replace("node", "data") + ":/var/lib/nexusd"));
             assertThat((List<?>) service.get("ports"))
                     .allMatch(port -> port.toString().startsWith("127.0.0.1:"));
             assertThat((String) service.get("image")).matches(PINNED);

@@ -11,9 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The data directory as an option of the manifests, the chart and the Compose file. */
+/** The data directory in the manifests, the chart and the Compose file. */
 class DataOptionTest {
     private static void assertClaimed(Manifests manifests) {
         StatefulSetSpec set = manifests.named(StatefulSet.class, "nexusd").getSpec();
@@ -40,21 +39,15 @@ class DataOptionTest {
     }
 
     @Test
-    void shouldGiveEachPodAClaimWithTheComponent(@TempDir Path overlay) throws IOException {
-        Path k8s = overlay.toRealPath().relativize(Path.of("k8s").toRealPath());
-        Files.writeString(
-                overlay.resolve("kustomization.yaml"),
-                "resources: [" + k8s + "]\ncomponents: [" + k8s + "/components/data]\n");
-        assertClaimed(Manifests.render(overlay.toString()));
+    void shouldGiveEachPodAClaim() {
+        assertClaimed(Manifests.render("k8s"));
     }
 
     @Test
-    void shouldGiveEachPodOfTheChartAClaimOnlyIfEnabled() {
-        assertClaimed(HelmChart.NEXUSD.render("persistence: {enabled: true}"));
-        assertThat(HelmChart.NEXUSD.template("{}")).doesNotContain("NEXUSD_DATA_DIR", "volumeClaimTemplates");
-        assertThat(HelmChart.NEXUSD.template("persistence: null"))
-                .as("the values of an earlier release")
-                .doesNotContain("volumeClaimTemplates");
+    void shouldGiveEachPodOfTheChartAClaimUnlessDisabled() {
+        assertClaimed(HelmChart.NEXUSD.render("{}"));
+        assertThat(HelmChart.NEXUSD.template("persistence: {enabled: false}"))
+                .doesNotContain("NEXUSD_DATA_DIR", "volumeClaimTemplates");
     }
 
     @Test
@@ -66,7 +59,7 @@ class DataOptionTest {
     @Test
     void shouldGiveEachNodeOfTheComposeFileAVolumeThatItsUserOwns() throws IOException {
         Needs.COMPOSE.require();
-        assertThat(ShellCommand.run("docker-compose", "-f", "compose.yaml", "-f", "deploy/compose/data.yaml", "config"))
+        assertThat(ShellCommand.run("docker-compose", "-f", "compose.yaml", "config"))
                 .contains("NEXUSD_DATA_DIR: /var/lib/nexusd", "data-1", "data-2", "data-3", "/etc/nexusd")
                 .contains("read_only: true");
         assertThat(Files.readString(Path.of("Dockerfile")))

@@ -169,7 +169,8 @@ class HelmChartTest {
             Stream.concat(
                             policy.getSpec().getIngress().stream().flatMap(rule -> rule.getFrom().stream()),
                             policy.getSpec().getEgress().stream().flatMap(rule -> rule.getTo().stream()))
-                    .filter(peer -> peer.getPodSelector().getMatchExpressions().isEmpty())
+                    .filter(peer -> peer.getPodSelector() != null
+                            && !peer.getPodSelector().getMatchLabels().isEmpty())
                     .forEach(peer -> selectors.add(peer.getPodSelector().getMatchLabels()));
         }
         return selectors;

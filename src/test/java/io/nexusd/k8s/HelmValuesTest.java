@@ -64,7 +64,7 @@ class HelmValuesTest {
                     new Example("extraObjects: [{apiVersion: v1, kind: Secret, metadata: {name: s}}]", "kind: Secret")),
             Map.entry("extraVolumes", new Example("extraVolumes: [{name: v, emptyDir: {}}]", "emptyDir")),
             Map.entry(
-                    "extraVolumeMounts", new Example("extraVolumeMounts: [{name: v, mountPath: /v}]", "mountPath: /v")),
+                    "extraVolumeMounts", new Example("extraVolumeMounts: [{name: v, mountPath: /w}]", "mountPath: /w")),
             Map.entry("serviceMesh", new Example("serviceMesh: linkerd", "skip-inbound-ports")),
             Map.entry("zoneLabel", new Example("zoneLabel: rack", "metadata.labels['rack']")),
             Map.entry(
@@ -112,7 +112,7 @@ class HelmValuesTest {
             Map.entry("affinity", new Example("affinity: {nodeAffinity: {}}", "nodeAffinity:")),
             Map.entry("nodeSelector", new Example("nodeSelector: {disk: ssd}", "disk: ssd")),
             Map.entry("tolerations", new Example("tolerations: [{operator: Exists}]", "operator: Exists")),
-            Map.entry("persistence.enabled", new Example("persistence: {enabled: true}", "volumeClaimTemplates")),
+            Map.entry("persistence.enabled", new Example("persistence: {enabled: false}", "")),
             Map.entry("persistence.size", new Example("persistence: {enabled: true, size: 9Gi}", "storage: 9Gi")),
             Map.entry(
                     "persistence.storageClass",

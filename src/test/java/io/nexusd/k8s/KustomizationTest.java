@@ -258,7 +258,13 @@ class KustomizationTest {
                 .getIngress()
                 .forEach(rule -> rule.getPorts().forEach(port -> {
                     boolean isMesh = port.getPort().getStrVal().equals("mesh");
-                    assertThat(rule.getFrom()).hasSize(isMesh ? 3 : 0);
+                    assertThat(rule.getFrom())
+                            .hasSize(isMesh ? 3 : 2)
+                            .allMatch(peer -> peer.getIpBlock() == null
+                                    && (peer.getNamespaceSelector() == null
+                                            || peer.getNamespaceSelector()
+                                                    .getMatchLabels()
+                                                    .containsKey("nexusd.io/mesh")));
                 }));
         assertThat(policy.getSpec().getIngress().stream()
                         .flatMap(rule -> rule.getPorts().stream())

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Jobs and names survive the loss of all pods, and scaling, in the claims of {@code k8s/components/data}. */
+/** Jobs and names survive the loss of all pods, and scaling, in their claims. */
 class DataKubeIT {
     private static final int PODS = 2;
     private static final String RUN = "kubectl exec deployment/traffic -- java %s nexusd-lb:5672";

@@ -8,7 +8,6 @@ import java.util.stream.IntStream;
 final class StoredMesh implements AutoCloseable {
     /** Kubernetes does not apply fsGroup to a hostPath volume, so a container of root stands in for that. */
     private static final String OVERLAY = """
-            components: [../../k8s/components/data]
             replicas: [{name: nexusd, count: %d}]
             patches:
               - target: {kind: Namespace}
