@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -262,6 +263,14 @@ public final class CertsCommand {
         }
         files.write(name, issuance.issue(ca, name, hosts, validity), options.replaces);
         printFiles(files, name, kind + " " + name + " of cluster " + ca.cluster());
+        Instant caEnd = certificates(files.certificate(CertificateFiles.CA))
+                .get(0)
+                .getNotAfter()
+                .toInstant();
+        if (caEnd.isBefore(Instant.now().plus(validity).minus(Duration.ofDays(1)))) {
+            out.println("# The CA expires at " + caEnd + ", so the certificate lasts less than " + options.days
+                    + " days; replace the CA before then (docs/operating/migration.md)");
+        }
         return ca;
     }
 
