@@ -13,7 +13,8 @@ from pathlib import Path
 
 _FLAGS = ("--bind=127.0.0.1", "--mesh-port=0", "--admin-port=0", "--multicast=false")
 _START_S = 120.0
-_RETURN_S = 10.0
+# The subscriptions of closed clients, such as durable ones, never return.
+_RETURN_S = 3.0
 _POLL_S = 0.02
 
 
@@ -30,24 +31,25 @@ class Daemon:
         self._home = Path(self._directory.name)
         (self._home / "nexusd.yaml").write_text(configuration or "{}", encoding="utf-8")
         self._log = self._home / "log"
-        self.address = self._start("0")
+        self.address = self._start("--app-port=0")
         """The address for clients."""
 
     def reset(self) -> None:
         """Replaces the daemon by an empty one at the same address, and waits until open subscriptions have returned."""
-        subscriptions = self._subscriptions()
+        before = self._filters()
         self._process.kill()
         self._process.wait()
-        self._start(self.address.rpartition(":")[2])
+        # On a fixed port, it would otherwise have a directory in the home of the user.
+        self._start(f"--app-port={self.address.rpartition(':')[2]}", "--data-dir=memory")
         deadline = time.monotonic() + _RETURN_S
-        while self._subscriptions() < subscriptions and time.monotonic() < deadline:
+        while self._filters() != before and time.monotonic() < deadline:
             time.sleep(_POLL_S)
 
-    def _start(self, port: str) -> str:
+    def _start(self, *flags: str) -> str:
         environment = {name: value for name, value in os.environ.items() if not name.startswith("NEXUSD_")}
         with self._log.open("wb") as log:
             self._process = subprocess.Popen(
-                [*self._command, f"--config={self._home / 'nexusd.yaml'}", f"--app-port={port}", *_FLAGS],
+                [*self._command, f"--config={self._home / 'nexusd.yaml'}", *flags, *_FLAGS],
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
@@ -59,19 +61,13 @@ class Daemon:
             self.close()
             raise
 
-    def _subscriptions(self) -> float:
-        """The number of subscriptions with a stream; 0 if the configuration hides the metrics."""
-        admin = re.search(r"listener=admin address=([\d.:]+)", self.log())
-        if admin is None:
-            return 0
-        with (
-            contextlib.suppress(OSError, HTTPException),
-            contextlib.closing(HTTPConnection(admin[1], timeout=_RETURN_S)) as call,
-        ):
-            call.request("GET", "/metrics")
-            if match := re.search(rb"(?m)^nexusd_active_subscriptions\S* (\S+)", call.getresponse().read()):
-                return float(match[1])
-        return 0
+    def _filters(self) -> bytes:
+        """The filters of the subscriptions with their numbers; empty if the configuration demands TLS."""
+        call = HTTPConnection(self.address, timeout=_START_S)
+        with contextlib.suppress(OSError, HTTPException), contextlib.closing(call):
+            call.request("GET", "/v1/topics")
+            return call.getresponse().read()
+        return b""
 
     def log(self) -> str:
         return self._log.read_text(encoding="utf-8", errors="replace")

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -64,6 +65,13 @@ class ClientMeshIT {
                             subscription.close();
                         }))
                 .thenCompose(done -> rounds(subscriber, publisher, topic, left - 1, received));
+    }
+
+    @RepeatedTest(2)
+    void shouldFindNothingOfAnEarlierTest() {
+        NexusdClient client = MESH.client(0);
+        assertThat(client.getRetained("flag")).isEmpty();
+        client.publish(Message.of("flag", "on").retained());
     }
 
     @Test

@@ -233,7 +233,7 @@ class JobOptionTableSimulationTest {
                         io.nexusd.client.Message.of("j/a", "").orderKey("ada").headers(keyed)));
         sim.application(0)
                 .await(client -> client.publishAsync(io.nexusd.client.Message.of("j/a", "")
-                        .delay(Duration.ofMillis(2000))
+                        .delay(Duration.ofSeconds(2))
                         .headers(first.get(1).getHeadersMap())));
 
         assertThat(a.list("w", JobState.STATE_WAITING))

@@ -18,8 +18,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -44,8 +42,9 @@ public final class NexusdExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private static final long MESH_LIMIT_NS = Duration.ofSeconds(120).toNanos();
     private static final Duration INTEREST_LIMIT = Duration.ofSeconds(5);
-    private static final Duration RETURN_LIMIT = Duration.ofSeconds(10);
-    private static final Pattern SUBSCRIPTIONS = Pattern.compile("(?m)^nexusd_active_subscriptions\\S* (\\d+)");
+    /** The subscriptions of closed clients, such as durable ones, never return. */
+    private static final Duration RETURN_LIMIT = Duration.ofSeconds(3);
+
     private static final int POLL_MS = 20;
 
     private final int size;
@@ -152,32 +151,28 @@ public final class NexusdExtension
     /** Replaces the daemons by empty ones, and waits for the subscriptions of clients that outlive a test. */
     private synchronized void restart() {
         List<Integer> ports = nodes.stream().map(MeshNode::appPort).toList();
-        long subscriptions = subscriptions();
+        List<String> before = filters();
         stop();
         start(ports);
         long startNs = System.nanoTime();
-        while (subscriptions > 0
-                && subscriptions() < subscriptions
-                && System.nanoTime() - startNs < RETURN_LIMIT.toNanos()) {
+        while (!filters().equals(before) && System.nanoTime() - startNs < RETURN_LIMIT.toNanos()) {
             LockSupport.parkNanos(Duration.ofMillis(POLL_MS).toNanos());
         }
     }
 
-    /** The number of subscriptions with a stream, as far as the configuration shows the metrics. */
-    private long subscriptions() {
-        long sum = 0;
+    /** For each node, the filters of its subscriptions with their numbers; empty if the configuration demands a credential. */
+    private List<String> filters() {
+        List<String> all = new ArrayList<>();
         for (MeshNode node : nodes) {
-            try (InputStream metrics = URI.create("http://127.0.0.1:" + node.adminPort() + "/metrics")
-                    .toURL()
-                    .openConnection(Proxy.NO_PROXY)
-                    .getInputStream()) {
-                Matcher gauge = SUBSCRIPTIONS.matcher(new String(metrics.readAllBytes(), StandardCharsets.UTF_8));
-                sum += gauge.find() ? Long.parseLong(gauge.group(1)) : 0;
+            URI topics = URI.create("http://127.0.0.1:" + node.appPort() + "/v1/topics");
+            try (InputStream body =
+                    topics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+                all.add(new String(body.readAllBytes(), StandardCharsets.UTF_8));
             } catch (IOException e) {
-                // The admin port needs TLS or a credential.
+                all.add("");
             }
         }
-        return sum;
+        return all;
     }
 
     private void start() {
@@ -209,6 +204,10 @@ public final class NexusdExtension
                     // A healed link is renewed soon, however long it was cut.
                     "--peer-retry-interval=50",
                     "--peer-retry-count=1000000"));
+            if (appPorts.get(i) != 0) {
+                // A restarted node must not find a directory.
+                flags.add("--data-dir=memory");
+            }
             if (i > 0) {
                 flags.add("--peers="
                         + nodes.stream()

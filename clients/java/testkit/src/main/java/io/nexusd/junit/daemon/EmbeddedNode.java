@@ -52,11 +52,6 @@ public final class EmbeddedNode implements MeshNode {
     }
 
     @Override
-    public int adminPort() {
-        return node.listeners().get(ListenerRole.ADMIN).port();
-    }
-
-    @Override
     public void cut(int port) {
         transport.cut(port);
     }

@@ -10,9 +10,6 @@ public interface MeshNode {
     /** The port for other nodes, on the loopback interface. */
     int meshPort();
 
-    /** The port for operators, on the loopback interface. */
-    int adminPort();
-
     /** Resets the connections that this daemon has opened to a port, and lets new ones fail. */
     void cut(int port);
 
