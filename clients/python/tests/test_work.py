@@ -42,13 +42,13 @@ class BlockingTest(unittest.TestCase):
         self.assertEqual([job.outcome for job in seen], ["rejected"] * 10)
 
     def test_fails_the_attempt_of_a_handler_that_returns_its_work(self) -> None:
-        work = {"coroutine": lambda: asyncio.sleep(0), "generator": lambda: (step for step in "ab")}
+        def work(job: nexusd.Message) -> object:
+            return asyncio.sleep(0) if job.text() == "coroutine" else (step for step in "ab")
+
         dead = f"dead/{self.topic}"
         letters = self.client.subscribe(dead)
-        self.client.subscribe(
-            self.topic, lambda job: work[job.text()](), acknowledge=True, max_deliveries=1, dead_letter_topic=dead
-        )
-        for kind in work:
+        self.client.subscribe(self.topic, work, acknowledge=True, max_deliveries=1, dead_letter_topic=dead)
+        for kind in ("coroutine", "generator"):
             self.client.publish(self.topic, kind)
             self.assertIn(f"returned a {kind}", letters.receive(LIMIT_S).headers["nexusd-dead-letter-error"])
 
