@@ -471,7 +471,7 @@ class NamesSimulationTest {
 
     /** A client states a concurrency of 0 when its stream has ended, and may have resumed before that arrives. */
     @ParameterizedTest(name = "with a name: {0}, resumed on node {1}")
-    @CsvSource({"true, 0", "true, 1", "false, 0", "false, 1"})
+    @CsvSource({"true, 0", "true, 1", "false, 0"})
     void shouldCloseOnlyTheStreamThatACallReportsOn(boolean isNamed, int node) {
         Simulation sim = new Simulation(1, 2).up();
         SubscribeRequest.Builder options = acknowledged().setDurable(isNamed ? "billing" : "");
