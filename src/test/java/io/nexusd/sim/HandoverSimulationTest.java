@@ -70,7 +70,7 @@ class HandoverSimulationTest {
         Simulation sim = withLeastMemory(2, 2);
         fill(sim, 0.95, 0, 1);
         Application application = sim.application(0);
-        for (int i = 0; i < 1200; i++) {
+        for (int i = 0; i < 790; i++) { // The store refuses more than about 800.
             Message state = Message.of("state/" + i, new byte[4096]).retained();
             application.await(client -> client.publishAsync(state));
         }
