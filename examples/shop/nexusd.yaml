@@ -1,6 +1,9 @@
 # The two nodes of ./run.
 cluster:
   id: shop
+data:
+  # Each run begins with an empty shop.
+  dir: memory
 jobs:
   # Orders wait for billing, and failed ones for a repair, also while no worker runs.
   groups:

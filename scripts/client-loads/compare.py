@@ -84,7 +84,7 @@ def main() -> None:
     if options.topics < 1:
         parser.error(f"--topics is {options.topics}; it must be 1 or more")
     daemon_command = (
-        "bin/nexusd --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0"
+        "bin/nexusd --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0 --data-dir memory"
         f" --cluster bench-{os.getpid()} --log-level WARN --mesh-port {free_port()} --app-port {{port}}"
     )
     with server(daemon_command) as daemon, server("nats-server -l /dev/null -a 127.0.0.1 -p {port}") as nats:

@@ -54,11 +54,12 @@ public final class Host {
         return Lab.ipv6(address);
     }
 
-    /** Starts a daemon without any configuration. */
+    /** Starts a daemon without any configuration but a cluster id. */
     public TestDaemon startUnconfigured() {
         return remember(TestDaemon.builder(lab.name() + name())
                 .prefix(inside())
                 .reachedAt(address, 5672 + FORWARDED, 9090 + FORWARDED)
+                .environment("CLUSTER_ID", "default")
                 .start());
     }
 
@@ -67,16 +68,24 @@ public final class Host {
         return remember(builder(name(), 5672, 9090, options).start());
     }
 
-    /** Starts a daemon with defaults except for its listeners: it determines its address and interfaces itself. */
+    /** Starts a daemon with defaults except for its listeners and a cluster id: it determines its address and interfaces itself. */
     public TestDaemon startByDefault(String... arguments) {
-        return remember(TestDaemon.builder(lab.name() + name())
+        return remember(unnamed(arguments).environment("CLUSTER_ID", "default").start());
+    }
+
+    /** Starts a daemon like {@link #startByDefault}, but without a cluster id. */
+    public TestDaemon startUnnamed(String... arguments) {
+        return remember(unnamed(arguments).start());
+    }
+
+    private TestDaemon.Builder unnamed(String... arguments) {
+        return TestDaemon.builder(lab.name() + name())
                 .prefix(inside())
                 .reachedAt(managementAddress, 5672, 9090)
                 .environment("NEXUSD_APP_BIND", "0.0.0.0")
                 .environment("NEXUSD_ADMIN_BIND", "::")
                 .environment("NEXUSD_NODE_NAME", name())
-                .arguments(arguments)
-                .start());
+                .arguments(arguments);
     }
 
     /** Starts a second daemon on this host, with a mesh port chosen by the caller. */

@@ -9,6 +9,7 @@ import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -19,8 +20,9 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Discovery on a LAN without any configuration. */
+/** Discovery on a LAN without any configuration but a cluster id. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class MulticastLabIT {
@@ -80,6 +82,30 @@ class MulticastLabIT {
             daemons.forEach(TestDaemon::awaitServing);
             MeshState.awaitFull(SOON, daemons);
             MeshState.assertMessagesCross(daemons);
+        }
+    }
+
+    @Test
+    void shouldNotBecomePrivateInSilence(@TempDir Path dir) {
+        try (Lab lab = Lab.withHosts(2)) {
+            String kept = dir.resolve("0").toString();
+            List<TestDaemon> daemons = List.of(
+                    lab.host(0).startByDefault("--data-dir", kept),
+                    lab.host(1).startByDefault("--data-dir", dir.resolve("1").toString()));
+            daemons.forEach(TestDaemon::awaitReady);
+            MeshState.awaitFull(SOON, daemons);
+            daemons.get(0).terminate();
+            daemons.get(0).exitCode(SOON);
+
+            TestDaemon unnamed = lab.host(0).startUnnamed("--data-dir", kept);
+            assertThat(unnamed.exitCode(SOON)).isOne();
+            unnamed.awaitLogged("knows servers on other hosts", "--cluster default");
+
+            TestDaemon alone = lab.host(0).startUnnamed().awaitReady();
+            alone.awaitLogged("this node is private");
+            await().atMost(SOON).until(() -> alone.metric(HEARD, "self") >= 3);
+            assertThat(alone.metric(HEARD, "accepted")).isZero();
+            assertThat(MeshState.alive(alone)).isEmpty();
         }
     }
 

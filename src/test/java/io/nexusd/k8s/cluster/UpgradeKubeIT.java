@@ -27,8 +27,14 @@ class UpgradeKubeIT {
             kube.awaitMesh("nexusd", 3);
 
             Continuity.assertNothingLost(kube, "nexusd-lb:5672", () -> {
+                // The steps of the manual for a StatefulSet without claims.
+                kube.run("kubectl delete statefulset nexusd --cascade=orphan");
                 kube.run("kubectl apply -k k8s");
-                kube.awaitMesh("nexusd", 3);
+                kube.run("kubectl set env statefulset nexusd NEXUSD_JOBS_GROUPS=workers/jobs");
+                for (int pod = 0; pod < 3; pod++) {
+                    kube.run("kubectl delete pod nexusd-" + pod);
+                    kube.awaitMesh("nexusd", 3);
+                }
             });
         }
     }
@@ -43,7 +49,7 @@ class UpgradeKubeIT {
             kube.awaitMesh("nexusd", 3);
 
             Continuity.assertNothingLost(kube, "nexusd-lb:5672", () -> {
-                String upgraded = kube.run(helm(".", Kube.IMAGE) + " --reuse-values");
+                String upgraded = kube.run(helm(".", Kube.IMAGE) + " --reuse-values --set config.data.dir=memory");
                 assertThat(clusterId(upgraded)).isEqualTo(clusterId(installed));
                 kube.awaitMesh("nexusd", 3);
             });
