@@ -30,6 +30,7 @@ public final class SecurityKeys {
     static final Key<Integer> MESH_HANDSHAKE_TIMEOUT_MS = handshakeTimeout("mesh");
     public static final Key<TlsMode> MESH_TLS_MODE = mode(
             "mesh",
+            "config, launch, mesh.link",
             "TLS between nodes: optional accepts connections with and without it and dials with TLS first; required refuses others.");
     public static final Key<List<String>> MESH_TLS_PEERS = Key.of(
                     "mesh.tls.peers",
@@ -75,6 +76,7 @@ public final class SecurityKeys {
             .defaultsTo("0660");
     public static final Key<TlsMode> APP_TLS_MODE = mode(
             "app",
+            "config",
             "TLS for applications: optional accepts connections with and without it on the same port; required refuses others.");
     public static final Key<String> APP_TLS_CLIENT_CA = path(
             "app.tls.client-ca",
@@ -91,6 +93,7 @@ public final class SecurityKeys {
             .defaultsTo("views");
     public static final Key<TlsMode> ADMIN_TLS_MODE = mode(
             "admin",
+            "config",
             "TLS for the admin port: optional or required, as for applications. Probes stay available without it.");
 
     public static final Key<String> TLS_CERT = path(
@@ -269,8 +272,8 @@ public final class SecurityKeys {
                 .in("ms");
     }
 
-    private static Key<TlsMode> mode(String section, String effect) {
-        return Key.of(section + ".tls.mode", oneOf(TlsMode.class, ValueTypes::lowerCase), "config", effect)
+    private static Key<TlsMode> mode(String section, String readers, String effect) {
+        return Key.of(section + ".tls.mode", oneOf(TlsMode.class, ValueTypes::lowerCase), readers, effect)
                 .defaultsTo("off");
     }
 
