@@ -66,6 +66,7 @@ class BaseRole:
 
     def on_message(self, message: nexusd.Message) -> None:
         self.print("got", f"{message.text()} {time.time_ns() // 1_000_000}")
+        message.ack()
 
     def on_value(self, value: nexusd.Message | None) -> None:
         self.print("value", value.text() if value else "none")
