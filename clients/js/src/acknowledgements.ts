@@ -4,7 +4,7 @@ import { reportedText } from './errors.js';
 import { exceptHeartbeats } from './heartbeats.js';
 import { type Int64, fromNumber } from './int64.js';
 import type { Link } from './link.js';
-import type { Acknowledger, Message, Outcome } from './message.js';
+import type { Acknowledger, Message, Settlement } from './message.js';
 import { ReportGuard } from './report-guard.js';
 import { type Exchange, type sidecar, acknowledge } from './rpc.js';
 import type { Run } from './time-limit.js';
@@ -58,7 +58,7 @@ export class Acknowledgements implements Acknowledger {
     return this.#isClosed;
   }
 
-  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean, error?: string): void {
+  settle(message: Message, outcome: Settlement, delayMs: number, isExplicit: boolean, error?: string): void {
     this.#schedule();
     if (outcome === 'acknowledged') {
       this.#processed.push(message.deliveryId);

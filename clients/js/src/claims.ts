@@ -1,5 +1,5 @@
 import type { Int64 } from './int64.js';
-import type { Message, Outcome } from './message.js';
+import type { Message, Settlement } from './message.js';
 import type { sidecar } from './rpc.js';
 
 const MAX_CLAIMS = 10_000;
@@ -14,7 +14,7 @@ export interface Claim {
   /** Undefined once it has an outcome, so that its payload is not kept. */
   message: Message | undefined;
   extensionMs: number;
-  report: readonly [outcome: Outcome, delayMs: number, error: string | undefined] | undefined;
+  report: readonly [outcome: Settlement, delayMs: number, error: string | undefined] | undefined;
 }
 
 /**

@@ -9,12 +9,15 @@ import type { Run } from './time-limit.js';
 export type MessageKind = 'live' | 'retained' | 'replayed';
 
 /** What the application has reported about a message. */
-export type Outcome = 'acknowledged' | 'rejected' | 'given-up' | 'postponed';
+export type Outcome = 'acknowledged' | 'rejected' | 'given-up';
+
+/** What the daemon learns about a message. @internal */
+export type Settlement = Outcome | 'postponed';
 
 /** Notified whether messages were processed. @internal */
 export interface Acknowledger {
   /** @param isExplicit whether the application has made the report, and may block the event loop next */
-  settle(message: Message, outcome: Outcome, delayMs: number, isExplicit: boolean, error?: string): void;
+  settle(message: Message, outcome: Settlement, delayMs: number, isExplicit: boolean, error?: string): void;
   extend(message: Message, limitMs: number, isExplicit: boolean): void;
   /** Reports the timeout of a handler that goes on. */
   reportOverdue(message: Message, run: Run): void;
@@ -38,7 +41,7 @@ export class Message {
   /** The id of the delivery on a later stream that takes the reports about this one. */
   #successorId: Int64 | undefined;
   #claim: Claim | undefined;
-  #outcome: Outcome | undefined;
+  #outcome: Settlement | undefined;
   /** When a delivery came, by `performance.now()`. @internal */
   arrivedMs = 0;
   /** Undefined unless it is a delivery that was started. @internal */
@@ -161,9 +164,9 @@ export class Message {
     return unreadable.get(error as object) === this;
   }
 
-  /** The first report about the message; undefined before. */
+  /** The first report about the message; undefined before. A postponed message counts as rejected. */
   get outcome(): Outcome | undefined {
-    return this.#outcome;
+    return this.#outcome === 'postponed' ? 'rejected' : this.#outcome;
   }
 
   /**
@@ -246,7 +249,7 @@ export class Message {
   }
 
   /** @internal */
-  settle(outcome: Outcome, delayMs = 0, isExplicit = false, error?: unknown): void {
+  settle(outcome: Settlement, delayMs = 0, isExplicit = false, error?: unknown): void {
     if (this.#outcome === undefined) {
       this.#outcome = outcome;
       const text = error === undefined ? undefined : reportedText(error);
