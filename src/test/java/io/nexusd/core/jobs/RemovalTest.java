@@ -57,14 +57,7 @@ class RemovalTest {
                         "Batch.add",
                         "Room.displace",
                         "Room.dropOfLarger");
-        assertThat(places(Removal.End.RETENTION))
-                .containsOnly(
-                        "JobRetention.tick",
-                        "JobRetention.expire",
-                        "JobRetention.evictGroups",
-                        "Room.reclaim",
-                        "DiskRoom.reserve",
-                        "DiskRoom.free");
+        assertThat(places(Removal.End.RETENTION)).containsOnly("JobRetention.tick", "JobRetention.expire");
     }
 
     @Test
@@ -82,7 +75,7 @@ class RemovalTest {
                         "Intake.dropLate",
                         "JobOutlet.damaged");
         assertThat(callers(JobStore.class, "end", "replace", "dropUnloaded"))
-                .containsOnly("JobTask.onRead", "JobChanges.moveDeferred", "DiskRoom.free");
+                .containsOnly("JobTask.onRead", "JobChanges.moveDeferred");
         assertThat(callers(Replication.class, "end"))
                 .containsOnly("JobStore.end", "JobStore.endReserved", "JobStore.dropUnloaded");
         assertThat(callers(SegmentTable.class, "end", "close", "finish", "release"))

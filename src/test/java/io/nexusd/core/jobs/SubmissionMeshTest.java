@@ -232,11 +232,15 @@ class SubmissionMeshTest {
     }
 
     @Test
-    void shouldLetAnUndeclaredGroupMissAJob() {
+    void shouldRefuseAJobForBothGroupsIfAnUndeclaredOneIsFull() {
         owner.worker(OTHER, 0);
         mesh.nodes.forEach(each -> each.disk.full.add(OTHER));
-        assertThat(sidecar.publish("j/1").missed()).containsExactly(OTHER);
-        assertThat(submissions()).allMatch(all -> all.getJobs(0).getShared());
+        assertThat(reason(sidecar.publish("j/1"))).contains("full share");
+        assertThat(submissions())
+                .filteredOn(all -> all.getJobsCount() > 0)
+                .isNotEmpty()
+                .allMatch(all -> all.getAsks() && all.getJobs(0).getShared());
+        assertThat(mesh.nodes).allSatisfy(each -> assertThat(each.node.open()).isZero());
     }
 
     @Test

@@ -350,12 +350,7 @@ class SubmittedTest extends JobFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "KEEP, MISSED, false",
-        "REFUSE, NO_ROOM, false",
-        "DROP_NEWEST, DROPPED, false",
-        "DROP_OLDEST, TAKEN, true"
-    })
+    @CsvSource({"REFUSE, NO_ROOM, false", "DROP_NEWEST, DROPPED, false", "DROP_OLDEST, TAKEN, true"})
     void shouldApplyThePolicyOfAFullGroup(Settings.BacklogPolicy policy, Kind kind, boolean displaces) {
         fillBacklog();
         rules.whenFull = policy;
@@ -391,7 +386,7 @@ class SubmittedTest extends JobFixture {
         note(first(1), job).send();
         disk.setFailing(true);
         settle();
-        assertThat(firstVerdicts()).containsExactly(Submitted.verdict(Kind.UNAVAILABLE, "broken disk"));
+        assertThat(firstVerdicts()).containsExactly(Submitted.unavailable("broken disk", true));
         assertThat(store.all()).isEmpty();
         disk.setFailing(false);
         assertThat(note(repeated(1), job).answer().getJobs(0)).isEqualTo(Submitted.IN_DOUBT);
@@ -469,7 +464,7 @@ class SubmittedTest extends JobFixture {
                         .and(first(0), job(JobHeaders.ORDER_KEY, "k"))
                         .asking()
                         .kinds())
-                .containsExactly(Kind.TAKEN, Kind.MISSED, Kind.TAKEN);
+                .containsExactly(Kind.TAKEN, Kind.NO_ROOM, Kind.TAKEN);
     }
 
     @Test
@@ -480,8 +475,7 @@ class SubmittedTest extends JobFixture {
         failed.send();
         note(first(2).setIdLow(1), job()).send();
         settle();
-        assertThat(firstVerdicts())
-                .containsExactly(Submitted.verdict(Kind.UNAVAILABLE, Intake.NO_STANDBY), Submitted.IN_DOUBT);
+        assertThat(firstVerdicts()).containsExactly(Submitted.unavailable(Intake.NO_STANDBY, true), Submitted.IN_DOUBT);
         assertThat(note(first(3).setIdLow(1), job()).kinds()).containsExactly(Kind.TAKEN);
     }
 

@@ -270,7 +270,7 @@ class SubmitterTest extends JobFixture {
                 .containsExactly(tuple(true, List.of(0L)), tuple(true, List.of(0L)));
         answer(questions.get(0), Kind.TAKEN);
         assertThat(sent()).isEmpty();
-        answer(questions.get(1), Kind.MISSED);
+        answer(questions.get(1), Kind.TAKEN);
         List<KeyNote> notes = sent();
         assertThat(notes)
                 .map(note -> note.getSubmissions().getJobs(0))
@@ -282,7 +282,7 @@ class SubmitterTest extends JobFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"NO_ROOM, false", "MISSED, true"})
+    @CsvSource({"NO_ROOM, false", "MISSED, false", "MISSED, true"})
     void shouldReleaseAPromiseOnceIfAnotherGroupRefuses(Kind kind, String isRequired) {
         publish(message(JobHeaders.REQUIRE_JOB, isRequired), OTHER, GROUP);
         List<KeyNote> questions = sent();

@@ -75,13 +75,11 @@ class RoomTest extends JobFixture {
     }
 
     @Test
-    void shouldNotCountInheritedJobsAgainstAGroupThatKeeps() {
+    void shouldCountInheritedJobsAgainstAGroupThatRefuses() {
         inherit(20);
         assertThat(room.capacity()).isEqualTo(bytes(84));
-        assertFitsExactly(bytes(64), size -> room.reserve(group, size));
-        assertFitsExactly(bytes(44), size -> room.reserveKeyed(group, size));
-        rules.whenFull = BacklogPolicy.REFUSE;
         assertFitsExactly(bytes(44), size -> room.reserve(group, size));
+        assertFitsExactly(bytes(44), size -> room.reserveKeyed(group, size));
     }
 
     @Test
