@@ -299,6 +299,10 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
 
     @Override
     public Optional<Routing.Refused> refusal(JobPlan plan, Envelope envelope, JobOptions options, int index) {
+        if (plan.isEmpty() && !refusesAll() && !needsGroup(envelope, options)) {
+            // It is no job, so a refused job with its key does not hold it back.
+            return Optional.empty();
+        }
         KeyFences fences = node.submitter().fences();
         Optional<Acceptance.Refusal> fenced = fences.check(envelope, options);
         if (fenced.isPresent()) {
