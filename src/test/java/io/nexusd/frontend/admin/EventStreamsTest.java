@@ -3,10 +3,13 @@ package io.nexusd.frontend.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle;
+import io.nexusd.core.memory.Heap;
+import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.Settings;
 import io.nexusd.security.Access;
 import io.nexusd.security.AccessRules;
@@ -17,7 +20,10 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.EventStreamReader;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.TestSettings;
+import io.nexusd.transport.listen.ConnectionLimits;
+import io.nexusd.transport.listen.GuardedTransport;
 import io.vertx.core.Vertx;
+import io.vertx.core.transport.Transport;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
@@ -32,8 +38,16 @@ import org.junit.jupiter.api.Test;
 /** The ends and limits of event streams of the console, on an admin port without other components. */
 class EventStreamsTest {
     private static final int MAX_STREAMS = 16;
+    private static final long LIMIT_NS = TimeUnit.MINUTES.toNanos(5);
+    private static final ConnectionLimits.Port PORT = new ConnectionLimits.Port(LIMIT_NS, 100, 100);
 
-    private final Vertx vertx = Vertx.vertx();
+    private final Vertx vertx = Vertx.builder()
+            .withTransport(new GuardedTransport(
+                    Transport.NIO,
+                    new ConnectionLimits(LIMIT_NS, LIMIT_NS, LIMIT_NS, LIMIT_NS, 100, 100, 1 << 20, PORT, PORT, PORT),
+                    new MemoryBudget(Heap.capacity()),
+                    new Meters(new SimpleMeterRegistry())))
+            .build();
     private final Bus bus = new Bus(vertx);
     private final TestSettings settings = new TestSettings();
     private final List<EventStreamReader> streams = new ArrayList<>();
