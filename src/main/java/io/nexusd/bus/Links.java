@@ -86,6 +86,10 @@ public final class Links {
             to = MESH_GOSSIP)
     public static final Address<PeerActive> PEER_ACTIVE = new Address<>("links.peer-active");
 
+    /** A node that this sidecar has dialed has stated its id, but does not answer the hello. It may be a sidecar that waits likewise. */
+    @Flow(from = MESH_DIALER, to = MESH_LINK)
+    public static final Address<NodeId> HELLO_UNANSWERED = new Address<>("links.hello-unanswered");
+
     /** A member has named a node that this node does not know. Dialer dials it unless it has a link to it. */
     @Flow(
             from = MESH_GOSSIP,

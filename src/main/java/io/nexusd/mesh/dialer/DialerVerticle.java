@@ -122,7 +122,14 @@ public final class DialerVerticle extends VerticleBase {
     public Future<?> start() {
         channels = new Channels(vertx, bus, meters, () -> settings, this::onLinkBroken);
         resolver = new Resolver(context);
-        connector = new PeerConnector(vertx, resolver, new Strangers(self, plan, book), settings, tls, meters);
+        connector = new PeerConnector(
+                vertx,
+                resolver,
+                new Strangers(self, plan, book),
+                settings,
+                tls,
+                meters,
+                node -> bus.publish(Links.HELLO_UNANSWERED, node));
         scheduler = new DialScheduler(
                 vertx,
                 bus,

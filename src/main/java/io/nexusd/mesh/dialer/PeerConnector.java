@@ -35,6 +35,9 @@ final class PeerConnector {
      */
     private static final long MAX_ATTEMPT_MS = 300_000;
 
+    /** A member usually introduces two sidecars to each other within this time. */
+    private static final long INTRODUCTION_MS = 1_000;
+
     private final Vertx vertx;
     private final Resolver resolver;
     private final Strangers strangers;
@@ -42,10 +45,18 @@ final class PeerConnector {
     private final InstanceOwners owners = new InstanceOwners();
     private Settings settings;
     private final Meters meters;
+    private final Consumer<NodeId> onHelloUnanswered;
     private final LogOnce warnings = new LogOnce();
 
     PeerConnector(
-            Vertx vertx, Resolver resolver, Strangers strangers, Settings settings, TlsSettings tls, Meters meters) {
+            Vertx vertx,
+            Resolver resolver,
+            Strangers strangers,
+            Settings settings,
+            TlsSettings tls,
+            Meters meters,
+            Consumer<NodeId> onHelloUnanswered) {
+        this.onHelloUnanswered = onHelloUnanswered;
         this.strangers = strangers;
         this.vertx = vertx;
         this.resolver = resolver;
@@ -190,10 +201,23 @@ final class PeerConnector {
     private Future<Link> openLink(MeshClient client, LocalHeartbeat own, Optional<NodeId> expected) {
         return client.identity()
                 .compose(state -> ofThisMesh(client, state, own, expected))
-                .compose(state -> GrpcLink.open(client, own, meters).<Link>map(link -> {
-                    link.answeredByPeer(state.getInstanceUuid());
-                    return link;
-                }));
+                .compose(state -> greet(client, own, state.getInstanceUuid(), expected));
+    }
+
+    /** Two sidecars that dial each other without a server would each hold the hello of the other, so a late answer is reported. */
+    private Future<Link> greet(MeshClient client, LocalHeartbeat own, String answered, Optional<NodeId> expected) {
+        Future<Link> opened = GrpcLink.open(client, own, meters).map(link -> {
+            link.answeredByPeer(answered);
+            return link;
+        });
+        if (settings.node().role() != Settings.Role.SIDECAR
+                || !NodeId.isValid(answered)
+                || expected.map(NodeId::value).equals(Optional.of(answered))) {
+            return opened;
+        }
+        long delayMs = Math.max(1, Math.min(INTRODUCTION_MS, settings.peers().dialTimeoutMs() / 4));
+        long timer = vertx.setTimer(delayMs, id -> onHelloUnanswered.accept(new NodeId(answered)));
+        return opened.andThen(done -> vertx.cancelTimer(timer));
     }
 
     /** Decided before the hello, which would make this node a member over there. */

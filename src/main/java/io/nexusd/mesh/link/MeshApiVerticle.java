@@ -146,6 +146,7 @@ public final class MeshApiVerticle extends VerticleBase {
             answerWaitingHellos();
         });
         bus.on(Links.PEER_LEARNED, learned -> onNamed(learned.member().id()));
+        bus.on(Links.HELLO_UNANSWERED, this::onNamed);
         bus.on(Links.LINK_UP, up -> {
             linkedBack.add(up.peer().id());
             onNamed(up.peer().id());
