@@ -106,6 +106,7 @@ class OpenApiTest {
         // A refused publish is a problem document.
         published.remove("error_message");
         published.remove("error_code");
+        published.remove("unconfirmed");
         assertThat(properties("Published")).isEqualTo(published);
         assertThat(properties("Receipt")).isEqualTo(fields(NodeReceipt.getDescriptor()));
         assertThat(properties("Topics")).isEqualTo(fields(GetTopicsResponse.getDescriptor()));

@@ -346,7 +346,7 @@ class JobServiceTest {
         assertThat(refusal(publish("x"))).isEmpty();
         assertThat(refusal(publish("x", REQUIRE_JOB, "true"))).startsWith("NO_GROUP the publish requires");
         router.peers.joining().setProspect(Prospect.NAMED);
-        assertThat(refusal(publish("x", DELAY_MS, "5"))).startsWith("UNAVAILABLE only a job");
+        assertThat(refusal(publish("x", DELAY_MS, "5"))).startsWith("POSTPONED only a job");
     }
 
     @Test
@@ -361,7 +361,7 @@ class JobServiceTest {
         router.pass(30);
         assertThat(first.withdrawn).isEqualTo(Intake.NO_STANDBY);
         assertThat(resent.deferred.get(0).refusal()).isPresent();
-        assertThat(refusal(publish("j/1", ORDER_KEY, "k"))).isEqualTo("UNAVAILABLE " + Intake.NO_STANDBY);
+        assertThat(refusal(publish("j/1", ORDER_KEY, "k"))).isEqualTo("POSTPONED " + Intake.NO_STANDBY);
         assertThat(refusal(publish("j/2", ORDER_KEY, "k"))).contains("an earlier job");
         assertThat(refusal(publish("x"))).isEmpty();
     }
