@@ -185,6 +185,7 @@ public final class ProtoJson {
         }
         boolean isOptional = field.hasPresence()
                 || field.getName().equals("error_code")
+                || field.getFullName().endsWith(".PublishResponse.unconfirmed")
                 || field.getName().equals("copies")
                 || field.getName().equals("duplicate");
         return isOptional ? message.hasField(field) : !"".equals(message.getField(field));
