@@ -81,19 +81,20 @@ class NamesIT {
         try (NexusdClient earlier = connect(1, "ann")) {
             earlier.subscribe(named("plain"), message -> {
                 handled.add(message.text());
-                throw new IllegalStateException("a failure is no reason to deliver it again");
+                throw new IllegalStateException("a failed handler has not handled it");
             });
             publisher.publish("plain", "failed");
-            await().atMost(LIMIT).until(() -> handled.size() == 1);
+            await().atMost(LIMIT).until(() -> !handled.isEmpty());
         }
+        List<String> continued = new CopyOnWriteArrayList<>();
         publisher.publish("plain", "away");
 
         try (NexusdClient later = connect(2, "ann")) {
-            later.subscribe(named("plain"), message -> handled.add(message.text()));
+            later.subscribe(named("plain"), message -> continued.add(message.text()));
             publisher.publish("plain", "new");
-            await().atMost(LIMIT).until(() -> handled.contains("new"));
+            await().atMost(LIMIT).until(() -> continued.contains("new"));
         }
-        assertThat(handled).containsExactly("failed", "away", "new");
+        assertThat(continued).containsExactly("failed", "away", "new");
     }
 
     @Test
