@@ -79,7 +79,11 @@ class BridgeComponentTest {
                 manifests.the(StatefulSet.class).getSpec().getTemplate().getSpec();
         Container container = bridge.getContainers().get(0);
         Container other = daemon.getContainers().get(0);
-        assertThat(bridge.getSecurityContext()).isEqualTo(daemon.getSecurityContext());
+        // Only the daemon has a claim, whose files that policy is about.
+        assertThat(bridge.getSecurityContext())
+                .usingRecursiveComparison()
+                .ignoringFields("fsGroupChangePolicy")
+                .isEqualTo(daemon.getSecurityContext());
         assertThat(container.getSecurityContext()).isEqualTo(other.getSecurityContext());
         assertThat(container.getResources()).isEqualTo(other.getResources());
         assertThat(container.getEnv()).isSubsetOf(other.getEnv());
