@@ -175,18 +175,13 @@ final class DialScheduler {
     }
 
     /** Dials a node of a sparse mesh, apart from the address book. Succeeds when the node has a link. */
-    Future<Void> dialMember(NodeId id, Endpoint endpoint) {
+    Future<Void> dialMember(NodeId id, Endpoint endpoint, int timeoutMs) {
         LocalHeartbeat sent = heartbeat;
         if (sent == null) {
             return Future.failedFuture("this node is starting");
         }
         return connector
-                .dial(
-                        endpoint,
-                        sent,
-                        link -> link.peer().id().equals(self),
-                        settings.get().peers().dialTimeoutMs(),
-                        Optional.of(id))
+                .dial(endpoint, sent, link -> link.peer().id().equals(self), timeoutMs, Optional.of(id))
                 .onFailure(e -> reportRefusal(endpoint, e))
                 .compose(link -> {
                     NodeId answered = link.peer().id();

@@ -390,6 +390,7 @@ public final class DialerVerticle extends VerticleBase {
             }
         }
         supervisor.onLocalHeartbeat(local, memberLinks::mayRest);
+        memberLinks.setStarved(supervisor.isStarved());
         policyFeed.ifPresent(PolicyFeed::tick);
         memberLinks.tick();
         checkContact();

@@ -41,6 +41,8 @@ final class LinkSupervisor {
     private static final long LATE_MS = 500;
     /** The heartbeats in a row that must be on time before silent links are renewed. */
     private static final int PUNCTUAL_HEARTBEATS = 3;
+    /** The same before a starved event loop counts as recovered. */
+    private static final int RECOVERY_HEARTBEATS = 10;
 
     /** A link is renewed this long before the certificate of the peer expires. */
     private static final long BEFORE_EXPIRY_MS = 10_000;
@@ -70,6 +72,9 @@ final class LinkSupervisor {
 
     private long lastReportMonoMs;
     private long punctualHeartbeats;
+    /** The late heartbeats since the last recovery. */
+    private long delays;
+
     private boolean stopped;
 
     LinkSupervisor(
@@ -98,10 +103,16 @@ final class LinkSupervisor {
                 > settings.get().discovery().beaconIntervalMs() + LATE_MS;
         reportActivity();
         punctualHeartbeats = isLate ? 0 : punctualHeartbeats + 1;
-        if (punctualHeartbeats >= PUNCTUAL_HEARTBEATS) {
+        delays = punctualHeartbeats >= RECOVERY_HEARTBEATS ? 0 : delays + (isLate ? 1 : 0);
+        if (punctualHeartbeats >= PUNCTUAL_HEARTBEATS && !isStarved()) {
             suspected.stream().filter(isUnused.negate()).forEach(this::renew);
         }
         renewOutdated();
+    }
+
+    /** Whether this event loop keeps being late. A single delay is a start or a freeze, after which it runs as before. */
+    boolean isStarved() {
+        return delays > 1;
     }
 
     /** Closes the links that changed settings of TLS do not allow; they are dialed again. */

@@ -29,6 +29,7 @@ final class MemberLinks implements PeerChannel.Demand {
     private static final long RETRY_POLL_MS = 100;
     private static final int MAX_HELD_BYTES = 1024 * 1024;
     private static final int MAX_QUERIES = 256;
+    private static final int STARVED_FACTOR = 4;
 
     /** What waits for the link to one node. */
     private static final class Waiting {
@@ -49,6 +50,7 @@ final class MemberLinks implements PeerChannel.Demand {
     private boolean isScheduled;
     private boolean isPolling;
     private boolean isLeaving;
+    private boolean isStarved;
 
     MemberLinks(
             Vertx vertx,
@@ -106,7 +108,7 @@ final class MemberLinks implements PeerChannel.Demand {
         NodeId id = dial.id();
         Future<Void> attempt = isLeaving && channels.isQuiet(id) && !waiting.containsKey(id)
                 ? Future.failedFuture("this node is leaving")
-                : scheduler.dialMember(id, dial.endpoint());
+                : scheduler.dialMember(id, dial.endpoint(), dialTimeoutMs());
         attempt.onComplete(result -> {
             if (plan.onDialed(id, MonotonicClock.nowMs())) {
                 onUnreachable(
@@ -114,6 +116,15 @@ final class MemberLinks implements PeerChannel.Demand {
             }
             dialSoon();
         });
+    }
+
+    /** A starved event loop takes longer for each step of a handshake, and an attempt that it gives up has to be repeated. */
+    private int dialTimeoutMs() {
+        return settings.get().peers().dialTimeoutMs() * (isStarved ? STARVED_FACTOR : 1);
+    }
+
+    void setStarved(boolean starved) {
+        isStarved = starved;
     }
 
     private void onUnreachable(LinkPlan.Dial dial, String reason) {
