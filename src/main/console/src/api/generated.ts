@@ -17,6 +17,7 @@ export interface ActionResult {
   unknown_ids: string[];
   silent_nodes: string[];
   operation?: string;
+  selection?: string;
   omitted: number;
 }
 
@@ -153,6 +154,11 @@ export interface DurableList {
   away: number;
   silent_nodes: string[];
   durables: Durable[];
+}
+
+export interface ErrorCount {
+  error?: string;
+  jobs: number;
 }
 
 export interface Explainz {
@@ -297,6 +303,13 @@ export interface JobContent {
   payload_base64?: string;
 }
 
+export interface JobErrors {
+  errors: ErrorCount[];
+  other_jobs: number;
+  silent_nodes: string[];
+  omitted: number;
+}
+
 export interface JobGroup {
   group: string;
   filter: string;
@@ -351,6 +364,7 @@ export interface JobView {
   order_key?: string;
   dedup_id?: string;
   blocked_by?: string;
+  dead_letter?: boolean;
 }
 
 export interface Ledger {

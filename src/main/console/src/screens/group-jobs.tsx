@@ -3,17 +3,16 @@ import type { JobPage, JobState, JobView } from "../api/types";
 import { count, duration, NONE } from "../format";
 import { decode, render } from "../payload";
 import { link } from "../route";
-import { byError, missingNodes } from "../state/jobs";
+import { type JobSelection, mayRetry, missingNodes } from "../state/jobs";
 import { useResource } from "../state/resources";
 import { Failure, Loaded } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
 import type { Actions } from "./group-actions";
 
-const PAGE = 500;
-const SHOWN_ERRORS = 10;
+const PAGE = 100;
 const SHOWN_ERROR_LENGTH = 200;
 
-/** Values for `order_key` and `dedup_id`. */
+/** Values for `order_key`, `dedup_id` and `error`. */
 export type JobSearch = Record<string, string>;
 
 function ErrorLine({ error }: { error: string }) {
@@ -21,16 +20,21 @@ function ErrorLine({ error }: { error: string }) {
   return <span class="breakable">{line.length > SHOWN_ERROR_LENGTH ? `${line.slice(0, SHOWN_ERROR_LENGTH)}…` : line}</span>;
 }
 
-function SearchForm({ group, state, search }: { group: string; state: JobState; search: JobSearch }) {
+/** Searches the jobs in all states. */
+export function SearchForm({ group, search }: { group: string; search: JobSearch }) {
   return (
     <form
       class="bar-of-tools"
       onSubmit={(event) => {
         event.preventDefault();
-        const form = new FormData(event.currentTarget);
-        location.hash = link("groups", { group, state, order_key: form.get("order_key") as string, dedup_id: form.get("dedup_id") as string });
+        const stated = [...new FormData(event.currentTarget)].map(([name, value]) => [name, name === "job" ? String(value).trim() : String(value)]);
+        location.hash = link("groups", { group, state: "any", ...Object.fromEntries(stated.filter(([, value]) => value !== "")) });
       }}
     >
+      <label>
+        Job id
+        <input type="text" class="code" name="job" />
+      </label>
       <label>
         Order key
         <input type="text" class="code" name="order_key" defaultValue={search.order_key} />
@@ -39,29 +43,29 @@ function SearchForm({ group, state, search }: { group: string; state: JobState; 
         Deduplication id
         <input type="text" class="code" name="dedup_id" defaultValue={search.dedup_id} />
       </label>
-      <button type="submit">Filter</button>
+      <button type="submit">Find</button>
     </form>
   );
 }
 
 /** Retry and delete for a selection of jobs. */
-export function Buttons({ actions, selection, suffix = "", retries = true }: { actions: Actions; selection: object; suffix?: string; retries?: boolean }) {
+export function Buttons({ actions, jobs, suffix = "", retries }: { actions: Actions; jobs: JobSelection; suffix?: string; retries: boolean }) {
   return (
     <span class="job-buttons">
       {retries && (
-        <button type="button" onClick={() => actions.change("retry", selection)}>
+        <button type="button" onClick={() => actions.change({ verb: "retry", jobs })}>
           Retry{suffix}
         </button>
       )}
-      <button type="button" onClick={() => actions.change("delete", selection)}>
+      <button type="button" onClick={() => actions.change({ verb: "delete", jobs })}>
         Delete{suffix}
       </button>
     </span>
   );
 }
 
-/** A page of the jobs of a group in one state. */
-export function JobList({ group, state, search, after, actions }: { group: string; state: JobState; search: JobSearch; after?: string; actions: Actions }) {
+/** A page of the jobs of a group in one state, or in all. */
+export function JobList({ group, state, search, after, actions }: { group: string; state: JobState | "any"; search: JobSearch; after?: string; actions: Actions }) {
   const page = useResource<JobPage>(path("jobs", { group, state, ...search, limit: PAGE, page_token: after }), 5000);
   const columns: Column<JobView>[] = [
     {
@@ -82,6 +86,7 @@ export function JobList({ group, state, search, after, actions }: { group: strin
         </>
       ),
     },
+    ...(state === "any" ? [{ id: "state", title: "State", cell: (job: JobView) => job.state }] : []),
     { id: "age", title: "Age", number: true, cell: (job) => duration(job.age_ms) },
     { id: "attempts", title: "Attempts", number: true, minor: true, cell: (job) => count(job.attempts) },
     state === "delayed"
@@ -93,25 +98,19 @@ export function JobList({ group, state, search, after, actions }: { group: strin
     <Loaded resource={page.value}>
       {(data) => (
         <>
-          <SearchForm key={JSON.stringify(search)} group={group} state={state} search={search} />
+          <div class="job-buttons">
+            {search.error !== undefined && <span class="breakable">Error: {search.error}</span>}
+            {state !== "any" && search.order_key === undefined && search.dedup_id === undefined && (
+              <Buttons actions={actions} jobs={{ state, error: search.error }} suffix={search.error === undefined ? ` all ${state}` : " these"} retries={mayRetry(state, data.jobs)} />
+            )}
+          </div>
           {missingNodes(data) !== "" && <Failure>{missingNodes(data)}</Failure>}
-          {state === "failed" && data.jobs.length > 0 && <Errors page={data} actions={actions} />}
-          <Table caption="Jobs" columns={columns} rows={data.jobs} keyOf={(job) => job.node + job.id} empty={`There is no ${state} job${Object.keys(search).length > 0 ? " that matches" : ""}.`} />
+          <Table caption="Jobs" columns={columns} rows={data.jobs} keyOf={(job) => job.node + job.id} empty={`There is no ${state === "any" ? "" : `${state} `}job${Object.keys(search).length > 0 ? " that matches" : ""}.`} />
           {data.next_page_token !== undefined && <a href={link("groups", { group, state, ...search, after: data.next_page_token })}>Next page</a>}
         </>
       )}
     </Loaded>
   );
-}
-
-function Errors({ page, actions }: { page: JobPage; actions: Actions }) {
-  const kinds = byError(page.jobs).slice(0, SHOWN_ERRORS);
-  const columns: Column<(typeof kinds)[number]>[] = [
-    { id: "error", title: "Error", cell: (kind) => <ErrorLine error={kind.error} /> },
-    { id: "jobs", title: page.next_page_token === undefined ? "Jobs" : "Jobs on this page", number: true, cell: (kind) => count(kind.ids.length) },
-    { id: "actions", title: "Actions", cell: (kind) => <Buttons actions={actions} selection={{ ids: kind.ids }} /> },
-  ];
-  return <Table caption="Failures by error" columns={columns} rows={kinds} keyOf={(kind) => kind.error} empty="" />;
 }
 
 /** One job with its content. */
@@ -130,7 +129,7 @@ function Details({ job, actions }: { job: JobView; actions: Actions }) {
       <pre tabIndex={0}>{facts.map(([name, value]) => `${name}: ${value}`).join("\n")}</pre>
       {job.error !== undefined && <pre tabIndex={0}>{job.error}</pre>}
       {job.redacted ? <p class="hint">Error and payload need the right to subscribe to the topic.</p> : <pre tabIndex={0}>{payload}</pre>}
-      <Buttons actions={actions} selection={{ ids: [job.id] }} suffix=" this job" retries={job.state !== "running"} />
+      <Buttons actions={actions} jobs={{ group: job.group, ids: [job.id], state: job.state }} suffix=" this job" retries={mayRetry(job.state, [job])} />
     </section>
   );
 }

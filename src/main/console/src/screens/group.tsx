@@ -6,8 +6,9 @@ import { forecast, type GroupSample, perSecond } from "../state/jobs";
 import { Chart } from "../ui/chart";
 import { Mark } from "../ui/mark";
 import { Empty, Failure, Tabs } from "../ui/notes";
-import { ActionStatus, useActions } from "./group-actions";
-import { Buttons, JobDetails, JobList, type JobSearch } from "./group-jobs";
+import { type Actions, useActions } from "./group-actions";
+import { Errors } from "./group-errors";
+import { JobDetails, JobList, type JobSearch, SearchForm } from "./group-jobs";
 
 const TITLES: Record<JobState, string> = { waiting: "Waiting", delayed: "Delayed", running: "Running", failed: "Failed" };
 const STATES = Object.keys(TITLES) as JobState[];
@@ -41,15 +42,16 @@ export function GroupPage({ group, all }: { group: string; all: JobGroups }) {
 
 function Group({ figures, others }: { figures: JobGroup; others: string[] }) {
   const group = keyOf(figures);
-  const actions = useActions(group);
+  const { actions, elements } = useActions(group);
   const history = useRef<GroupSample[]>([]);
   const samples = useMemo(() => (history.current = [...history.current.slice(1 - MAX_SAMPLES), { atMs: Date.now(), group: figures }]), [figures]);
   const firstState = useRef<JobState>(figures.failed > 0 ? "failed" : "waiting");
   const parameters = route.value.parameters;
-  const state = STATES.find((one) => one === parameters.get("state")) ?? firstState.current;
+  const state = [...STATES, "any" as const].find((one) => one === parameters.get("state")) ?? firstState.current;
   const job = parameters.get("job");
-  const search: JobSearch = Object.fromEntries([...parameters].filter(([name, value]) => ["order_key", "dedup_id"].includes(name) && value !== ""));
-  const isSearching = Object.keys(search).length > 0;
+  const search: JobSearch = Object.fromEntries([...parameters].filter(([name, value]) => ["order_key", "dedup_id", "error"].includes(name) && value !== ""));
+  const after = parameters.get("after") ?? undefined;
+  const showsErrors = state === "failed" && job === null && after === undefined && Object.keys(search).length === 0;
   const isPaused = figures.paused_ms > 0;
   return (
     <>
@@ -59,30 +61,44 @@ function Group({ figures, others }: { figures: JobGroup; others: string[] }) {
       </p>
       <Warnings of={[figures]} />
       <Trend samples={samples} />
-      <Tabs label="State" current={state} options={STATES.map((id) => ({ id, title: `${TITLES[id]} ${count(figures[id])}`, href: link("groups", { group, state: id, ...search }) }))} />
       <div class="job-buttons">
         <button type="button" onClick={() => actions.setPaused(!isPaused)}>
           {isPaused ? "Resume group" : "Pause group"}
         </button>
-        {!isSearching && <Buttons actions={actions} selection={{ all: true, state }} suffix={` all ${state}`} retries={state !== "running"} />}
-        {!isSearching && others.length > 0 && (
-          <select aria-label="Move all jobs to" value="" onChange={(event) => actions.change("move", { all: true, to: event.currentTarget.value })}>
-            <option value="">Move all jobs to…</option>
-            {others.map((other) => (
-              <option key={other} value={other}>
-                {other}
-              </option>
-            ))}
-          </select>
-        )}
+        {others.length > 0 && <Move targets={others} actions={actions} />}
       </div>
-      <ActionStatus actions={actions} />
+      <SearchForm key={JSON.stringify(search)} group={group} search={search} />
+      <Tabs label="State" current={state} options={STATES.map((id) => ({ id, title: `${TITLES[id]} ${count(figures[id])}`, href: link("groups", { group, state: id }) }))} />
+      {elements}
+      {showsErrors && <Errors group={group} actions={actions} />}
       {job === null ? (
-        <JobList key={actions.revision} group={group} state={state} search={search} after={parameters.get("after") ?? undefined} actions={actions} />
+        <JobList group={group} state={state} search={search} after={after} actions={actions} />
       ) : (
-        <JobDetails key={actions.revision} group={parameters.has("blocker") ? figures.group : group} id={job} actions={actions} />
+        <JobDetails group={parameters.has("blocker") ? figures.group : group} id={job} actions={actions} />
       )}
     </>
+  );
+}
+
+function Move({ targets, actions }: { targets: string[]; actions: Actions }) {
+  return (
+    <form
+      class="job-buttons"
+      onSubmit={(event) => {
+        event.preventDefault();
+        actions.change({ verb: "move", jobs: {}, to: String(new FormData(event.currentTarget).get("to")) });
+      }}
+    >
+      <select name="to" aria-label="Target of a move" required>
+        <option value="">Choose a group</option>
+        {[...targets].sort().map((target) => (
+          <option key={target} value={target}>
+            {target}
+          </option>
+        ))}
+      </select>
+      <button type="submit">Move all jobs there</button>
+    </form>
   );
 }
 

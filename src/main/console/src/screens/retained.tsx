@@ -1,21 +1,24 @@
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { path, request } from "../api/client";
 import type { PublishResult, RetainedMessage } from "../api/types";
 import { bytes, duration, moment } from "../format";
 import { decode, type PayloadFormat, render } from "../payload";
 import { link } from "../route";
-import { useResource } from "../state/resources";
+import { refresh, useResource } from "../state/resources";
 import { useDecision } from "../state/rights";
 import { Failure, Loaded } from "../ui/notes";
+import { Question } from "../ui/question";
 
 const MOST_BYTES = 65_536;
 
 /** A topic with its retained message, which can be cleared. */
 export function Retained({ topic }: { topic: string }) {
   const { may } = useDecision(topic);
+  const card = useRef<HTMLElement>(null);
+  useEffect(() => card.current?.focus(), []);
   const answer = useResource<{ messages: RetainedMessage[] }>(path("retained", { filter: topic, max_payload_bytes: MOST_BYTES }), 5000);
   return (
-    <section class="card" aria-labelledby="topic-title">
+    <section ref={card} tabIndex={-1} class="card" aria-labelledby="topic-title">
       <h2 id="topic-title" class="code">
         {topic}
       </h2>
@@ -54,7 +57,7 @@ function Content({ message, mayClear }: { message: RetainedMessage; mayClear: bo
           </select>
         </label>
         {message.holder !== undefined && <span class="hint">It ends when that client disconnects.</span>}
-        {message.holder === undefined && (mayClear ? <Clear topic={message.topic} /> : <span class="hint">You may not clear it, as that needs the rights to publish and to retain on this topic.</span>)}
+        {message.holder === undefined && (mayClear ? <Clear key={message.message_id} message={message} /> : <span class="hint">You may not clear it, as that needs the rights to publish and to retain on this topic.</span>)}
       </div>
       <pre tabIndex={0}>{render(payload, format)}</pre>
       {payload.length < message.payload_bytes && <p class="hint">The first {bytes(payload.length)} are shown.</p>}
@@ -62,37 +65,24 @@ function Content({ message, mayClear }: { message: RetainedMessage; mayClear: bo
   );
 }
 
-function Clear({ topic }: { topic: string }) {
-  const [step, setStep] = useState<"idle" | "asking" | "done">("idle");
+/** The question ends when another value replaces the message. */
+function Clear({ message }: { message: RetainedMessage }) {
+  const [isAsking, setAsking] = useState(false);
   const [problem, setProblem] = useState<string>();
-  const clear = async () => {
-    try {
-      await request<PublishResult>(path("retained", { topic }), { method: "DELETE" });
-      setStep("done");
-    } catch (e) {
-      setProblem((e as Error).message);
-      setStep("idle");
-    }
+  const clear = () => {
+    setAsking(false);
+    request<PublishResult>(path("retained", { topic: message.topic }), { method: "DELETE" }).then(refresh, (e: Error) => setProblem(e.message));
   };
+  const facts: [string, string][] = [
+    ["Topic", message.topic],
+    ["Message", `${bytes(message.payload_bytes)} of ${moment(message.timestamp_ms, Date.now())}`],
+  ];
   return (
     <>
-      {step === "idle" && (
-        <button type="button" onClick={() => setStep("asking")}>
-          Clear…
-        </button>
-      )}
-      {step === "asking" && (
-        <span class="question-inline" role="group" aria-label="Clear the retained message">
-          Clear it on all nodes?{" "}
-          <button type="button" class="danger" onClick={() => void clear()}>
-            Clear
-          </button>{" "}
-          <button type="button" onClick={() => setStep("idle")}>
-            Keep
-          </button>
-        </span>
-      )}
-      {step === "done" && <span role="status">Cleared.</span>}
+      <button type="button" onClick={() => setAsking(true)}>
+        Clear…
+      </button>
+      {isAsking && <Question title="Clear the retained message on all nodes?" facts={facts} action="Clear" onConfirm={clear} onClose={() => setAsking(false)} />}
       {problem !== undefined && <Failure>{problem}</Failure>}
     </>
   );

@@ -1,4 +1,4 @@
-import type { ActionResult, JobGroup, JobView } from "../api/types";
+import type { ActionResult, ErrorCount, JobGroup, JobState, JobView } from "../api/types";
 import { duration, names, plural } from "../format";
 
 /** The figures of a group at a time. */
@@ -34,17 +34,46 @@ export function forecast(samples: GroupSample[]): string {
   return fewer > 0 ? `${waiting}, empty in about ${duration(Math.round((last.group.waiting * (last.atMs - first.atMs)) / fewer))}` : `${waiting}, and the backlog is not shrinking`;
 }
 
-/** Groups jobs by the first line of their errors, the most frequent first. Errors that differ only in numbers and ids are the same. */
-export function byError(jobs: JobView[]): { error: string; ids: string[] }[] {
-  const kinds = new Map<string, { error: string; ids: string[] }>();
-  for (const job of jobs) {
-    const error = (job.error ?? (job.redacted ? "hidden" : "none")).split("\n", 1)[0]!;
-    const kind = error.replace(/[0-9a-f]{8}[0-9a-f-]*|\d+/gi, "#");
-    const same = kinds.get(kind) ?? { error, ids: [] };
-    same.ids.push(job.id);
-    kinds.set(kind, same);
-  }
-  return [...kinds.values()].sort((a, b) => b.ids.length - a.ids.length);
+/** Jobs of a group: those with `ids`, or else all that match. */
+export interface JobSelection {
+  /** Another filter of the group than that of the page. */
+  group?: string;
+  ids?: string[];
+  state?: JobState;
+  error?: string;
+}
+
+export interface JobAction {
+  verb: "retry" | "delete" | "move";
+  jobs: JobSelection;
+  /** The target of a move. */
+  to?: string;
+}
+
+const PAST = { retry: "retried", delete: "deleted", move: "moved" };
+
+/** Of waiting jobs, only dead letters can be retried. */
+export function mayRetry(state: JobState, jobs: JobView[]): boolean {
+  return state === "failed" || state === "delayed" || (state === "waiting" && jobs.some((job) => job.dead_letter));
+}
+
+export function selectionText({ ids, state, error }: JobSelection): string {
+  const kind = state === undefined ? "job" : `${state} job`;
+  return ids !== undefined ? `the ${kind} ${ids.join(", ")}` : error !== undefined ? `${kind}s with the error: ${error}` : `all ${kind}s`;
+}
+
+export function outcomeOf({ verb }: JobAction, announced: number, changed: number): string {
+  const left = announced > changed ? ` ${plural(announced - changed, "job was", "jobs were")} left alone: changed since the count, or not reached.` : "";
+  return `${plural(changed, "job")} ${PAST[verb]}.${left}`;
+}
+
+export type ErrorRow = Required<ErrorCount>;
+
+/** Keeps each row in its place, because it has buttons. An error without jobs stays with 0, and new errors follow at the end. */
+export function steadyRows(shown: ErrorRow[], counted: ErrorCount[]): ErrorRow[] {
+  const jobsByError = new Map(shown.map(({ error }) => [error, 0]));
+  counted.forEach(({ error = "", jobs }) => jobsByError.set(error, jobs));
+  return [...jobsByError].map(([error, jobs]) => ({ error, jobs }));
 }
 
 /** The nodes that have not taken part; empty if all have. */

@@ -11,29 +11,45 @@ export interface Resource<T> {
   problem?: string;
 }
 
+const refreshes = signal(0);
+
+/** Repeats all polled requests now, so that the page shows the effect of an action. */
+export function refresh(): void {
+  refreshes.value++;
+}
+
 /** Makes a request again and again while the page is visible, not paused, and connected. Returns a function that ends it. */
 export function poll<T>(ask: (signal: AbortSignal) => Promise<T>, everyMs: number, onResult: (result: Resource<T>) => void): () => void {
-  const ended = new AbortController();
+  let series = new AbortController();
+  let timer: ReturnType<typeof setTimeout> | undefined;
   let data: T | undefined;
-  const run = async (first: boolean): Promise<void> => {
+  const run = async (first: boolean, ended: AbortSignal): Promise<void> => {
     if (first || (!document.hidden && pausedAtMs.peek() === undefined)) {
       try {
-        data = await ask(ended.signal);
+        data = await ask(ended);
         onResult({ data });
       } catch (e) {
-        if (!ended.signal.aborted) {
+        if (!ended.aborted) {
           onResult({ data, problem: e instanceof ApiError ? e.message : String(e) });
         }
       }
     }
-    if (!ended.signal.aborted) {
-      timer = setTimeout(() => void run(false), everyMs);
+    if (!ended.aborted) {
+      timer = setTimeout(() => void run(false, ended), everyMs);
     }
   };
-  let timer = setTimeout(() => void run(true), 0);
-  return () => {
-    ended.abort();
+  const stop = () => {
+    series.abort();
     clearTimeout(timer);
+  };
+  const unsubscribe = refreshes.subscribe(() => {
+    stop();
+    series = new AbortController();
+    timer = setTimeout(() => void run(true, series.signal), 0);
+  });
+  return () => {
+    unsubscribe();
+    stop();
   };
 }
 

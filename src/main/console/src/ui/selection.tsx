@@ -1,10 +1,12 @@
 import { useState } from "preact/hooks";
 import { request } from "../api/client";
 import type { MqttTotals } from "../api/types";
-import { count } from "../format";
+import { count, names } from "../format";
 import { link } from "../route";
+import { refresh } from "../state/resources";
 import { Mark } from "./mark";
 import { Failure } from "./notes";
+import { Question } from "./question";
 
 /** The pattern that matches exactly this client id or name. */
 export function literal(id: string): string {
@@ -45,40 +47,50 @@ export function Verdict({ data }: { data: MqttTotals }) {
   );
 }
 
-/** Ends the selected sessions or subscriptions, after a question. */
+/** Ends the selected sessions or subscriptions, after a question. It asks again if more have come to match meanwhile. */
 export function End({ target, total, noun }: { target: string; total: number; noun: string }) {
-  const [isAsking, setAsking] = useState(false);
+  const [asked, setAsked] = useState<{ total: number; hasGrown?: boolean }>();
   const [ended, setEnded] = useState<MqttTotals>();
   const [problem, setProblem] = useState<string>();
-  const end = async (): Promise<void> => {
-    setAsking(false);
+  const end = async (announced: number): Promise<void> => {
+    setAsked(undefined);
     setProblem(undefined);
     try {
-      setEnded(await request<MqttTotals>(target, { method: "DELETE" }));
+      const now = await request<MqttTotals>(target);
+      if (now.connected + now.away > announced) {
+        setAsked({ total: now.connected + now.away, hasGrown: true });
+      } else {
+        setEnded(await request<MqttTotals>(target, { method: "DELETE" }));
+        refresh();
+      }
     } catch (e) {
       setProblem((e as Error).message);
     }
   };
+  const stated = new URLSearchParams(target.slice(target.indexOf("?")));
+  const selection = [stated.get("pattern"), stated.has("principal") && `of ${stated.get("principal")}`, stated.has("away") && "without a connection"].filter(Boolean).join(", ");
   return (
     <div class="bar-of-tools">
-      {isAsking ? (
-        <span class="question-inline" role="group" aria-label={`End the ${noun}s`}>
-          End {total === 1 ? `this ${noun}` : `these ${count(total)} ${noun}s`} and drop the queued messages?{" "}
-          <button type="button" class="danger" onClick={() => void end()}>
-            End
-          </button>{" "}
-          <button type="button" onClick={() => setAsking(false)}>
-            Keep
-          </button>
-        </span>
-      ) : (
-        <button type="button" disabled={total === 0} onClick={() => setAsking(true)}>
-          End…
-        </button>
+      <button type="button" disabled={total === 0} onClick={() => setAsked({ total })}>
+        End…
+      </button>
+      {asked !== undefined && (
+        <Question
+          title={`End ${noun}s and drop their messages?`}
+          facts={[
+            ["Selection", selection],
+            ["Matches", count(asked.total)],
+          ]}
+          action="End"
+          onConfirm={() => void end(asked.total)}
+          onClose={() => setAsked((open) => (open === asked ? undefined : open))}
+        >
+          {asked.hasGrown && <Failure>Nothing was ended, because more {noun}s match now.</Failure>}
+        </Question>
       )}
       {ended !== undefined && (
         <span role="status">
-          Ended: {count(ended.connected + ended.away)}.{ended.silent_nodes.length > 0 && ` The ${noun}s on ${ended.silent_nodes.join(", ")} may remain.`}
+          Ended: {count(ended.connected + ended.away)}.{ended.silent_nodes.length > 0 && ` The ${noun}s on ${names(ended.silent_nodes, 10)} may remain.`}
         </span>
       )}
       {problem !== undefined && <Failure>{problem}</Failure>}

@@ -15,7 +15,7 @@ export function showShortcuts(): void {
 export function listen(screens: { id: string; key: string }[]): void {
   addEventListener("keydown", (event) => {
     const target = event.target as HTMLElement;
-    if (event.ctrlKey || event.metaKey || event.altKey || target.matches("input, textarea, select") || open.value) {
+    if (event.ctrlKey || event.metaKey || event.altKey || target.matches("input, textarea, select") || document.querySelector("dialog[open]") !== null) {
       return;
     }
     const screen = screens.find(({ key }) => key === event.key);

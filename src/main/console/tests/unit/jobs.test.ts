@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { JobGroup, JobView } from "../../src/api/types";
 import { duration } from "../../src/format";
-import { byError, forecast, perSecond } from "../../src/state/jobs";
+import { forecast, mayRetry, outcomeOf, perSecond, selectionText, steadyRows } from "../../src/state/jobs";
 
 const samples = (...figures: Partial<JobGroup>[]) => figures.map((group, i) => ({ atMs: i * 10_000, group: { workers: 1, ...group } as JobGroup }));
 
@@ -15,10 +15,27 @@ test("a counter that restarts gives no rate", () => {
   expect(perSecond(samples({ done: 0 }, { done: 50 }, { done: 5 }), (group) => group.done)).toEqual([null, 5, null]);
 });
 
-test("errors that differ in numbers are one kind", () => {
-  const jobs = ["timeout", "order 7 declined\nat pay", "order 81 declined"].map((error, i) => ({ id: `${i}`, error }) as JobView);
-  expect(byError(jobs)).toEqual([
-    { error: "order 7 declined", ids: ["1", "2"] },
-    { error: "timeout", ids: ["0"] },
-  ]);
+test("the rows of errors keep their places", () => {
+  const shown = [
+    { error: "a", jobs: 3 },
+    { error: "b", jobs: 2 },
+  ];
+  const counted = [
+    { error: "c", jobs: 9 },
+    { error: "b", jobs: 4 },
+  ];
+  expect(steadyRows(shown, counted).map(({ error, jobs }) => error + jobs)).toEqual(["a0", "b4", "c9"]);
+});
+
+test("a question names its selection, and an outcome the jobs that were left", () => {
+  expect(selectionText({ ids: ["7"], state: "failed" })).toBe("the failed job 7");
+  expect(selectionText({ state: "failed", error: "HTTP 503" })).toBe("failed jobs with the error: HTTP 503");
+  expect(selectionText({})).toBe("all jobs");
+  expect(outcomeOf({ verb: "delete", jobs: {} }, 3, 3)).toBe("3 jobs deleted.");
+  expect(outcomeOf({ verb: "retry", jobs: {} }, 3, 2)).toMatch(/^2 jobs retried\. 1 job was left alone/);
+});
+
+test("waiting jobs are retried only if they are dead letters", () => {
+  expect(mayRetry("waiting", [{} as JobView])).toBe(false);
+  expect(mayRetry("waiting", [{ dead_letter: true } as JobView])).toBe(true);
 });

@@ -65,6 +65,7 @@ class ConsoleIT {
             }
             MeshState.awaitInterest(daemons.get(0), "demo/#", 2, LIMIT);
             failJobs(daemons.get(1));
+            failPayments(daemons.get(1), daemons.get(2));
             project.run(
                     "browser",
                     Map.of(
@@ -79,9 +80,10 @@ class ConsoleIT {
                             console(),
                             "NEXUSD_CONSOLE_PICTURES",
                             project.home().resolve("pictures").toString()),
-                    "npm",
+                    "npx",
+                    "vitest",
                     "run",
-                    "test:browser");
+                    System.getProperty("nexusd.console.files", "tests/browser"));
         } finally {
             daemons.forEach(TestDaemon::close);
             shop.forEach(TestDaemon::close);
@@ -101,6 +103,43 @@ class ConsoleIT {
             await().atMost(LIMIT)
                     .until(() ->
                             daemon.body("/api/v1/groups/load?group=billing").contains("\"failed\":3"));
+        }
+    }
+
+    /** For {@code jobs.test.ts}: more jobs than a page has, on two nodes. Each fails with its payload as the error. */
+    private static void failPayments(TestDaemon first, TestDaemon second) {
+        try (NexusdClient worker = NexusdClient.connect("127.0.0.1:" + first.appPort());
+                NexusdClient other = NexusdClient.connect("127.0.0.1:" + second.appPort())) {
+            worker.subscribe(Subscribe.to("pay/#").group("pay").acknowledged().giveUpAfter(1, "dead"), job -> {
+                throw new PaymentException(job.text());
+            });
+            Stream<String> refusals =
+                    IntStream.range(0, 642).mapToObj(i -> "order " + i + " got HTTP " + (i < 640 ? 503 : 402));
+            Stream<String> tracebacks = "abcdefghijkl"
+                    .chars()
+                    .mapToObj(key -> "Traceback (most recent call last):\n  File \"pay.py\", line 3\nKeyError: '"
+                            + (char) key + "'");
+            List<String> errors = Stream.concat(refusals, tracebacks).toList();
+            IntStream.range(0, errors.size())
+                    .mapToObj(i -> (i % 2 == 0 ? worker : other).publishAsync(Message.of("pay/new", errors.get(i))))
+                    .toList()
+                    .forEach(sent -> sent.toCompletableFuture().join());
+            await().atMost(LIMIT)
+                    .until(() -> first.body("/api/v1/groups/load?group=pay").contains("\"failed\":654"));
+        }
+    }
+
+    /** Its text has no name of a class. */
+    private static final class PaymentException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        PaymentException(String error) {
+            super(error);
+        }
+
+        @Override
+        public String toString() {
+            return getMessage();
         }
     }
 
@@ -153,7 +192,7 @@ class ConsoleIT {
         List<TestDaemon> daemons = IntStream.rangeClosed(1, 3)
                 .mapToObj(i -> TestDaemon.onLoopback("node" + i)
                         .environment("NEXUSD_NODE_NAME", "node" + i)
-                        .environment("NEXUSD_JOBS_GROUPS", "archive/demo/temperature")
+                        .environment("NEXUSD_JOBS_GROUPS", "archive/demo/temperature,pay/pay/#")
                         .environment("NEXUSD_MESH_PORT", i == 1 ? String.valueOf(port) : "0")
                         .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + port)
                         .environment("NEXUSD_PEERS_RETRY_INTERVAL_MS", "200")

@@ -68,6 +68,7 @@ class LeaksIT {
             Map.entry("GROUPS PAUSE", List.of(RED)),
             Map.entry("GROUPS RESUME", List.of(RED)),
             Map.entry("JOBS LIST", List.of("workers")),
+            Map.entry("JOBS ERRORS", List.of("workers")),
             Map.entry("JOBS SHOW", List.of("workers", RED)),
             Map.entry("JOBS RETRY", List.of("workers", RED)),
             Map.entry("JOBS DELETE", List.of("workers", RED)),

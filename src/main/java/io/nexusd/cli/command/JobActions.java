@@ -50,10 +50,14 @@ final class JobActions {
         @Option(names = "--dry-run", description = "Only count the jobs.")
         private boolean dryRun;
 
+        @Option(names = "--error", paramLabel = "KIND", description = "Only jobs with this error of JOBS ERRORS.")
+        private String error;
+
         final void change(String method, ChangeJobsRequest.Builder request, String participle, String skippedBecause) {
             request.setGroup(group)
                     .setState(selection.state())
                     .setTopic(selection.topic())
+                    .setError(JobQueries.stated("--error", error, "an error"))
                     .setDryRun(dryRun)
                     .setProgress(true);
             ActionResult result = call(method, request.build(), ActionResult.parser());

@@ -8,8 +8,10 @@ import io.nexusd.cli.render.Fields;
 import io.nexusd.cli.render.PayloadText;
 import io.nexusd.cli.render.Table;
 import io.nexusd.cli.render.Text;
+import io.nexusd.proto.jobs.GetJobErrorsRequest;
 import io.nexusd.proto.jobs.GetJobRequest;
 import io.nexusd.proto.jobs.JobContent;
+import io.nexusd.proto.jobs.JobErrors;
 import io.nexusd.proto.jobs.JobPage;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.jobs.JobView;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Parameters;
         description = "The jobs of a group on all nodes.",
         subcommands = {
             JobQueries.ListAll.class,
+            JobQueries.Errors.class,
             JobQueries.Show.class,
             JobActions.Retry.class,
             JobActions.Delete.class,
@@ -72,7 +75,7 @@ final class JobQueries {
         }
     }
 
-    private static String stated(String option, String value, String what) {
+    static String stated(String option, String value, String what) {
         if (value != null && value.isEmpty()) {
             throw new CliException(CliException.USAGE, option + " is empty; name " + what + ", or omit the option");
         }
@@ -153,6 +156,9 @@ final class JobQueries {
         @Option(names = "--dedup-id", paramLabel = "ID", description = "Only jobs with this deduplication id.")
         private String dedupId;
 
+        @Option(names = "--error", paramLabel = "KIND", description = "Only jobs with this error of JOBS ERRORS.")
+        private String error;
+
         @Override
         void run() {
             atLeast("--limit", limit, 1);
@@ -161,7 +167,8 @@ final class JobQueries {
                     .setState(selection.state())
                     .setTopic(selection.topic())
                     .setOrderKey(stated("--order-key", orderKey, "a key"))
-                    .setDedupId(stated("--dedup-id", dedupId, "an id"));
+                    .setDedupId(stated("--dedup-id", dedupId, "an id"))
+                    .setError(stated("--error", error, "an error"));
             JobPage page = JobPage.newBuilder().setNextPageToken(after).build();
             int left = limit;
             do {
@@ -194,6 +201,41 @@ final class JobQueries {
                                 .toArray()));
                 // Not fitted to the terminal, because an id that is cut is of no use.
                 output().lines(table.lines(0, false));
+            }
+        }
+    }
+
+    /** Counts jobs by their errors. */
+    @Command(name = "ERRORS", description = "Counts the failed jobs, or those in another state, by their error.")
+    static final class Errors extends OnGroup {
+        @Mixin
+        private Selection selection;
+
+        @Override
+        void run() {
+            JobErrors found = call(
+                    "GetJobErrors",
+                    GetJobErrorsRequest.newBuilder()
+                            .setGroup(group)
+                            .setState(selection.state())
+                            .setTopic(selection.topic())
+                            .build(),
+                    JobErrors.parser());
+            Table table = new Table("jobs", "error");
+            found.getErrorsList().forEach(one -> table.row(one.getJobs(), one.getError()));
+            if (output().isJson()) {
+                output().table(table);
+            } else if (table.isEmpty()) {
+                output().line("There is no such job.");
+            } else {
+                // Not fitted to the terminal, because --error needs the whole text.
+                output().lines(table.lines(0, false));
+            }
+            if (found.getOtherJobs() > 0) {
+                output().note(Text.count(found.getOtherJobs(), "job") + " with further errors");
+            }
+            if (found.getSilentNodesCount() > 0) {
+                output().note(missing(found.getSilentNodesList()) + "; the jobs there are not counted");
             }
         }
     }

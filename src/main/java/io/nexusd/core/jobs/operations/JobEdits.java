@@ -27,7 +27,7 @@ final class JobEdits {
                 || isDeadLetter(job);
     }
 
-    private static boolean isDeadLetter(JobCopy job) {
+    static boolean isDeadLetter(JobCopy job) {
         return !MessageIds.isOfApplication(job.message().messageId());
     }
 

@@ -45,11 +45,11 @@ final class JobListing {
                 .setAttempts(status.deliveries() - (status.hasLease() ? 1 : 0))
                 .setDueInMs(status.hasLease() ? 0 : status.delayMs(nowNs))
                 .setFailedAgoMs(status.isFailed() ? status.failedMs(nowNs) : 0)
-                .setError(
-                        status.error().isEmpty()
-                                ? JobStatus.cut(message.headers().getOrDefault(JobHeaders.DEAD_LETTER_ERROR, ""))
-                                : status.error())
+                .setError(error(job))
                 .setPayloadBytes(message.payload().size());
+        if (JobEdits.isDeadLetter(job)) {
+            view.setDeadLetter(true);
+        }
         if (withContent) {
             Bytes payload = message.payload();
             view.getContentBuilder()
@@ -59,6 +59,13 @@ final class JobListing {
                     .setPayload(UnsafeByteOperations.unsafeWrap(payload.array(), payload.offset(), payload.size()));
         }
         return view;
+    }
+
+    /** The last error of a job, or else the error that has made it a dead letter. */
+    static String error(JobCopy job) {
+        return job.status().error().isEmpty()
+                ? JobStatus.cut(job.message().unpack().headers().getOrDefault(JobHeaders.DEAD_LETTER_ERROR, ""))
+                : job.status().error();
     }
 
     /** Keeps the oldest of the listed jobs. */

@@ -72,6 +72,7 @@ public final class JobOperations {
 
     private final JobChanges changes;
     private final TargetLookups lookups;
+    private final Selections selections = new Selections();
     private final Polls<Boolean> polls;
     private final Map<String, Operation> operations = new LinkedHashMap<>();
     private final Map<String, Part> tasks = new LinkedHashMap<>();
@@ -121,13 +122,35 @@ public final class JobOperations {
             operations.put(command.getOperation(), begun);
             ask(
                     begun,
-                    command.toBuilder()
+                    wrapped(command)
                             .setIssued(peers.clock().next())
                             .clearPauses()
                             .addAllPauses(command.getPausesList().stream()
                                     .map(pauses::stamp)
                                     .toList()));
         }
+    }
+
+    private static JobCommand.Builder wrapped(JobCommand command) {
+        boolean isNarrowed = command.getHold()
+                || !command.getSelection().isEmpty()
+                || !command.getError().isEmpty();
+        return isNarrowed
+                ? command.toBuilder().setVerb(Verb.NARROWED).setNarrowedVerb(command.getVerb())
+                : command.toBuilder();
+    }
+
+    private static JobCommand unwrapped(JobCommand command) {
+        return command.getVerb() == Verb.NARROWED
+                ? command.toBuilder()
+                        .setVerbValue(command.getNarrowedVerbValue())
+                        .build()
+                : command;
+    }
+
+    /** The memory of the selections that this node holds. */
+    public long bytes() {
+        return selections.bytes();
     }
 
     private static JobProgress refusal(String reason) {
@@ -174,7 +197,7 @@ public final class JobOperations {
 
     /** A command that this node cannot carry out gets no answer, so its author names the node. */
     private void onCommand(NodeId author, JobControl question) {
-        JobCommand command = question.getCommand();
+        JobCommand command = unwrapped(question.getCommand());
         Part known = tasks.get(command.getOperation());
         if (known != null || (tasks.size() < 2 * MAX_OPEN && isValid(command) && !isOutdated(command))) {
             pauses.apply(author, command.getPausesList());
@@ -189,7 +212,7 @@ public final class JobOperations {
     }
 
     private JobTask begin(JobCommand command) {
-        return new JobTask(parts, changes, lookups, command, isImporting);
+        return new JobTask(parts, changes, lookups, selections, command, isImporting);
     }
 
     /** Its author has reported this node as silent, so the operator may have given other commands since. */
@@ -200,6 +223,7 @@ public final class JobOperations {
     private static boolean isValid(JobCommand command) {
         return command.getVerb() != Verb.CONTINUE
                 && command.getVerb() != Verb.UNRECOGNIZED
+                && command.getVerb() != Verb.NARROWED
                 && command.getLimit() >= 0
                 && (command.getTopic().isEmpty()
                         || Topic.problemWithFilter(command.getTopic()).isEmpty())
@@ -223,6 +247,7 @@ public final class JobOperations {
 
     /** Does what the last inputs allow; returns whether anything remains. */
     public boolean advance() {
+        selections.expire(peers.clock().nowNs());
         boolean isLookingUp = lookups.advance();
         if (tasks.isEmpty() && operations.isEmpty()) {
             return isLookingUp;
@@ -279,6 +304,9 @@ public final class JobOperations {
                             .addAllSilentNodes(one.getSilentNodesList().stream()
                                     .filter(name -> !sum.getSilentNodesList().contains(name))
                                     .toList()));
+            ErrorKinds errors = new ErrorKinds();
+            operation.latest.values().forEach(errors::add);
+            errors.writeTo(sum);
             operation.callers.forEach(caller -> caller.accept(sum.build()));
             operation.callers.clear();
         }

@@ -4,6 +4,7 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
+import io.nexusd.core.jobs.operations.Selections.Selection;
 import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Place;
@@ -78,6 +79,11 @@ final class JobTask {
     /** For the messages of the present step that the owners were asked for, whether the target has them. */
     private final Map<String, Boolean> inTarget = new HashMap<>();
 
+    private final ErrorKinds errors = new ErrorKinds();
+
+    /** What a dry run has counted, if the command is that dry run or is limited to its jobs. */
+    private final Optional<Selection> selection;
+
     private final long begunNs;
     private boolean hasSelected;
     private boolean isWaiting;
@@ -87,6 +93,7 @@ final class JobTask {
             JobParts parts,
             JobChanges changes,
             TargetLookups lookups,
+            Selections selections,
             JobCommand command,
             Predicate<String> isImporting) {
         this.parts = parts;
@@ -98,10 +105,13 @@ final class JobTask {
         store = parts.store();
         ids = new HashSet<>(command.getIdsList());
         begunNs = peers.clock().nowNs();
+        selection = command.getHold()
+                ? Optional.of(selections.open(command.getOperation(), begunNs))
+                : selections.take(command.getSelection(), begunNs);
     }
 
     private boolean isQuery() {
-        return command.getVerb() == Verb.LIST || command.getVerb() == Verb.SHOW;
+        return command.getVerb() == Verb.LIST || command.getVerb() == Verb.SHOW || command.getVerb() == Verb.ERRORS;
     }
 
     private boolean moves() {
@@ -142,6 +152,11 @@ final class JobTask {
         }
         hasSelected = true;
         isIncomplete = isUnsettled;
+        if (!command.getSelection().isEmpty() && selection.isEmpty()) {
+            // The selection has expired, or this node has started after the dry run.
+            isIncomplete = true;
+            return;
+        }
         if (isUnsettled && moves()) {
             // The jobs of a key would arrive out of order.
             return;
@@ -170,6 +185,9 @@ final class JobTask {
     /** The jobs of a segment that the index does not rule out. */
     private BitSet candidates(Segment segment) {
         BitSet slots = segment.bodies();
+        if (!command.getSelection().isEmpty()) {
+            selection.orElseThrow().narrow(segment.id, slots);
+        }
         SegmentIndex index = segment.index();
         int keyHash = SegmentIndex.hash(command.getOrderKey());
         for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
@@ -198,6 +216,7 @@ final class JobTask {
                 || (!command.getOrderKey().isEmpty() && !command.getOrderKey().equals(OrderKey.statedIn(job.message())))
                 || (!command.getDedupId().isEmpty()
                         && !command.getDedupId().equals(job.message().header(JobChanges.DEDUP_ID)))
+                || (!command.getError().isEmpty() && !command.getError().equals(ErrorKinds.of(JobListing.error(job))))
                 || (!command.getTopic().isEmpty()
                         && !Topic.matches(command.getTopic(), job.message().topic()))) {
             return false;
@@ -218,6 +237,9 @@ final class JobTask {
                 .setEnded(isEnded())
                 .addAllFoundIds(found)
                 .addAllSilentNodes(command.getGroupsCount() == 0 || hasFoundAll() ? List.of() : away);
+        if (isEnded()) {
+            errors.writeTo(stated);
+        }
         return (isIncomplete ? stated.addSilentNodes(peers.name(peers.self())) : stated).build();
     }
 
@@ -361,6 +383,10 @@ final class JobTask {
         if (!isQuery()) {
             return change(job, state, new Place(segment, item.slot()));
         }
+        if (command.getVerb() == Verb.ERRORS) {
+            errors.add(ErrorKinds.of(JobListing.error(job)), 1);
+            return false;
+        }
         JobView.Builder view = JobListing.view(
                         job,
                         command.getVerb() == Verb.SHOW,
@@ -389,6 +415,9 @@ final class JobTask {
         }
         progress.setChanged(progress.getChanged() + 1);
         if (command.getDryRun()) {
+            if (command.getHold()) {
+                selection.orElseThrow().add(place.segment().id, place.slot());
+            }
             return false;
         }
         if (state != JobState.STATE_RUNNING || job.status().hasLease()) {

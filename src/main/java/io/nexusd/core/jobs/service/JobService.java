@@ -451,7 +451,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     private void charge() {
         ownMemory.set(node.bytes());
         copyMemory.set(node.copyBytes() + node.replication().overheadBytes());
-        groupMemory.set(node.groupBytes());
+        groupMemory.set(node.groupBytes() + node.operations().bytes());
     }
 
     private void followWallClock() {

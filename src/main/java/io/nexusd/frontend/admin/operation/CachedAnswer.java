@@ -16,6 +16,10 @@ final class CachedAnswer<T> {
         this.source = source;
     }
 
+    void clear() {
+        answer = null;
+    }
+
     Future<T> get() {
         long nowMs = MonotonicClock.nowMs();
         if (answer == null || answer.failed() || answer.isComplete() && nowMs - askedMs >= KEPT_MS) {

@@ -43,7 +43,7 @@ record GroupCalls(Bus bus, Audit audit) {
         all.add("GetGroups", INSPECT, GetGroupsRequest.getDefaultInstance(), (call, request) -> list(call, count()));
         all.add("PurgeGroup", ADMINISTER, PurgeGroupRequest.getDefaultInstance(), this::purge);
         all.add("DeleteGroup", ADMINISTER, DeleteGroupRequest.getDefaultInstance(), this::delete);
-        CachedAnswer<GroupTotals> cached = new CachedAnswer<>(this::count);
+        CachedAnswer<GroupTotals> cached = all.cache(this::count);
         all.page(
                 "/api/v1/groups",
                 INSPECT,

@@ -11,10 +11,12 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.jobs.ActionResult;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
 import io.nexusd.proto.jobs.GetGroupLoadRequest;
+import io.nexusd.proto.jobs.GetJobErrorsRequest;
 import io.nexusd.proto.jobs.GetJobRequest;
 import io.nexusd.proto.jobs.GroupLoad;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
+import io.nexusd.proto.jobs.JobErrors;
 import io.nexusd.proto.jobs.JobPage;
 import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.JobState;
@@ -60,6 +62,8 @@ final class JobCalls {
                 .at("/groups/load");
         all.add("ListJobs", INSPECT, ListJobsRequest.getDefaultInstance(), this::list)
                 .at("/jobs");
+        all.add("GetJobErrors", INSPECT, GetJobErrorsRequest.getDefaultInstance(), this::errors)
+                .at("/jobs/errors");
         all.add("GetJob", INSPECT, GetJobRequest.getDefaultInstance(), this::show)
                 .at("/job");
         all.add("RetryJobs", ADMINISTER, change, changing(Verb.RETRY)).at("/jobs/retry");
@@ -100,7 +104,7 @@ final class JobCalls {
 
     private Future<JobPage> list(Call call, ListJobsRequest request) {
         JobCommand.Builder command = JobRequests.list(request);
-        return find(call, request.getGroup())
+        return find(call, request.getGroup(), !request.getError().isEmpty())
                 .compose(seen -> begin(command.addAllGroups(seen.keys())))
                 .map(progress -> {
                     List<ListedJob> jobs = progress.getListedList().stream()
@@ -117,6 +121,17 @@ final class JobCalls {
                                             : "")
                             .build();
                 });
+    }
+
+    private Future<JobErrors> errors(Call call, GetJobErrorsRequest request) {
+        JobCommand.Builder command = JobRequests.errors(request);
+        return find(call, request.getGroup(), true)
+                .compose(seen -> begin(command.addAllGroups(seen.keys())))
+                .map(progress -> JobErrors.newBuilder()
+                        .addAllErrors(progress.getErrorsList())
+                        .setOtherJobs(progress.getOtherErrors())
+                        .addAllSilentNodes(progress.getSilentNodesList())
+                        .build());
     }
 
     /** A match would reveal the key or id of a redacted job, which states neither. */
@@ -146,12 +161,8 @@ final class JobCalls {
         JobPage.Builder page = JobPage.newBuilder().addAllSilentNodes(progress.getSilentNodesList());
         for (ListedJob listed : jobs) {
             JobView job = listed.getView();
-            boolean mayRead = Stream.of("", JobRequests.group(job.getGroup()).group())
-                    .anyMatch(group -> call.access()
-                            .subscription(call.caller(), List.of(job.getTopic()), group)
-                            .isEmpty());
             page.addJobs(
-                    mayRead
+                    mayRead(call, JobRequests.group(job.getGroup()).group(), job.getTopic())
                             ? job
                             : job.toBuilder()
                                     .clearError()
@@ -164,12 +175,19 @@ final class JobCalls {
         return page;
     }
 
+    private static boolean mayRead(Call call, String group, String filter) {
+        return Stream.of("", group)
+                .anyMatch(name -> call.access()
+                        .subscription(call.caller(), List.of(filter), name)
+                        .isEmpty());
+    }
+
     private Future<ActionResult> change(Verb verb, Call call, ChangeJobsRequest request) {
         JobCommand.Builder command = JobRequests.change(verb, request);
         String action = verb.name().toLowerCase(Locale.ROOT);
         Future<JobProgress> outcome = !request.getOperation().isEmpty()
                 ? submit(JobCommand.newBuilder().setOperation(request.getOperation()))
-                : find(call, request.getGroup())
+                : find(call, request.getGroup(), !request.getError().isEmpty())
                         .compose(seen -> targets(verb, call, request, seen).compose(targets -> {
                             if (!request.getDryRun()) {
                                 audit.changedJobs(call.caller(), action, request.getGroup(), selection(request));
@@ -179,10 +197,15 @@ final class JobCalls {
         return outcome.map(progress -> {
             Set<String> unknown = new LinkedHashSet<>(progress.getEnded() ? request.getIdsList() : List.of());
             progress.getFoundIdsList().forEach(unknown::remove);
-            if (!unknown.isEmpty() && progress.getFoundIdsCount() == 0) {
+            if (!unknown.isEmpty()
+                    && progress.getFoundIdsCount() == 0
+                    && request.getSelection().isEmpty()) {
                 throw unknownJob(request.getGroup(), request.getIds(0), progress);
             }
-            return result(progress, unknown);
+            ActionResult result = result(progress, unknown);
+            return request.getHold() && progress.getEnded()
+                    ? result.toBuilder().setSelection(progress.getOperation()).build()
+                    : result;
         });
     }
 
@@ -193,6 +216,9 @@ final class JobCalls {
                                 ? ""
                                 : request.getState().name().replace('_', ' ').toLowerCase(Locale.ROOT),
                         request.getTopic().isEmpty() ? "" : "topic " + request.getTopic(),
+                        // An error may quote a payload.
+                        request.getError().isEmpty() ? "" : "one kind of error",
+                        request.getSelection().isEmpty() ? "" : "as counted before",
                         request.getTo().isEmpty() ? "" : "to " + request.getTo(),
                         String.join(" ", request.getIdsList()))
                 .filter(part -> !part.isEmpty())
@@ -253,6 +279,22 @@ final class JobCalls {
                 .addAllSilentNodes(progress.getSilentNodesList())
                 .setOperation(progress.getEnded() ? "" : progress.getOperation())
                 .build();
+    }
+
+    /** Counts and matches of errors reveal their text, so the caller must be allowed to read every job of the group. */
+    private Future<Seen> find(Call call, String stated, boolean readsErrors) {
+        return find(call, stated).map(seen -> {
+            for (String key : seen.keys()) {
+                SharedFilter group = SharedFilter.of(key).orElseThrow();
+                if (readsErrors && !mayRead(call, group.group(), group.filter())) {
+                    throw new GrpcStatusException(
+                            GrpcStatus.PERMISSION_DENIED,
+                            "the errors of '" + group.declaration()
+                                    + "' need the right to subscribe to its filter; JOBS LIST shows the errors that you may read");
+                }
+            }
+            return seen;
+        });
     }
 
     private Future<Seen> find(Call call, String stated) {

@@ -5,6 +5,7 @@ import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.jobs.ChangeJobsRequest;
+import io.nexusd.proto.jobs.GetJobErrorsRequest;
 import io.nexusd.proto.jobs.GetJobRequest;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
@@ -24,6 +25,7 @@ final class JobRequests {
     private static final int MAX_PAGE = 500;
     private static final int MAX_IDS = 1000;
     private static final int MAX_ID_LENGTH = 64;
+    private static final int MAX_ERROR_LENGTH = 1024;
     private static final long MAX_PAUSE_MS = 365L * 24 * 3600 * 1000;
 
     private JobRequests() {}
@@ -45,7 +47,8 @@ final class JobRequests {
         JobCommand.Builder command = selecting(Verb.LIST, List.of(), request.getState(), request.getTopic())
                 .setLimit((request.getLimit() == 0 ? DEFAULT_PAGE : request.getLimit()) + 1)
                 .setOrderKey(request.getOrderKey())
-                .setDedupId(request.getDedupId());
+                .setDedupId(request.getDedupId())
+                .setError(error(request.getError()));
         try {
             return command.setAfter(PageToken.parseFrom(Base64.getUrlDecoder().decode(request.getPageToken())));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
@@ -70,6 +73,18 @@ final class JobRequests {
                 .encodeToString(token.build().toByteArray());
     }
 
+    static JobCommand.Builder errors(GetJobErrorsRequest request) {
+        JobState state = request.getState() == JobState.STATE_ANY ? JobState.STATE_FAILED : request.getState();
+        return selecting(Verb.ERRORS, List.of(), state, request.getTopic());
+    }
+
+    private static String error(String kind) {
+        require(
+                kind.length() <= MAX_ERROR_LENGTH,
+                "error has " + kind.length() + " characters; it must be a kind of error as JOBS ERRORS shows it");
+        return kind;
+    }
+
     static JobCommand.Builder show(GetJobRequest request) {
         return selecting(Verb.SHOW, List.of(request.getId()), JobState.STATE_ANY, "")
                 .setLimit(1);
@@ -83,7 +98,18 @@ final class JobRequests {
         require(
                 (verb == Verb.MOVE) != request.getTo().isEmpty(),
                 "'to' names the group that gets the jobs of a move; set it for a move, and only then");
+        require(
+                !request.getHold()
+                        || (request.getDryRun() && request.getSelection().isEmpty()),
+                "hold makes a selection; set it together with dry_run, and without a selection");
+        require(
+                request.getSelection().length() <= MAX_ID_LENGTH,
+                "the selection '" + SafeText.excerpt(request.getSelection())
+                        + "' is not valid; pass that of a dry run unchanged");
         return selecting(verb, request.getIdsList(), request.getState(), request.getTopic())
+                .setError(error(request.getError()))
+                .setHold(request.getHold())
+                .setSelection(request.getSelection())
                 .setDryRun(request.getDryRun())
                 .setReports(request.getProgress());
     }

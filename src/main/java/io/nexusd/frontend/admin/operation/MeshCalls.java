@@ -62,8 +62,8 @@ record MeshCalls(Inspector inspector, Bus bus) {
 
         // Consoles share these answers, which have no topics.
         CachedAnswer<MeshReport> report =
-                new CachedAnswer<>(() -> views(VisibleTopics.NONE).map(MeshComparison::of));
-        CachedAnswer<GetMeshConfigResponse> differences = new CachedAnswer<>(this::differences);
+                all.cache(() -> views(VisibleTopics.NONE).map(MeshComparison::of));
+        CachedAnswer<GetMeshConfigResponse> differences = all.cache(this::differences);
         all.page(
                 "/api/v1/mesh",
                 INSPECT,

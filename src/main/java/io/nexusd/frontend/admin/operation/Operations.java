@@ -105,12 +105,19 @@ public final class Operations {
 
         @SuppressWarnings("unchecked") // Each protocol builds the message from the prototype.
         private Future<? extends Message> answer(Call call, Message request) {
-            return Future.succeededFuture((Q) request).compose(typed -> handler.answer(call, typed));
+            return Future.succeededFuture((Q) request)
+                    .compose(typed -> handler.answer(call, typed))
+                    .andThen(done -> {
+                        if (requirement == ADMINISTER) {
+                            cached.forEach(CachedAnswer::clear);
+                        }
+                    });
         }
     }
 
     private final Bus bus;
     private final List<Operation<?>> methods = new ArrayList<>();
+    private final List<CachedAnswer<?>> cached = new ArrayList<>();
     private final Router<Page> api = new Router<>();
     private final Router<Page> views = new Router<>();
     private final Map<String, Function<ByteString, Future<? extends Message>>> parts = new HashMap<>();
@@ -148,6 +155,13 @@ public final class Operations {
                         .map(all -> all.response().toBuilder()
                                 .setField(silent, all.silentNodes())
                                 .build()));
+    }
+
+    /** An answer that requests share until the next action, whose effect its caller expects to see. */
+    <T> CachedAnswer<T> cache(Supplier<Future<T>> source) {
+        CachedAnswer<T> answer = new CachedAnswer<>(source);
+        cached.add(answer);
+        return answer;
     }
 
     /** The joined parts of the nodes, and the names of the nodes that have given none. */

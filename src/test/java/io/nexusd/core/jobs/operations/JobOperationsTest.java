@@ -13,6 +13,7 @@ import io.nexusd.core.jobs.store.Job;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
+import io.nexusd.proto.jobs.ErrorCount;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobControl;
@@ -184,5 +185,25 @@ class JobOperationsTest extends DispatchFixture {
         store.drop(marked, Removal.MOVED);
 
         assertThat(store.all()).map(job -> job.id.group()).containsExactly(OTHER);
+    }
+
+    @Test
+    void shouldSendANarrowedCommandUnderAVerbOfItsOwn() {
+        submit(command(Verb.DELETE).setError("timeout"));
+        assertThat(lastTo(peer).getJobControl().getCommand().getVerb()).isEqualTo(Verb.NARROWED);
+    }
+
+    @Test
+    void shouldSumTheErrorsOfAllNodes() {
+        admit(2, GROUP, JobStatus.failed(1, 0, "timeout", nowNs));
+        submit(command(Verb.ERRORS));
+        ErrorCount.Builder timeouts = ErrorCount.newBuilder().setError("timeout");
+        answer(JobProgress.newBuilder()
+                .addErrors(timeouts.setJobs(3))
+                .setOtherErrors(4)
+                .setEnded(true));
+        assertThat(replies.get(0).getErrorsList())
+                .containsExactly(timeouts.setJobs(5).build());
+        assertThat(replies.get(0).getOtherErrors()).isEqualTo(4);
     }
 }

@@ -22,6 +22,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.Packed;
+import io.nexusd.proto.jobs.ErrorCount;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobProgress;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class JobTaskTest extends DispatchFixture {
     private final JobChanges changes = new JobChanges(parts, room, rules);
+    private final Selections selections = new Selections();
     private boolean isImporting;
     private final TargetLookups lookups = new TargetLookups(parts, group -> isImporting, group -> false);
 
@@ -54,7 +56,7 @@ class JobTaskTest extends DispatchFixture {
 
     private JobTask begin(JobCommand.Builder command) {
 
-        return new JobTask(parts, changes, lookups, command.build(), group -> isImporting);
+        return new JobTask(parts, changes, lookups, selections, command.build(), group -> isImporting);
     }
 
     private JobProgress finish(JobTask task) {
@@ -428,5 +430,68 @@ class JobTaskTest extends DispatchFixture {
         JobProgress progress = finish(task);
         assertThat(progress.getSilentNodesList()).contains("self");
         assertThat(progress.getChanged()).isZero();
+    }
+
+    private JobCommand.Builder held(Verb verb, String operation) {
+        return command(verb).setOperation(operation).setDryRun(true).setHold(true);
+    }
+
+    @Test
+    void shouldChangeOnlyTheJobsThatItsDryRunHasCounted() {
+        admit(1, GROUP);
+        spill(1, GROUP, JobStatus.NEW);
+        admit(1, GROUP, delayed(100));
+        assertThat(run(held(Verb.DELETE, "counted").setState(JobState.STATE_WAITING))
+                        .getChanged())
+                .isEqualTo(2);
+        assertThat(selections.bytes()).isPositive();
+        admit(25, GROUP);
+        pass(200);
+        assertThat(run(command(Verb.DELETE).setState(JobState.STATE_WAITING).setSelection("counted"))
+                        .getChanged())
+                .isEqualTo(2);
+        assertThat(list(command(Verb.LIST).setState(JobState.STATE_WAITING))).hasSize(26);
+        assertThat(selections.bytes()).isZero();
+    }
+
+    @Test
+    void shouldLeaveAJobThatWasRetriedAfterItsDryRun() {
+        JobCopy job = job(GROUP, failed());
+        admit(job);
+        assertThat(run(held(Verb.DELETE, "counted").addIds(idOf(job))).getChanged())
+                .isOne();
+        run(command(Verb.RETRY));
+        assertThat(run(command(Verb.DELETE).addIds(idOf(job)).setSelection("counted"))
+                        .getChanged())
+                .isZero();
+        assertThat(list(command(Verb.LIST))).hasSize(1);
+    }
+
+    @Test
+    void shouldChangeNothingAndSaySoWithoutItsSelection() {
+        admit(2, GROUP);
+        for (int i = 0; i <= Selections.MAX_HELD; i++) {
+            run(held(Verb.DELETE, "counted" + i));
+        }
+        JobProgress displaced = run(command(Verb.DELETE).setSelection("counted0"));
+        nowNs += Selections.KEPT_NS + 1;
+        JobProgress expired = run(command(Verb.DELETE).setSelection("counted1"));
+        assertThat(List.of(displaced, expired))
+                .allMatch(result -> result.getChanged() == 0 && result.getSilentNodesCount() == 2);
+        assertThat(selections.bytes()).isZero();
+    }
+
+    @Test
+    void shouldCountAndSelectAllJobsByTheirError() {
+        spill(60, GROUP, JobStatus.failed(1, 0, "order 1 got HTTP 503", nowNs));
+        admit(3, GROUP, JobStatus.failed(1, 0, "order 22 got HTTP 503", nowNs));
+        admit(2, GROUP, JobStatus.failed(1, 0, "order 3 got HTTP 402", nowNs));
+        admit(1, GROUP);
+        assertThat(run(command(Verb.ERRORS).setState(JobState.STATE_FAILED)).getErrorsList())
+                .map(ErrorCount::getError, ErrorCount::getJobs)
+                .containsExactly(tuple("order # got HTTP 503", 63L), tuple("order # got HTTP 402", 2L));
+        assertThat(run(command(Verb.DELETE).setError("order # got HTTP 503")).getChanged())
+                .isEqualTo(63);
+        assertThat(list(command(Verb.LIST))).hasSize(3);
     }
 }
