@@ -392,14 +392,8 @@ delivery:
   # Value: an integer from 0 to 3600000 or a time such as 30s, 10m or 2h.
   drain-timeout-ms: # 10000
 
-# Recent messages, kept for subscriptions that resume.
+# What subscriptions resume from, and for how long.
 history:
-  # Number of recent messages kept of each topic for subscriptions that resume; 0 keeps none.
-  # Value: an integer from 0 to 1000000.
-  messages-per-topic: # 1000
-  # Maximum size of the history of all topics; beyond it the least recently used topic is removed. With 0 there is no history.
-  # Value: an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
-  max-bytes: # 52428800
   # Time for which a paused subscription can be resumed.
   # Value: an integer from 0 to 315360000000 or a time such as 30s, 10m or 2h.
   paused-subscription-ttl-ms: # 300000

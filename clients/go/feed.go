@@ -227,7 +227,7 @@ func (f *feed) onMessages(ctx context.Context, event *fields) error {
 	case event.number == retainedField:
 		f.position.recent.add(messages[0].ID)
 	default:
-		f.position.pass(messages, all, isLive)
+		f.position.pass(messages, all)
 	}
 	f.inbox.add(ctx, chunk{messages: messages, bytes: len(event.bytes())})
 	return nil

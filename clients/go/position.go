@@ -1,7 +1,6 @@
 package nexusd
 
 import (
-	"cmp"
 	"maps"
 
 	"google.golang.org/protobuf/proto"
@@ -16,7 +15,6 @@ const recentMessages = 4096
 type position struct {
 	token        string
 	bySource     map[string]uint64
-	lastLiveID   string
 	recent       ring
 	beforeResume map[string]bool
 }
@@ -39,10 +37,7 @@ func (p *position) begin(token string) {
 }
 
 // pass notes live or replayed messages.
-func (p *position) pass(messages []Delivery, all []numbers, isLive bool) {
-	if isLive && len(messages) > 0 {
-		p.lastLiveID = messages[len(messages)-1].ID
-	}
+func (p *position) pass(messages []Delivery, all []numbers) {
 	for i := range messages {
 		m, n := &messages[i], &all[i]
 		p.recent.add(m.ID)
@@ -58,11 +53,8 @@ func (p *position) resumeRequest(id string, options *pb.SubscribeRequest) *pb.Re
 		SubscriptionId:        id,
 		Topics:                options.Topics,
 		Options:               proto.CloneOf(options),
-		GapRecoveryMode:       pb.GapRecoveryMode_GAP_RECOVERY_REPLAY_BUFFER,
 		Position:              p.token,
 		LastSequencePerSource: maps.Clone(p.bySource),
-		// Without a message, the start of the subscription is the position.
-		LastMessageId: cmp.Or(p.lastLiveID, id),
 	}
 	request.Options.AwaitInterestMs = 0
 	return request

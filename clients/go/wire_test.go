@@ -43,7 +43,7 @@ func FuzzDecodingIsThatOfTheGeneratedCode(f *testing.F) {
 		}
 		sent := &pb.Message{
 			MessageId: id, Topic: text, Payload: payload, ContentType: text + "t", SourceNodeId: text + "s", CorrelationId: text + "c",
-			Headers: map[string]string{id: text}, TimestampMs: number, SequenceNumber: number + 1, DeliveryId: number + 2,
+			Headers: map[string]string{id: text}, TimestampMs: number, DeliveryId: number + 2,
 			DeliveryCount: 3, Retained: true, SourceSequence: sequence,
 		}
 		data, _ := proto.Marshal(&pb.MessageBatch{Messages: []*pb.Message{{MessageId: "other"}, sent}})

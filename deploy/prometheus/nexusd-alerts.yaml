@@ -276,7 +276,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap"
-          description: "Lower history.max-bytes, retained.max-bytes and the queue limits, or increase the heap."
+          description: "Lower history.log-bytes, retained.max-bytes and the queue limits, or increase the heap."
       - alert: NexusdCertificateExpires
         # A week before the end, unless a sixth of the lifetime is left.
         expr: >-

@@ -20,8 +20,6 @@ data:
     delivery:
       drain-timeout-ms: 10000
       subscriber-queue-bytes: 8388608
-    history:
-      max-bytes: 33554432
     log:
       format: text
       level: INFO

@@ -106,10 +106,6 @@ export class BatchedMessage implements nexusd.sidecar.IMessage {
     return this.#all.timestampMs;
   }
 
-  get sequenceNumber(): Decoded['sequenceNumber'] {
-    return this.#all.sequenceNumber;
-  }
-
   get deliveryId(): Decoded['deliveryId'] {
     return this.#all.deliveryId;
   }

@@ -60,7 +60,6 @@ export class Feed implements SettlementListener {
   /** Whether the application acknowledges messages. */
   readonly isAcknowledged: boolean;
   #id = '';
-  #lastLiveId = '';
   #link: Link | undefined;
   #stream: EventStream | undefined;
   #acknowledgements: Acknowledgements | undefined;
@@ -167,9 +166,6 @@ export class Feed implements SettlementListener {
 
   onProcessed(message: Message): void {
     this.#seen.add(message.id);
-    if (message.kind === 'live') {
-      this.#lastLiveId = message.id;
-    }
   }
 
   onTooLate(count: number): void {
@@ -206,7 +202,6 @@ export class Feed implements SettlementListener {
         this.#stream = undefined;
         for (const id of this.#recent.take()) {
           this.#seen.add(id);
-          this.#lastLiveId = id;
         }
         this.#mayBeRepeated = RECENT_MESSAGES;
         if (this.isAcknowledged) {
@@ -230,9 +225,6 @@ export class Feed implements SettlementListener {
     return {
       subscriptionId: this.#id,
       topics: this.request.topics ?? [],
-      // Without a message, the start of the subscription is the position.
-      lastMessageId: this.#lastLiveId || this.#id,
-      gapRecoveryMode: sidecar.GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER,
       options: { ...this.request, awaitInterestMs: 0, concurrency: this.isAcknowledged ? this.deliveries.concurrency : 0 },
       position: this.#inMesh.token,
       lastSequencePerSource: this.#inMesh.sequences as Record<string, never>,

@@ -7,12 +7,6 @@ export interface Int64 {
   readonly unsigned: boolean;
 }
 
-/** Returns the exact value of a number. */
-export function toBigInt(value: Int64): bigint {
-  const bits = (BigInt(value.high >>> 0) << 32n) | BigInt(value.low >>> 0);
-  return value.unsigned ? bits : BigInt.asIntN(64, bits);
-}
-
 /** Returns a time or a count, which are far below the limit of exact numbers. */
 export function toNumber(value: Int64): number {
   return (value.unsigned ? value.high >>> 0 : value.high) * 2 ** 32 + (value.low >>> 0);
@@ -23,12 +17,12 @@ export function isZero(value: Int64): boolean {
 }
 
 /** Returns a whole number in the form in which the generated code encodes it. */
-export function fromNumber(value: number): sidecar.Message['sequenceNumber'] {
+export function fromNumber(value: number): sidecar.Message['timestampMs'] {
   const bits = BigInt(Math.trunc(value));
   const halves: Int64 = {
     low: Number(BigInt.asIntN(32, bits)),
     high: Number(BigInt.asIntN(32, bits >> 32n)),
     unsigned: false,
   };
-  return halves as sidecar.Message['sequenceNumber'];
+  return halves as sidecar.Message['timestampMs'];
 }

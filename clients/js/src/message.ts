@@ -1,7 +1,7 @@
 import * as checks from './checks.js';
 import type { Claim } from './claims.js';
 import { reportedText } from './errors.js';
-import { type Int64, toBigInt, toNumber } from './int64.js';
+import { type Int64, toNumber } from './int64.js';
 import type { sidecar } from './rpc.js';
 import type { Run } from './time-limit.js';
 
@@ -106,11 +106,6 @@ export class Message {
   get holder(): string {
     // The id of a present value has this letter at the place of the variant of a UUID.
     return (this.id[19] === 'e' && this.headers['nexusd-holder']) || '';
-  }
-
-  /** Its number on its topic on the node of the subscriber; 0 if it has none. */
-  get sequence(): bigint {
-    return toBigInt(this.#raw.sequenceNumber as Int64);
   }
 
   /** How often the message was delivered to an acknowledged subscription, this time included; otherwise 0. */

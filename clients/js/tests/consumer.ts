@@ -7,9 +7,9 @@ client.on('disconnect', ({ address, reason }) => console.log(address.length, rea
 async function read(subscription: Subscription): Promise<void> {
   subscription.on('gap', ({ missed }) => console.log(missed?.toFixed()));
   for await (const message of subscription) {
-    const sequence: bigint = message.sequence;
+    const count: number = message.deliveryCount;
     const payload: Buffer = message.payload;
-    console.log(sequence, payload.length);
+    console.log(count, payload.length);
     message.reject({ delayMs: 100 });
   }
 }

@@ -6,7 +6,7 @@ const { NexusdClient } = require('nexusd-client');
 const { Daemon, Relay, until } = require('./daemon.js');
 
 /** Limits that a test does not reach on a busy machine. */
-const ROOMY = { NEXUSD_HISTORY_MESSAGES_PER_TOPIC: '100000', NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_LIMIT: '100000' };
+const ROOMY = { NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_LIMIT: '100000' };
 
 /** Publishes numbered messages until it is stopped, and notes which ones a daemon has confirmed. */
 class Numbers {
@@ -93,8 +93,8 @@ test('should continue after a broken connection without loss or repetition', asy
   }
 });
 
-test('should recover more messages than the history of their topic holds', async () => {
-  const daemon = await Daemon.start('gap', { NEXUSD_HISTORY_MESSAGES_PER_TOPIC: '10' });
+test('should recover more messages than the queue of their subscription holds', async () => {
+  const daemon = await Daemon.start('gap', { NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_LIMIT: '10' });
   const relay = await Relay.to(daemon);
   const subscriber = client(relay.address);
   const publisher = client(daemon.address);

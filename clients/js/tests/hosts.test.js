@@ -172,7 +172,7 @@ test('should create a message for the test of a handler', () => {
   const message = createTestMessage('orders/1', '{"a":1}', { headers: { h: 'v' } });
   message.reject();
   message.ack();
-  assert.deepEqual([message.json(), message.headers, message.sequence, message.outcome], [{ a: 1 }, { h: 'v' }, 0n, 'rejected']);
+  assert.deepEqual([message.json(), message.headers, message.outcome], [{ a: 1 }, { h: 'v' }, 'rejected']);
 });
 
 test('should tell an abandoned request by its deadline', () => {

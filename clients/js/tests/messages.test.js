@@ -43,7 +43,6 @@ test('should deliver a message with all its properties', async () => {
   assert.equal(message.contentType, 'application/octet-stream');
   assert.equal(message.correlationId, 'c-1');
   assert.deepEqual({ ...message.headers }, { unit: 'K', ü: 'ä' });
-  assert.equal(message.sequence, 1n);
   assert.equal(message.kind, 'live');
   assert.equal(message.time.getUTCFullYear(), new Date().getUTCFullYear());
 });

@@ -4,8 +4,6 @@ const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { redialDelayMs } = require('nexusd-client/dist/backoff.js');
 const { Fifo } = require('nexusd-client/dist/fifo.js');
-const { toBigInt } = require('nexusd-client/dist/int64.js');
-const { sidecar } = require('nexusd-client/dist/rpc.js');
 const { SeenMessages } = require('nexusd-client/dist/seen-messages.js');
 
 test('should dial every address once before it waits, and then up to twice as long after each round', () => {
@@ -29,15 +27,6 @@ test('should keep the order of a queue in which items are put back', () => {
   assert.deepEqual(rest, expected.slice(2000));
   assert.equal(fifo.shift(), undefined);
   assert.equal(fifo.size, 0);
-});
-
-test('should keep numbers of 64 bits exact', () => {
-  for (const value of [0n, 1n, -1n, 2n ** 53n + 1n, 2n ** 63n - 1n, -(2n ** 63n)]) {
-    const bits = BigInt.asUintN(64, value);
-    const long = { low: Number(BigInt.asIntN(32, bits)), high: Number(BigInt.asIntN(32, bits >> 32n)), unsigned: false };
-    const decoded = sidecar.Message.decode(sidecar.Message.encode({ sequenceNumber: long }).finish());
-    assert.equal(toBigInt(decoded.sequenceNumber), value);
-  }
 });
 
 test('should recognize the last messages only', () => {

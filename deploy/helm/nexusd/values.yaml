@@ -50,8 +50,6 @@ config:
     subscriber-queue-bytes: 8388608
     # Shorter than terminationGracePeriodSeconds.
     drain-timeout-ms: 10000
-  history:
-    max-bytes: 33554432
   retained:
     max-bytes: 33554432
   log:

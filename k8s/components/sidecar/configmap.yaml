@@ -16,8 +16,6 @@ data:
       id: default
     delivery:
       subscriber-queue-bytes: 8388608
-    history:
-      max-bytes: 33554432
     mesh:
       outbound-queue-bytes: 8388608
     node:

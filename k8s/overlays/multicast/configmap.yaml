@@ -24,8 +24,6 @@ data:
         enabled: true
         group: 239.255.42.1
         port: 5670
-    history:
-      max-bytes: 33554432
     log:
       format: text
       level: INFO

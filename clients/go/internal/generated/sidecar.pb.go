@@ -227,58 +227,6 @@ func (Backpressure) EnumDescriptor() ([]byte, []int) {
 	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{3}
 }
 
-type GapRecoveryMode int32
-
-const (
-	// Nothing is replayed. All missed messages count as missing.
-	GapRecoveryMode_GAP_RECOVERY_NONE GapRecoveryMode = 0
-	// The retained messages are delivered.
-	GapRecoveryMode_GAP_RECOVERY_RETAINED_ONLY GapRecoveryMode = 1
-	// The missed messages are replayed from the history of the node.
-	GapRecoveryMode_GAP_RECOVERY_REPLAY_BUFFER GapRecoveryMode = 2
-)
-
-// Enum value maps for GapRecoveryMode.
-var (
-	GapRecoveryMode_name = map[int32]string{
-		0: "GAP_RECOVERY_NONE",
-		1: "GAP_RECOVERY_RETAINED_ONLY",
-		2: "GAP_RECOVERY_REPLAY_BUFFER",
-	}
-	GapRecoveryMode_value = map[string]int32{
-		"GAP_RECOVERY_NONE":          0,
-		"GAP_RECOVERY_RETAINED_ONLY": 1,
-		"GAP_RECOVERY_REPLAY_BUFFER": 2,
-	}
-)
-
-func (x GapRecoveryMode) Enum() *GapRecoveryMode {
-	p := new(GapRecoveryMode)
-	*p = x
-	return p
-}
-
-func (x GapRecoveryMode) String() string {
-	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
-}
-
-func (GapRecoveryMode) Descriptor() protoreflect.EnumDescriptor {
-	return file_nexusd_generated_sidecar_proto_enumTypes[4].Descriptor()
-}
-
-func (GapRecoveryMode) Type() protoreflect.EnumType {
-	return &file_nexusd_generated_sidecar_proto_enumTypes[4]
-}
-
-func (x GapRecoveryMode) Number() protoreflect.EnumNumber {
-	return protoreflect.EnumNumber(x)
-}
-
-// Deprecated: Use GapRecoveryMode.Descriptor instead.
-func (GapRecoveryMode) EnumDescriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
-}
-
 type ChangeKind int32
 
 const (
@@ -326,11 +274,11 @@ func (x ChangeKind) String() string {
 }
 
 func (ChangeKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_nexusd_generated_sidecar_proto_enumTypes[5].Descriptor()
+	return file_nexusd_generated_sidecar_proto_enumTypes[4].Descriptor()
 }
 
 func (ChangeKind) Type() protoreflect.EnumType {
-	return &file_nexusd_generated_sidecar_proto_enumTypes[5]
+	return &file_nexusd_generated_sidecar_proto_enumTypes[4]
 }
 
 func (x ChangeKind) Number() protoreflect.EnumNumber {
@@ -339,7 +287,7 @@ func (x ChangeKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ChangeKind.Descriptor instead.
 func (ChangeKind) EnumDescriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{5}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
 }
 
 // Extension.
@@ -1021,16 +969,13 @@ type ResumeSubscribeRequest struct {
 	SubscriptionId string `protobuf:"bytes,1,opt,name=subscription_id,json=subscriptionId,proto3" json:"subscription_id,omitempty"`
 	// The filters, for a daemon that does not know the id.
 	Topics []string `protobuf:"bytes,2,rep,name=topics,proto3" json:"topics,omitempty"`
-	// The last message that the application has received.
-	LastMessageId string `protobuf:"bytes,3,opt,name=last_message_id,json=lastMessageId,proto3" json:"last_message_id,omitempty"`
-	// The last sequence_number that the application has received, by topic. More precise than last_message_id.
-	LastSequencePerTopic map[string]int64 `protobuf:"bytes,4,rep,name=last_sequence_per_topic,json=lastSequencePerTopic,proto3" json:"last_sequence_per_topic,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
-	GapRecoveryMode      GapRecoveryMode  `protobuf:"varint,5,opt,name=gap_recovery_mode,json=gapRecoveryMode,proto3,enum=nexusd.client.GapRecoveryMode" json:"gap_recovery_mode,omitempty"`
-	ReceiveRetained      bool             `protobuf:"varint,6,opt,name=receive_retained,json=receiveRetained,proto3" json:"receive_retained,omitempty"`
+	// Requests the retained messages again. After a gap they are sent in any case.
+	ReceiveRetained bool `protobuf:"varint,6,opt,name=receive_retained,json=receiveRetained,proto3" json:"receive_retained,omitempty"`
 	// Extension: the original SubscribeRequest, for a daemon that does not know the id. A member of a group needs it there. A daemon that
 	// knows the id uses the options it has. The topics are used only if the field topics is empty.
 	Options *SubscribeRequest `protobuf:"bytes,7,opt,name=options,proto3" json:"options,omitempty"`
 	// Extension: the last position that came in subscription_info or in a heartbeat. It is opaque, and valid on every node of the mesh.
+	// Without it, the node that has the subscription may repeat messages, and any other node reports a gap.
 	Position string `protobuf:"bytes,8,opt,name=position,proto3" json:"position,omitempty"`
 	// Extension: by source_node_id, the highest source_sequence among the live and replayed messages that came after that position.
 	// Empty with ACK_EXPLICIT, where positions cover what was acknowledged.
@@ -1083,27 +1028,6 @@ func (x *ResumeSubscribeRequest) GetTopics() []string {
 	return nil
 }
 
-func (x *ResumeSubscribeRequest) GetLastMessageId() string {
-	if x != nil {
-		return x.LastMessageId
-	}
-	return ""
-}
-
-func (x *ResumeSubscribeRequest) GetLastSequencePerTopic() map[string]int64 {
-	if x != nil {
-		return x.LastSequencePerTopic
-	}
-	return nil
-}
-
-func (x *ResumeSubscribeRequest) GetGapRecoveryMode() GapRecoveryMode {
-	if x != nil {
-		return x.GapRecoveryMode
-	}
-	return GapRecoveryMode_GAP_RECOVERY_NONE
-}
-
 func (x *ResumeSubscribeRequest) GetReceiveRetained() bool {
 	if x != nil {
 		return x.ReceiveRetained
@@ -1141,7 +1065,6 @@ type MessageEvent struct {
 	//	*MessageEvent_RetainedMessage
 	//	*MessageEvent_Heartbeat
 	//	*MessageEvent_ReplayMessage
-	//	*MessageEvent_ReplayComplete
 	//	*MessageEvent_BackpressureWarning
 	//	*MessageEvent_MessageBatch
 	//	*MessageEvent_Gap
@@ -1232,15 +1155,6 @@ func (x *MessageEvent) GetReplayMessage() *Message {
 	return nil
 }
 
-func (x *MessageEvent) GetReplayComplete() *ReplayComplete {
-	if x != nil {
-		if x, ok := x.Event.(*MessageEvent_ReplayComplete); ok {
-			return x.ReplayComplete
-		}
-	}
-	return nil
-}
-
 func (x *MessageEvent) GetBackpressureWarning() *BackpressureWarning {
 	if x != nil {
 		if x, ok := x.Event.(*MessageEvent_BackpressureWarning); ok {
@@ -1295,11 +1209,6 @@ type MessageEvent_ReplayMessage struct {
 	ReplayMessage *Message `protobuf:"bytes,5,opt,name=replay_message,json=replayMessage,proto3,oneof"`
 }
 
-type MessageEvent_ReplayComplete struct {
-	// The end of the replay of a topic.
-	ReplayComplete *ReplayComplete `protobuf:"bytes,6,opt,name=replay_complete,json=replayComplete,proto3,oneof"`
-}
-
 type MessageEvent_BackpressureWarning struct {
 	// Reports dropped messages, at most once per second.
 	BackpressureWarning *BackpressureWarning `protobuf:"bytes,7,opt,name=backpressure_warning,json=backpressureWarning,proto3,oneof"`
@@ -1325,8 +1234,6 @@ func (*MessageEvent_Heartbeat) isMessageEvent_Event() {}
 
 func (*MessageEvent_ReplayMessage) isMessageEvent_Event() {}
 
-func (*MessageEvent_ReplayComplete) isMessageEvent_Event() {}
-
 func (*MessageEvent_BackpressureWarning) isMessageEvent_Event() {}
 
 func (*MessageEvent_MessageBatch) isMessageEvent_Event() {}
@@ -1348,10 +1255,9 @@ type SubscriptionInfo struct {
 	// Extension, with await_interest_ms: the number of other nodes, and the number of those that route messages to this subscription.
 	MembersTotal    int32 `protobuf:"varint,7,opt,name=members_total,json=membersTotal,proto3" json:"members_total,omitempty"`
 	MembersInformed int32 `protobuf:"varint,8,opt,name=members_informed,json=membersInformed,proto3" json:"members_informed,omitempty"`
-	// Extension, with accept_positions: the position at which this stream begins. Empty for a member of a group, and from a daemon without
-	// positions; the client then discards the one that it has.
+	// Extension, with accept_positions: the position at which this stream begins. Empty for a member of a group.
 	Position string `protobuf:"bytes,9,opt,name=position,proto3" json:"position,omitempty"`
-	// Extension: the instance_uuid of the node. Values of sequence_number from another node are not valid here.
+	// Extension: the instance_uuid of the node.
 	NodeId string `protobuf:"bytes,10,opt,name=node_id,json=nodeId,proto3" json:"node_id,omitempty"`
 	// Extension: always true. Clients of version 0.6 test it before they use the fields of AckRequest for workers.
 	Leases bool `protobuf:"varint,11,opt,name=leases,proto3" json:"leases,omitempty"`
@@ -1494,9 +1400,6 @@ type Message struct {
 	// The instance_uuid of the node on which the message was published.
 	SourceNodeId  string `protobuf:"bytes,6,opt,name=source_node_id,json=sourceNodeId,proto3" json:"source_node_id,omitempty"`
 	CorrelationId string `protobuf:"bytes,7,opt,name=correlation_id,json=correlationId,proto3" json:"correlation_id,omitempty"`
-	// The number of the message on its topic, assigned by this node. 0: not numbered, such as a retained message, or a message of a group that
-	// was redelivered from another node.
-	SequenceNumber int64 `protobuf:"varint,8,opt,name=sequence_number,json=sequenceNumber,proto3" json:"sequence_number,omitempty"`
 	// Extension.
 	Headers map[string]string `protobuf:"bytes,9,rep,name=headers,proto3" json:"headers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Extension, with ACK_EXPLICIT: the id of this delivery. Ids ascend within the subscription.
@@ -1590,13 +1493,6 @@ func (x *Message) GetCorrelationId() string {
 		return x.CorrelationId
 	}
 	return ""
-}
-
-func (x *Message) GetSequenceNumber() int64 {
-	if x != nil {
-		return x.SequenceNumber
-	}
-	return 0
 }
 
 func (x *Message) GetHeaders() map[string]string {
@@ -2410,67 +2306,6 @@ func (x *Gap) GetUntilMs() int64 {
 	return 0
 }
 
-type ReplayComplete struct {
-	state protoimpl.MessageState `protogen:"open.v1"`
-	// A topic, or a filter with wildcards for which no message was missed.
-	Topic          string `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
-	ReplayedCount  int32  `protobuf:"varint,2,opt,name=replayed_count,json=replayedCount,proto3" json:"replayed_count,omitempty"`
-	LatestSequence int64  `protobuf:"varint,3,opt,name=latest_sequence,json=latestSequence,proto3" json:"latest_sequence,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
-}
-
-func (x *ReplayComplete) Reset() {
-	*x = ReplayComplete{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ReplayComplete) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ReplayComplete) ProtoMessage() {}
-
-func (x *ReplayComplete) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ReplayComplete.ProtoReflect.Descriptor instead.
-func (*ReplayComplete) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{21}
-}
-
-func (x *ReplayComplete) GetTopic() string {
-	if x != nil {
-		return x.Topic
-	}
-	return ""
-}
-
-func (x *ReplayComplete) GetReplayedCount() int32 {
-	if x != nil {
-		return x.ReplayedCount
-	}
-	return 0
-}
-
-func (x *ReplayComplete) GetLatestSequence() int64 {
-	if x != nil {
-		return x.LatestSequence
-	}
-	return 0
-}
-
 type BackpressureWarning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The number of messages dropped since the last warning.
@@ -2489,7 +2324,7 @@ type BackpressureWarning struct {
 
 func (x *BackpressureWarning) Reset() {
 	*x = BackpressureWarning{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2501,7 +2336,7 @@ func (x *BackpressureWarning) String() string {
 func (*BackpressureWarning) ProtoMessage() {}
 
 func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2514,7 +2349,7 @@ func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackpressureWarning.ProtoReflect.Descriptor instead.
 func (*BackpressureWarning) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{22}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *BackpressureWarning) GetMessagesDropped() uint64 {
@@ -2572,7 +2407,7 @@ type UnsubscribeRequest struct {
 
 func (x *UnsubscribeRequest) Reset() {
 	*x = UnsubscribeRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2584,7 +2419,7 @@ func (x *UnsubscribeRequest) String() string {
 func (*UnsubscribeRequest) ProtoMessage() {}
 
 func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2597,7 +2432,7 @@ func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeRequest.ProtoReflect.Descriptor instead.
 func (*UnsubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{23}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *UnsubscribeRequest) GetSubscriptionId() string {
@@ -2634,7 +2469,7 @@ type UnsubscribeResponse struct {
 
 func (x *UnsubscribeResponse) Reset() {
 	*x = UnsubscribeResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2646,7 +2481,7 @@ func (x *UnsubscribeResponse) String() string {
 func (*UnsubscribeResponse) ProtoMessage() {}
 
 func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2659,7 +2494,7 @@ func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeResponse.ProtoReflect.Descriptor instead.
 func (*UnsubscribeResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{24}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *UnsubscribeResponse) GetSuccess() bool {
@@ -2693,7 +2528,7 @@ type GetTopicsRequest struct {
 
 func (x *GetTopicsRequest) Reset() {
 	*x = GetTopicsRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2705,7 +2540,7 @@ func (x *GetTopicsRequest) String() string {
 func (*GetTopicsRequest) ProtoMessage() {}
 
 func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2718,7 +2553,7 @@ func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsRequest.ProtoReflect.Descriptor instead.
 func (*GetTopicsRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{25}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *GetTopicsRequest) GetIncludeCounts() bool {
@@ -2740,7 +2575,7 @@ type GetTopicsResponse struct {
 
 func (x *GetTopicsResponse) Reset() {
 	*x = GetTopicsResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2752,7 +2587,7 @@ func (x *GetTopicsResponse) String() string {
 func (*GetTopicsResponse) ProtoMessage() {}
 
 func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2765,7 +2600,7 @@ func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsResponse.ProtoReflect.Descriptor instead.
 func (*GetTopicsResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{26}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *GetTopicsResponse) GetTopics() map[string]int32 {
@@ -2792,7 +2627,7 @@ type GetPeersRequest struct {
 
 func (x *GetPeersRequest) Reset() {
 	*x = GetPeersRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2804,7 +2639,7 @@ func (x *GetPeersRequest) String() string {
 func (*GetPeersRequest) ProtoMessage() {}
 
 func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2817,7 +2652,7 @@ func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersRequest.ProtoReflect.Descriptor instead.
 func (*GetPeersRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{27}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *GetPeersRequest) GetIncludeState() bool {
@@ -2838,7 +2673,7 @@ type GetPeersResponse struct {
 
 func (x *GetPeersResponse) Reset() {
 	*x = GetPeersResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2850,7 +2685,7 @@ func (x *GetPeersResponse) String() string {
 func (*GetPeersResponse) ProtoMessage() {}
 
 func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2863,7 +2698,7 @@ func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersResponse.ProtoReflect.Descriptor instead.
 func (*GetPeersResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{28}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GetPeersResponse) GetPeers() []*PeerInfo {
@@ -2899,7 +2734,7 @@ type PeerInfo struct {
 
 func (x *PeerInfo) Reset() {
 	*x = PeerInfo{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2911,7 +2746,7 @@ func (x *PeerInfo) String() string {
 func (*PeerInfo) ProtoMessage() {}
 
 func (x *PeerInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2924,7 +2759,7 @@ func (x *PeerInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerInfo.ProtoReflect.Descriptor instead.
 func (*PeerInfo) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{29}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *PeerInfo) GetInstanceUuid() string {
@@ -2986,7 +2821,7 @@ type GetRetainedRequest struct {
 
 func (x *GetRetainedRequest) Reset() {
 	*x = GetRetainedRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2998,7 +2833,7 @@ func (x *GetRetainedRequest) String() string {
 func (*GetRetainedRequest) ProtoMessage() {}
 
 func (x *GetRetainedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3011,7 +2846,7 @@ func (x *GetRetainedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRetainedRequest.ProtoReflect.Descriptor instead.
 func (*GetRetainedRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{30}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *GetRetainedRequest) GetTopic() string {
@@ -3032,7 +2867,7 @@ type GetRetainedResponse struct {
 
 func (x *GetRetainedResponse) Reset() {
 	*x = GetRetainedResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3044,7 +2879,7 @@ func (x *GetRetainedResponse) String() string {
 func (*GetRetainedResponse) ProtoMessage() {}
 
 func (x *GetRetainedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3057,7 +2892,7 @@ func (x *GetRetainedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRetainedResponse.ProtoReflect.Descriptor instead.
 func (*GetRetainedResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{31}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *GetRetainedResponse) GetMessage() *Message {
@@ -3081,7 +2916,7 @@ type ListRetainedRequest struct {
 
 func (x *ListRetainedRequest) Reset() {
 	*x = ListRetainedRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3093,7 +2928,7 @@ func (x *ListRetainedRequest) String() string {
 func (*ListRetainedRequest) ProtoMessage() {}
 
 func (x *ListRetainedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3106,7 +2941,7 @@ func (x *ListRetainedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRetainedRequest.ProtoReflect.Descriptor instead.
 func (*ListRetainedRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{32}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ListRetainedRequest) GetFilter() string {
@@ -3143,7 +2978,7 @@ type ListRetainedResponse struct {
 
 func (x *ListRetainedResponse) Reset() {
 	*x = ListRetainedResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3155,7 +2990,7 @@ func (x *ListRetainedResponse) String() string {
 func (*ListRetainedResponse) ProtoMessage() {}
 
 func (x *ListRetainedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3168,7 +3003,7 @@ func (x *ListRetainedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRetainedResponse.ProtoReflect.Descriptor instead.
 func (*ListRetainedResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{33}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ListRetainedResponse) GetMessages() []*Message {
@@ -3197,7 +3032,7 @@ type WatchRetainedRequest struct {
 
 func (x *WatchRetainedRequest) Reset() {
 	*x = WatchRetainedRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3209,7 +3044,7 @@ func (x *WatchRetainedRequest) String() string {
 func (*WatchRetainedRequest) ProtoMessage() {}
 
 func (x *WatchRetainedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3222,7 +3057,7 @@ func (x *WatchRetainedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRetainedRequest.ProtoReflect.Descriptor instead.
 func (*WatchRetainedRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{34}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *WatchRetainedRequest) GetFilter() string {
@@ -3251,7 +3086,7 @@ type WatchRetainedResponse struct {
 
 func (x *WatchRetainedResponse) Reset() {
 	*x = WatchRetainedResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3263,7 +3098,7 @@ func (x *WatchRetainedResponse) String() string {
 func (*WatchRetainedResponse) ProtoMessage() {}
 
 func (x *WatchRetainedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3276,7 +3111,7 @@ func (x *WatchRetainedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRetainedResponse.ProtoReflect.Descriptor instead.
 func (*WatchRetainedResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{35}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *WatchRetainedResponse) GetChanges() []*RetainedChange {
@@ -3305,7 +3140,7 @@ type RetainedChange struct {
 
 func (x *RetainedChange) Reset() {
 	*x = RetainedChange{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3317,7 +3152,7 @@ func (x *RetainedChange) String() string {
 func (*RetainedChange) ProtoMessage() {}
 
 func (x *RetainedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3330,7 +3165,7 @@ func (x *RetainedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetainedChange.ProtoReflect.Descriptor instead.
 func (*RetainedChange) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{36}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RetainedChange) GetKind() ChangeKind {
@@ -3366,7 +3201,7 @@ type AnnounceRequest struct {
 
 func (x *AnnounceRequest) Reset() {
 	*x = AnnounceRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3378,7 +3213,7 @@ func (x *AnnounceRequest) String() string {
 func (*AnnounceRequest) ProtoMessage() {}
 
 func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3391,7 +3226,7 @@ func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
 func (*AnnounceRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{37}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *AnnounceRequest) GetTopic() string {
@@ -3447,7 +3282,7 @@ type AnnounceResponse struct {
 
 func (x *AnnounceResponse) Reset() {
 	*x = AnnounceResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3459,7 +3294,7 @@ func (x *AnnounceResponse) String() string {
 func (*AnnounceResponse) ProtoMessage() {}
 
 func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3472,7 +3307,7 @@ func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
 func (*AnnounceResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{38}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *AnnounceResponse) GetMessageId() string {
@@ -3555,34 +3390,27 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\adurable\x18\x10 \x01(\tR\adurable\x12 \n" +
 	"\vclaims_jobs\x18\x8c\x01 \x01(\bR\n" +
 	"claimsJobsB\x11\n" +
-	"\x0f_ack_timeout_ms\"\xd5\x05\n" +
+	"\x0f_ack_timeout_ms\"\xef\x03\n" +
 	"\x16ResumeSubscribeRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
-	"\x06topics\x18\x02 \x03(\tR\x06topics\x12&\n" +
-	"\x0flast_message_id\x18\x03 \x01(\tR\rlastMessageId\x12v\n" +
-	"\x17last_sequence_per_topic\x18\x04 \x03(\v2?.nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntryR\x14lastSequencePerTopic\x12J\n" +
-	"\x11gap_recovery_mode\x18\x05 \x01(\x0e2\x1e.nexusd.client.GapRecoveryModeR\x0fgapRecoveryMode\x12)\n" +
+	"\x06topics\x18\x02 \x03(\tR\x06topics\x12)\n" +
 	"\x10receive_retained\x18\x06 \x01(\bR\x0freceiveRetained\x129\n" +
 	"\aoptions\x18\a \x01(\v2\x1f.nexusd.client.SubscribeRequestR\aoptions\x12\x1a\n" +
 	"\bposition\x18\b \x01(\tR\bposition\x12y\n" +
-	"\x18last_sequence_per_source\x18\t \x03(\v2@.nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntryR\x15lastSequencePerSource\x1aG\n" +
-	"\x19LastSequencePerTopicEntry\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1aH\n" +
+	"\x18last_sequence_per_source\x18\t \x03(\v2@.nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntryR\x15lastSequencePerSource\x1aH\n" +
 	"\x1aLastSequencePerSourceEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x06R\x05value:\x028\x01\"\xea\x04\n" +
+	"\x05value\x18\x02 \x01(\x06R\x05value:\x028\x01J\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x04\b\x05\x10\x06R\x0flast_message_idR\x17last_sequence_per_topicR\x11gap_recovery_mode\"\xb7\x04\n" +
 	"\fMessageEvent\x12N\n" +
 	"\x11subscription_info\x18\x01 \x01(\v2\x1f.nexusd.client.SubscriptionInfoH\x00R\x10subscriptionInfo\x122\n" +
 	"\amessage\x18\x02 \x01(\v2\x16.nexusd.client.MessageH\x00R\amessage\x12C\n" +
 	"\x10retained_message\x18\x03 \x01(\v2\x16.nexusd.client.MessageH\x00R\x0fretainedMessage\x128\n" +
 	"\theartbeat\x18\x04 \x01(\v2\x18.nexusd.client.HeartbeatH\x00R\theartbeat\x12?\n" +
-	"\x0ereplay_message\x18\x05 \x01(\v2\x16.nexusd.client.MessageH\x00R\rreplayMessage\x12H\n" +
-	"\x0freplay_complete\x18\x06 \x01(\v2\x1d.nexusd.client.ReplayCompleteH\x00R\x0ereplayComplete\x12W\n" +
+	"\x0ereplay_message\x18\x05 \x01(\v2\x16.nexusd.client.MessageH\x00R\rreplayMessage\x12W\n" +
 	"\x14backpressure_warning\x18\a \x01(\v2\".nexusd.client.BackpressureWarningH\x00R\x13backpressureWarning\x12B\n" +
 	"\rmessage_batch\x18\b \x01(\v2\x1b.nexusd.client.MessageBatchH\x00R\fmessageBatch\x12&\n" +
 	"\x03gap\x18\t \x01(\v2\x12.nexusd.client.GapH\x00R\x03gapB\a\n" +
-	"\x05event\"\xd1\x03\n" +
+	"\x05eventJ\x04\b\x06\x10\aR\x0freplay_complete\"\xd1\x03\n" +
 	"\x10SubscriptionInfo\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
 	"\x06topics\x18\x02 \x03(\tR\x06topics\x12!\n" +
@@ -3597,7 +3425,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	" \x01(\tR\x06nodeId\x12\x16\n" +
 	"\x06leases\x18\v \x01(\bR\x06leases\x12&\n" +
 	"\x04gaps\x18\f \x03(\v2\x12.nexusd.client.GapR\x04gaps\x12\x18\n" +
-	"\adurable\x18\r \x01(\tR\adurable\"\xb3\x04\n" +
+	"\adurable\x18\r \x01(\tR\adurable\"\xa1\x04\n" +
 	"\aMessage\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\x12\x14\n" +
@@ -3606,8 +3434,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\fcontent_type\x18\x04 \x01(\tR\vcontentType\x12!\n" +
 	"\ftimestamp_ms\x18\x05 \x01(\x03R\vtimestampMs\x12$\n" +
 	"\x0esource_node_id\x18\x06 \x01(\tR\fsourceNodeId\x12%\n" +
-	"\x0ecorrelation_id\x18\a \x01(\tR\rcorrelationId\x12'\n" +
-	"\x0fsequence_number\x18\b \x01(\x03R\x0esequenceNumber\x12=\n" +
+	"\x0ecorrelation_id\x18\a \x01(\tR\rcorrelationId\x12=\n" +
 	"\aheaders\x18\t \x03(\v2#.nexusd.client.Message.HeadersEntryR\aheaders\x12\x1f\n" +
 	"\vdelivery_id\x18\n" +
 	" \x01(\x03R\n" +
@@ -3618,7 +3445,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0fsource_sequence\x18\x0e \x01(\x06R\x0esourceSequence\x1a:\n" +
 	"\fHeadersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"D\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01J\x04\b\b\x10\tR\x0fsequence_number\"D\n" +
 	"\x0eRestoreRequest\x122\n" +
 	"\bmessages\x18\x01 \x03(\v2\x16.nexusd.client.MessageR\bmessages\"M\n" +
 	"\x0fRestoreResponse\x12:\n" +
@@ -3676,11 +3503,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x06reason\x18\x01 \x01(\tR\x06reason\x12$\n" +
 	"\x0esource_node_id\x18\x02 \x01(\tR\fsourceNodeId\x12\x17\n" +
 	"\afrom_ms\x18\x03 \x01(\x03R\x06fromMs\x12\x19\n" +
-	"\buntil_ms\x18\x04 \x01(\x03R\auntilMs\"v\n" +
-	"\x0eReplayComplete\x12\x14\n" +
-	"\x05topic\x18\x01 \x01(\tR\x05topic\x12%\n" +
-	"\x0ereplayed_count\x18\x02 \x01(\x05R\rreplayedCount\x12'\n" +
-	"\x0flatest_sequence\x18\x03 \x01(\x03R\x0elatestSequence\"\xf8\x01\n" +
+	"\buntil_ms\x18\x04 \x01(\x03R\auntilMs\"\xf8\x01\n" +
 	"\x13BackpressureWarning\x12)\n" +
 	"\x10messages_dropped\x18\x01 \x01(\x04R\x0fmessagesDropped\x12\x1f\n" +
 	"\vqueue_depth\x18\x02 \x01(\x04R\n" +
@@ -3770,11 +3593,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x14BACKPRESSURE_DEFAULT\x10\x00\x12\x1c\n" +
 	"\x18BACKPRESSURE_DROP_OLDEST\x10\x01\x12\x1c\n" +
 	"\x18BACKPRESSURE_DROP_NEWEST\x10\x02\x12\x16\n" +
-	"\x12BACKPRESSURE_BLOCK\x10\x03*h\n" +
-	"\x0fGapRecoveryMode\x12\x15\n" +
-	"\x11GAP_RECOVERY_NONE\x10\x00\x12\x1e\n" +
-	"\x1aGAP_RECOVERY_RETAINED_ONLY\x10\x01\x12\x1e\n" +
-	"\x1aGAP_RECOVERY_REPLAY_BUFFER\x10\x02*}\n" +
+	"\x12BACKPRESSURE_BLOCK\x10\x03*}\n" +
 	"\n" +
 	"ChangeKind\x12\x12\n" +
 	"\x0eCHANGE_CURRENT\x10\x00\x12\x0e\n" +
@@ -3817,134 +3636,128 @@ func file_nexusd_generated_sidecar_proto_rawDescGZIP() []byte {
 	return file_nexusd_generated_sidecar_proto_rawDescData
 }
 
-var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
+var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
+var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
 var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(WaitFor)(0),                   // 0: nexusd.client.WaitFor
 	(ReceiptOutcome)(0),            // 1: nexusd.client.ReceiptOutcome
 	(AckMode)(0),                   // 2: nexusd.client.AckMode
 	(Backpressure)(0),              // 3: nexusd.client.Backpressure
-	(GapRecoveryMode)(0),           // 4: nexusd.client.GapRecoveryMode
-	(ChangeKind)(0),                // 5: nexusd.client.ChangeKind
-	(*RenewTokenRequest)(nil),      // 6: nexusd.client.RenewTokenRequest
-	(*RenewTokenResponse)(nil),     // 7: nexusd.client.RenewTokenResponse
-	(*PublishRequest)(nil),         // 8: nexusd.client.PublishRequest
-	(*NodeReceipt)(nil),            // 9: nexusd.client.NodeReceipt
-	(*PublishResponse)(nil),        // 10: nexusd.client.PublishResponse
-	(*SubscribeRequest)(nil),       // 11: nexusd.client.SubscribeRequest
-	(*ResumeSubscribeRequest)(nil), // 12: nexusd.client.ResumeSubscribeRequest
-	(*MessageEvent)(nil),           // 13: nexusd.client.MessageEvent
-	(*SubscriptionInfo)(nil),       // 14: nexusd.client.SubscriptionInfo
-	(*Message)(nil),                // 15: nexusd.client.Message
-	(*RestoreRequest)(nil),         // 16: nexusd.client.RestoreRequest
-	(*RestoreResponse)(nil),        // 17: nexusd.client.RestoreResponse
-	(*RetainedVersion)(nil),        // 18: nexusd.client.RetainedVersion
-	(*AckRequest)(nil),             // 19: nexusd.client.AckRequest
-	(*JobClaim)(nil),               // 20: nexusd.client.JobClaim
-	(*AckResponse)(nil),            // 21: nexusd.client.AckResponse
-	(*PublishBatch)(nil),           // 22: nexusd.client.PublishBatch
-	(*PublishBatchResponse)(nil),   // 23: nexusd.client.PublishBatchResponse
-	(*MessageBatch)(nil),           // 24: nexusd.client.MessageBatch
-	(*Heartbeat)(nil),              // 25: nexusd.client.Heartbeat
-	(*Gap)(nil),                    // 26: nexusd.client.Gap
-	(*ReplayComplete)(nil),         // 27: nexusd.client.ReplayComplete
-	(*BackpressureWarning)(nil),    // 28: nexusd.client.BackpressureWarning
-	(*UnsubscribeRequest)(nil),     // 29: nexusd.client.UnsubscribeRequest
-	(*UnsubscribeResponse)(nil),    // 30: nexusd.client.UnsubscribeResponse
-	(*GetTopicsRequest)(nil),       // 31: nexusd.client.GetTopicsRequest
-	(*GetTopicsResponse)(nil),      // 32: nexusd.client.GetTopicsResponse
-	(*GetPeersRequest)(nil),        // 33: nexusd.client.GetPeersRequest
-	(*GetPeersResponse)(nil),       // 34: nexusd.client.GetPeersResponse
-	(*PeerInfo)(nil),               // 35: nexusd.client.PeerInfo
-	(*GetRetainedRequest)(nil),     // 36: nexusd.client.GetRetainedRequest
-	(*GetRetainedResponse)(nil),    // 37: nexusd.client.GetRetainedResponse
-	(*ListRetainedRequest)(nil),    // 38: nexusd.client.ListRetainedRequest
-	(*ListRetainedResponse)(nil),   // 39: nexusd.client.ListRetainedResponse
-	(*WatchRetainedRequest)(nil),   // 40: nexusd.client.WatchRetainedRequest
-	(*WatchRetainedResponse)(nil),  // 41: nexusd.client.WatchRetainedResponse
-	(*RetainedChange)(nil),         // 42: nexusd.client.RetainedChange
-	(*AnnounceRequest)(nil),        // 43: nexusd.client.AnnounceRequest
-	(*AnnounceResponse)(nil),       // 44: nexusd.client.AnnounceResponse
-	nil,                            // 45: nexusd.client.PublishRequest.HeadersEntry
-	nil,                            // 46: nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
-	nil,                            // 47: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	nil,                            // 48: nexusd.client.Message.HeadersEntry
-	nil,                            // 49: nexusd.client.GetTopicsResponse.TopicsEntry
-	nil,                            // 50: nexusd.client.AnnounceRequest.HeadersEntry
+	(ChangeKind)(0),                // 4: nexusd.client.ChangeKind
+	(*RenewTokenRequest)(nil),      // 5: nexusd.client.RenewTokenRequest
+	(*RenewTokenResponse)(nil),     // 6: nexusd.client.RenewTokenResponse
+	(*PublishRequest)(nil),         // 7: nexusd.client.PublishRequest
+	(*NodeReceipt)(nil),            // 8: nexusd.client.NodeReceipt
+	(*PublishResponse)(nil),        // 9: nexusd.client.PublishResponse
+	(*SubscribeRequest)(nil),       // 10: nexusd.client.SubscribeRequest
+	(*ResumeSubscribeRequest)(nil), // 11: nexusd.client.ResumeSubscribeRequest
+	(*MessageEvent)(nil),           // 12: nexusd.client.MessageEvent
+	(*SubscriptionInfo)(nil),       // 13: nexusd.client.SubscriptionInfo
+	(*Message)(nil),                // 14: nexusd.client.Message
+	(*RestoreRequest)(nil),         // 15: nexusd.client.RestoreRequest
+	(*RestoreResponse)(nil),        // 16: nexusd.client.RestoreResponse
+	(*RetainedVersion)(nil),        // 17: nexusd.client.RetainedVersion
+	(*AckRequest)(nil),             // 18: nexusd.client.AckRequest
+	(*JobClaim)(nil),               // 19: nexusd.client.JobClaim
+	(*AckResponse)(nil),            // 20: nexusd.client.AckResponse
+	(*PublishBatch)(nil),           // 21: nexusd.client.PublishBatch
+	(*PublishBatchResponse)(nil),   // 22: nexusd.client.PublishBatchResponse
+	(*MessageBatch)(nil),           // 23: nexusd.client.MessageBatch
+	(*Heartbeat)(nil),              // 24: nexusd.client.Heartbeat
+	(*Gap)(nil),                    // 25: nexusd.client.Gap
+	(*BackpressureWarning)(nil),    // 26: nexusd.client.BackpressureWarning
+	(*UnsubscribeRequest)(nil),     // 27: nexusd.client.UnsubscribeRequest
+	(*UnsubscribeResponse)(nil),    // 28: nexusd.client.UnsubscribeResponse
+	(*GetTopicsRequest)(nil),       // 29: nexusd.client.GetTopicsRequest
+	(*GetTopicsResponse)(nil),      // 30: nexusd.client.GetTopicsResponse
+	(*GetPeersRequest)(nil),        // 31: nexusd.client.GetPeersRequest
+	(*GetPeersResponse)(nil),       // 32: nexusd.client.GetPeersResponse
+	(*PeerInfo)(nil),               // 33: nexusd.client.PeerInfo
+	(*GetRetainedRequest)(nil),     // 34: nexusd.client.GetRetainedRequest
+	(*GetRetainedResponse)(nil),    // 35: nexusd.client.GetRetainedResponse
+	(*ListRetainedRequest)(nil),    // 36: nexusd.client.ListRetainedRequest
+	(*ListRetainedResponse)(nil),   // 37: nexusd.client.ListRetainedResponse
+	(*WatchRetainedRequest)(nil),   // 38: nexusd.client.WatchRetainedRequest
+	(*WatchRetainedResponse)(nil),  // 39: nexusd.client.WatchRetainedResponse
+	(*RetainedChange)(nil),         // 40: nexusd.client.RetainedChange
+	(*AnnounceRequest)(nil),        // 41: nexusd.client.AnnounceRequest
+	(*AnnounceResponse)(nil),       // 42: nexusd.client.AnnounceResponse
+	nil,                            // 43: nexusd.client.PublishRequest.HeadersEntry
+	nil,                            // 44: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	nil,                            // 45: nexusd.client.Message.HeadersEntry
+	nil,                            // 46: nexusd.client.GetTopicsResponse.TopicsEntry
+	nil,                            // 47: nexusd.client.AnnounceRequest.HeadersEntry
 }
 var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
-	45, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
+	43, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
 	0,  // 1: nexusd.client.PublishRequest.wait_for:type_name -> nexusd.client.WaitFor
 	1,  // 2: nexusd.client.NodeReceipt.outcome:type_name -> nexusd.client.ReceiptOutcome
-	9,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
+	8,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
 	2,  // 4: nexusd.client.SubscribeRequest.ack_mode:type_name -> nexusd.client.AckMode
 	3,  // 5: nexusd.client.SubscribeRequest.backpressure:type_name -> nexusd.client.Backpressure
-	46, // 6: nexusd.client.ResumeSubscribeRequest.last_sequence_per_topic:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerTopicEntry
-	4,  // 7: nexusd.client.ResumeSubscribeRequest.gap_recovery_mode:type_name -> nexusd.client.GapRecoveryMode
-	11, // 8: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
-	47, // 9: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	14, // 10: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
-	15, // 11: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
-	15, // 12: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
-	25, // 13: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
-	15, // 14: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
-	27, // 15: nexusd.client.MessageEvent.replay_complete:type_name -> nexusd.client.ReplayComplete
-	28, // 16: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
-	24, // 17: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
-	26, // 18: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
-	26, // 19: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
-	48, // 20: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
-	15, // 21: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
-	18, // 22: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
-	20, // 23: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
-	8,  // 24: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
-	10, // 25: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
-	15, // 26: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
-	49, // 27: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
-	35, // 28: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
-	15, // 29: nexusd.client.GetRetainedResponse.message:type_name -> nexusd.client.Message
-	15, // 30: nexusd.client.ListRetainedResponse.messages:type_name -> nexusd.client.Message
-	42, // 31: nexusd.client.WatchRetainedResponse.changes:type_name -> nexusd.client.RetainedChange
-	5,  // 32: nexusd.client.RetainedChange.kind:type_name -> nexusd.client.ChangeKind
-	15, // 33: nexusd.client.RetainedChange.message:type_name -> nexusd.client.Message
-	50, // 34: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
-	8,  // 35: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
-	11, // 36: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
-	12, // 37: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
-	29, // 38: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
-	31, // 39: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
-	33, // 40: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
-	8,  // 41: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
-	22, // 42: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
-	19, // 43: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
-	19, // 44: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
-	16, // 45: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
-	6,  // 46: nexusd.client.SidecarService.RenewToken:input_type -> nexusd.client.RenewTokenRequest
-	36, // 47: nexusd.client.SidecarService.GetRetained:input_type -> nexusd.client.GetRetainedRequest
-	38, // 48: nexusd.client.SidecarService.ListRetained:input_type -> nexusd.client.ListRetainedRequest
-	40, // 49: nexusd.client.SidecarService.WatchRetained:input_type -> nexusd.client.WatchRetainedRequest
-	43, // 50: nexusd.client.SidecarService.Announce:input_type -> nexusd.client.AnnounceRequest
-	10, // 51: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
-	13, // 52: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
-	13, // 53: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
-	30, // 54: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
-	32, // 55: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
-	34, // 56: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
-	10, // 57: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
-	23, // 58: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
-	21, // 59: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
-	21, // 60: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
-	17, // 61: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
-	7,  // 62: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
-	37, // 63: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
-	39, // 64: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
-	41, // 65: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
-	44, // 66: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
-	51, // [51:67] is the sub-list for method output_type
-	35, // [35:51] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	10, // 6: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
+	44, // 7: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	13, // 8: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
+	14, // 9: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
+	14, // 10: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
+	24, // 11: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
+	14, // 12: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
+	26, // 13: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
+	23, // 14: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
+	25, // 15: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
+	25, // 16: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
+	45, // 17: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	14, // 18: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
+	17, // 19: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
+	19, // 20: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
+	7,  // 21: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
+	9,  // 22: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
+	14, // 23: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
+	46, // 24: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	33, // 25: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
+	14, // 26: nexusd.client.GetRetainedResponse.message:type_name -> nexusd.client.Message
+	14, // 27: nexusd.client.ListRetainedResponse.messages:type_name -> nexusd.client.Message
+	40, // 28: nexusd.client.WatchRetainedResponse.changes:type_name -> nexusd.client.RetainedChange
+	4,  // 29: nexusd.client.RetainedChange.kind:type_name -> nexusd.client.ChangeKind
+	14, // 30: nexusd.client.RetainedChange.message:type_name -> nexusd.client.Message
+	47, // 31: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
+	7,  // 32: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
+	10, // 33: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
+	11, // 34: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
+	27, // 35: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
+	29, // 36: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
+	31, // 37: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
+	7,  // 38: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
+	21, // 39: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
+	18, // 40: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
+	18, // 41: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
+	15, // 42: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
+	5,  // 43: nexusd.client.SidecarService.RenewToken:input_type -> nexusd.client.RenewTokenRequest
+	34, // 44: nexusd.client.SidecarService.GetRetained:input_type -> nexusd.client.GetRetainedRequest
+	36, // 45: nexusd.client.SidecarService.ListRetained:input_type -> nexusd.client.ListRetainedRequest
+	38, // 46: nexusd.client.SidecarService.WatchRetained:input_type -> nexusd.client.WatchRetainedRequest
+	41, // 47: nexusd.client.SidecarService.Announce:input_type -> nexusd.client.AnnounceRequest
+	9,  // 48: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	12, // 49: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	12, // 50: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	28, // 51: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	30, // 52: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	32, // 53: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	9,  // 54: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	22, // 55: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	20, // 56: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	20, // 57: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	16, // 58: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
+	6,  // 59: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
+	35, // 60: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
+	37, // 61: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
+	39, // 62: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
+	42, // 63: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
+	48, // [48:64] is the sub-list for method output_type
+	32, // [32:48] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_nexusd_generated_sidecar_proto_init() }
@@ -3959,7 +3772,6 @@ func file_nexusd_generated_sidecar_proto_init() {
 		(*MessageEvent_RetainedMessage)(nil),
 		(*MessageEvent_Heartbeat)(nil),
 		(*MessageEvent_ReplayMessage)(nil),
-		(*MessageEvent_ReplayComplete)(nil),
 		(*MessageEvent_BackpressureWarning)(nil),
 		(*MessageEvent_MessageBatch)(nil),
 		(*MessageEvent_Gap)(nil),
@@ -3970,8 +3782,8 @@ func file_nexusd_generated_sidecar_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)),
-			NumEnums:      6,
-			NumMessages:   45,
+			NumEnums:      5,
+			NumMessages:   43,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

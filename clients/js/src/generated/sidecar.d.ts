@@ -185,9 +185,6 @@ export namespace nexusd {
         interface IResumeSubscribeRequest {
             subscriptionId?: (string|null);
             topics?: (string[]|null);
-            lastMessageId?: (string|null);
-            lastSequencePerTopic?: ({ [k: string]: Long }|null);
-            gapRecoveryMode?: (nexusd.sidecar.GapRecoveryMode|null);
             receiveRetained?: (boolean|null);
             options?: (nexusd.sidecar.ISubscribeRequest|null);
             position?: (string|null);
@@ -198,9 +195,6 @@ export namespace nexusd {
             constructor(properties?: nexusd.sidecar.IResumeSubscribeRequest);
             public subscriptionId: string;
             public topics: string[];
-            public lastMessageId: string;
-            public lastSequencePerTopic: { [k: string]: Long };
-            public gapRecoveryMode: nexusd.sidecar.GapRecoveryMode;
             public receiveRetained: boolean;
             public options?: (nexusd.sidecar.ISubscribeRequest|null);
             public position: string;
@@ -209,19 +203,12 @@ export namespace nexusd {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ResumeSubscribeRequest;
         }
 
-        enum GapRecoveryMode {
-            GAP_RECOVERY_NONE = 0,
-            GAP_RECOVERY_RETAINED_ONLY = 1,
-            GAP_RECOVERY_REPLAY_BUFFER = 2
-        }
-
         interface IMessageEvent {
             subscriptionInfo?: (nexusd.sidecar.ISubscriptionInfo|null);
             message?: (nexusd.sidecar.IMessage|null);
             retainedMessage?: (nexusd.sidecar.IMessage|null);
             heartbeat?: (nexusd.sidecar.IHeartbeat|null);
             replayMessage?: (nexusd.sidecar.IMessage|null);
-            replayComplete?: (nexusd.sidecar.IReplayComplete|null);
             backpressureWarning?: (nexusd.sidecar.IBackpressureWarning|null);
             messageBatch?: (nexusd.sidecar.IMessageBatch|null);
             gap?: (nexusd.sidecar.IGap|null);
@@ -234,11 +221,10 @@ export namespace nexusd {
             public retainedMessage?: (nexusd.sidecar.IMessage|null);
             public heartbeat?: (nexusd.sidecar.IHeartbeat|null);
             public replayMessage?: (nexusd.sidecar.IMessage|null);
-            public replayComplete?: (nexusd.sidecar.IReplayComplete|null);
             public backpressureWarning?: (nexusd.sidecar.IBackpressureWarning|null);
             public messageBatch?: (nexusd.sidecar.IMessageBatch|null);
             public gap?: (nexusd.sidecar.IGap|null);
-            public event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"replayComplete"|"backpressureWarning"|"messageBatch"|"gap");
+            public event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap");
             public static encode(message: nexusd.sidecar.IMessageEvent, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.MessageEvent;
         }
@@ -286,7 +272,6 @@ export namespace nexusd {
             timestampMs?: (Long|null);
             sourceNodeId?: (string|null);
             correlationId?: (string|null);
-            sequenceNumber?: (Long|null);
             headers?: ({ [k: string]: string }|null);
             deliveryId?: (Long|null);
             deliveryCount?: (number|null);
@@ -304,7 +289,6 @@ export namespace nexusd {
             public timestampMs: Long;
             public sourceNodeId: string;
             public correlationId: string;
-            public sequenceNumber: Long;
             public headers: { [k: string]: string };
             public deliveryId: Long;
             public deliveryCount: number;
@@ -494,21 +478,6 @@ export namespace nexusd {
             public untilMs: Long;
             public static encode(message: nexusd.sidecar.IGap, writer?: $protobuf.Writer): $protobuf.Writer;
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Gap;
-        }
-
-        interface IReplayComplete {
-            topic?: (string|null);
-            replayedCount?: (number|null);
-            latestSequence?: (Long|null);
-        }
-
-        class ReplayComplete implements IReplayComplete {
-            constructor(properties?: nexusd.sidecar.IReplayComplete);
-            public topic: string;
-            public replayedCount: number;
-            public latestSequence: Long;
-            public static encode(message: nexusd.sidecar.IReplayComplete, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ReplayComplete;
         }
 
         interface IBackpressureWarning {

@@ -812,7 +812,6 @@ $root.nexusd = (function() {
 
             function ResumeSubscribeRequest(properties) {
                 this.topics = [];
-                this.lastSequencePerTopic = {};
                 this.lastSequencePerSource = {};
                 if (properties)
                     for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
@@ -822,9 +821,6 @@ $root.nexusd = (function() {
 
             ResumeSubscribeRequest.prototype.subscriptionId = "";
             ResumeSubscribeRequest.prototype.topics = $util.emptyArray;
-            ResumeSubscribeRequest.prototype.lastMessageId = "";
-            ResumeSubscribeRequest.prototype.lastSequencePerTopic = $util.emptyObject;
-            ResumeSubscribeRequest.prototype.gapRecoveryMode = 0;
             ResumeSubscribeRequest.prototype.receiveRetained = false;
             ResumeSubscribeRequest.prototype.options = null;
             ResumeSubscribeRequest.prototype.position = "";
@@ -842,13 +838,6 @@ $root.nexusd = (function() {
                 if (message.topics != null && message.topics.length)
                     for (var i = 0; i < message.topics.length; ++i)
                         writer.uint32(18).string(message.topics[i]);
-                if (message.lastMessageId != null && Object.hasOwnProperty.call(message, "lastMessageId"))
-                    writer.uint32(26).string(message.lastMessageId);
-                if (message.lastSequencePerTopic != null && Object.hasOwnProperty.call(message, "lastSequencePerTopic"))
-                    for (var keys = Object.keys(message.lastSequencePerTopic), i = 0; i < keys.length; ++i)
-                        writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(16).int64(message.lastSequencePerTopic[keys[i]]).ldelim();
-                if (message.gapRecoveryMode != null && Object.hasOwnProperty.call(message, "gapRecoveryMode"))
-                    writer.uint32(40).int32(message.gapRecoveryMode);
                 if (message.receiveRetained != null && Object.hasOwnProperty.call(message, "receiveRetained"))
                     writer.uint32(48).bool(message.receiveRetained);
                 if (message.options != null && Object.hasOwnProperty.call(message, "options"))
@@ -892,45 +881,6 @@ $root.nexusd = (function() {
                             if (!(message.topics && message.topics.length))
                                 message.topics = [];
                             message.topics.push(reader.string());
-                            break;
-                        }
-                    case 3: {
-                            message.lastMessageId = reader.string();
-                            break;
-                        }
-                    case 4: {
-                            if (message.lastSequencePerTopic === $util.emptyObject)
-                                message.lastSequencePerTopic = {};
-                            var end2 = reader.uint32() + reader.pos;
-                            if (end2 > reader.len)
-                                throw RangeError("index out of range");
-                            reader.len = end2;
-                            key = "";
-                            value = 0;
-                            while (reader.pos < end2) {
-                                var tag2 = reader.uint32();
-                                switch (tag2 >>> 3) {
-                                case 1:
-                                    key = reader.string();
-                                    break;
-                                case 2:
-                                    value = reader.int64();
-                                    break;
-                                default:
-                                    reader.skipType(tag2 & 7, long);
-                                    break;
-                                }
-                            }
-                            if (reader.pos !== end2)
-                                throw RangeError("index out of range");
-                            reader.len = end;
-                            if (key === "__proto__")
-                                $util.makeProp(message.lastSequencePerTopic, key);
-                            message.lastSequencePerTopic[key] = value;
-                            break;
-                        }
-                    case 5: {
-                            message.gapRecoveryMode = reader.int32();
                             break;
                         }
                     case 6: {
@@ -992,14 +942,6 @@ $root.nexusd = (function() {
             return ResumeSubscribeRequest;
         })();
 
-        sidecar.GapRecoveryMode = (function() {
-            var valuesById = {}, values = Object.create(valuesById);
-            values[valuesById[0] = "GAP_RECOVERY_NONE"] = 0;
-            values[valuesById[1] = "GAP_RECOVERY_RETAINED_ONLY"] = 1;
-            values[valuesById[2] = "GAP_RECOVERY_REPLAY_BUFFER"] = 2;
-            return values;
-        })();
-
         sidecar.MessageEvent = (function() {
 
             function MessageEvent(properties) {
@@ -1014,7 +956,6 @@ $root.nexusd = (function() {
             MessageEvent.prototype.retainedMessage = null;
             MessageEvent.prototype.heartbeat = null;
             MessageEvent.prototype.replayMessage = null;
-            MessageEvent.prototype.replayComplete = null;
             MessageEvent.prototype.backpressureWarning = null;
             MessageEvent.prototype.messageBatch = null;
             MessageEvent.prototype.gap = null;
@@ -1022,7 +963,7 @@ $root.nexusd = (function() {
             var $oneOfFields;
 
             Object.defineProperty(MessageEvent.prototype, "event", {
-                get: $util.oneOfGetter($oneOfFields = ["subscriptionInfo", "message", "retainedMessage", "heartbeat", "replayMessage", "replayComplete", "backpressureWarning", "messageBatch", "gap"]),
+                get: $util.oneOfGetter($oneOfFields = ["subscriptionInfo", "message", "retainedMessage", "heartbeat", "replayMessage", "backpressureWarning", "messageBatch", "gap"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1043,8 +984,6 @@ $root.nexusd = (function() {
                     $root.nexusd.sidecar.Heartbeat.encode(message.heartbeat, writer.uint32(34).fork(), q + 1).ldelim();
                 if (message.replayMessage != null && Object.hasOwnProperty.call(message, "replayMessage"))
                     $root.nexusd.sidecar.Message.encode(message.replayMessage, writer.uint32(42).fork(), q + 1).ldelim();
-                if (message.replayComplete != null && Object.hasOwnProperty.call(message, "replayComplete"))
-                    $root.nexusd.sidecar.ReplayComplete.encode(message.replayComplete, writer.uint32(50).fork(), q + 1).ldelim();
                 if (message.backpressureWarning != null && Object.hasOwnProperty.call(message, "backpressureWarning"))
                     $root.nexusd.sidecar.BackpressureWarning.encode(message.backpressureWarning, writer.uint32(58).fork(), q + 1).ldelim();
                 if (message.messageBatch != null && Object.hasOwnProperty.call(message, "messageBatch"))
@@ -1095,10 +1034,6 @@ $root.nexusd = (function() {
                         }
                     case 5: {
                             message.replayMessage = $root.nexusd.sidecar.Message.decode(reader, reader.uint32(), undefined, long + 1);
-                            break;
-                        }
-                    case 6: {
-                            message.replayComplete = $root.nexusd.sidecar.ReplayComplete.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     case 7: {
@@ -1304,7 +1239,6 @@ $root.nexusd = (function() {
             Message.prototype.timestampMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Message.prototype.sourceNodeId = "";
             Message.prototype.correlationId = "";
-            Message.prototype.sequenceNumber = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Message.prototype.headers = $util.emptyObject;
             Message.prototype.deliveryId = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
             Message.prototype.deliveryCount = 0;
@@ -1333,8 +1267,6 @@ $root.nexusd = (function() {
                     writer.uint32(50).string(message.sourceNodeId);
                 if (message.correlationId != null && Object.hasOwnProperty.call(message, "correlationId"))
                     writer.uint32(58).string(message.correlationId);
-                if (message.sequenceNumber != null && Object.hasOwnProperty.call(message, "sequenceNumber"))
-                    writer.uint32(64).int64(message.sequenceNumber);
                 if (message.headers != null && Object.hasOwnProperty.call(message, "headers"))
                     for (var keys = Object.keys(message.headers), i = 0; i < keys.length; ++i)
                         writer.uint32(74).fork().uint32(10).string(keys[i]).uint32(18).string(message.headers[keys[i]]).ldelim();
@@ -1400,10 +1332,6 @@ $root.nexusd = (function() {
                         }
                     case 7: {
                             message.correlationId = reader.string();
-                            break;
-                        }
-                    case 8: {
-                            message.sequenceNumber = reader.int64();
                             break;
                         }
                     case 9: {
@@ -2523,86 +2451,6 @@ $root.nexusd = (function() {
             };
 
             return Gap;
-        })();
-
-        sidecar.ReplayComplete = (function() {
-
-            function ReplayComplete(properties) {
-                if (properties)
-                    for (var keys = Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            }
-
-            ReplayComplete.prototype.topic = "";
-            ReplayComplete.prototype.replayedCount = 0;
-            ReplayComplete.prototype.latestSequence = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
-
-            ReplayComplete.encode = function encode(message, writer, q) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (q === undefined)
-                    q = 0;
-                if (q > $util.recursionLimit)
-                    throw Error("max depth exceeded");
-                if (message.topic != null && Object.hasOwnProperty.call(message, "topic"))
-                    writer.uint32(10).string(message.topic);
-                if (message.replayedCount != null && Object.hasOwnProperty.call(message, "replayedCount"))
-                    writer.uint32(16).int32(message.replayedCount);
-                if (message.latestSequence != null && Object.hasOwnProperty.call(message, "latestSequence"))
-                    writer.uint32(24).int64(message.latestSequence);
-                return writer;
-            };
-
-            ReplayComplete.decode = function decode(reader, length, error, long) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (long === undefined)
-                    long = 0;
-                if (long > $Reader.recursionLimit)
-                    throw Error("maximum nesting depth exceeded");
-                var end, message;
-                if (length === undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = new $root.nexusd.sidecar.ReplayComplete();
-                while (reader.pos < end) {
-                    var tag = reader.uint32();
-                    if (tag === error)
-                        break;
-                    switch (tag >>> 3) {
-                    case 1: {
-                            message.topic = reader.string();
-                            break;
-                        }
-                    case 2: {
-                            message.replayedCount = reader.int32();
-                            break;
-                        }
-                    case 3: {
-                            message.latestSequence = reader.int64();
-                            break;
-                        }
-                    default:
-                        reader.skipType(tag & 7, long);
-                        break;
-                    }
-                }
-                if (length !== undefined) {
-                    if (reader.pos !== end)
-                        throw RangeError("index out of range");
-                    reader.len = length;
-                }
-                return message;
-            };
-
-            return ReplayComplete;
         })();
 
         sidecar.BackpressureWarning = (function() {

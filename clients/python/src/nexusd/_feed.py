@@ -195,7 +195,7 @@ class Feed:
     def _on_live(self, messages: list[pb.Message], size: int) -> None:
         # With acknowledgements, the positions of the daemon cover what is done.
         if self._deliveries is None:
-            self._position.pass_live(messages)
+            self._position.pass_messages(messages)
         count = len(messages)
         self._statistics.received += count
         self._inbox.add(messages, size)
@@ -207,7 +207,7 @@ class Feed:
             if is_retained:
                 self._position.pass_retained(message)
             else:
-                self._position.pass_replayed([message])
+                self._position.pass_messages([message])
         self._statistics.received += 1
         self._inbox.add([message], size)
 

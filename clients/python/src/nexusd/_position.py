@@ -14,7 +14,6 @@ class Position:
     def __init__(self) -> None:
         self.token = ""
         self._by_source: dict[str, int] = {}
-        self._last_live_id = ""
         self._recent: deque[str] = deque(maxlen=_RECENT_MESSAGES)
         self._before_resume: frozenset[str] = frozenset()
 
@@ -29,7 +28,7 @@ class Position:
     def is_repeated(self, message: pb.Message) -> bool:
         return message.message_id in self._before_resume
 
-    def pass_replayed(self, messages: Sequence[pb.Message]) -> None:
+    def pass_messages(self, messages: Sequence[pb.Message]) -> None:
         self._recent.extend([message.message_id for message in messages])
         if self.token:
             highest = self._by_source
@@ -37,11 +36,6 @@ class Position:
                 source, sequence = message.source_node_id, message.source_sequence
                 if sequence > highest.get(source, 0):
                     highest[source] = sequence
-
-    def pass_live(self, messages: Sequence[pb.Message]) -> None:
-        self.pass_replayed(messages)
-        if messages:
-            self._last_live_id = messages[-1].message_id
 
     def pass_retained(self, message: pb.Message) -> None:
         self._recent.append(message.message_id)
@@ -51,11 +45,8 @@ class Position:
             subscription_id=subscription_id,
             topics=options.topics,
             options=options,
-            gap_recovery_mode=pb.GAP_RECOVERY_REPLAY_BUFFER,
             position=self.token,
             last_sequence_per_source=self._by_source,
-            # Without a message, the start of the subscription is the position.
-            last_message_id=self._last_live_id or subscription_id,
         )
         request.options.await_interest_ms = 0
         return request

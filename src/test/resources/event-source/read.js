@@ -11,7 +11,7 @@ if (library === '@microsoft/fetch-event-source') {
   const exported = require(library);
   const source = new (exported.EventSourcePolyfill ?? exported.EventSource ?? exported)(url);
   source.onerror = (event) => console.error(event.message);
-  for (const type of ['message', 'subscription_info', 'replay_complete', 'end']) {
+  for (const type of ['message', 'subscription_info', 'end']) {
     source.addEventListener(type, (event) => event.data === undefined || print(type, event.data));
   }
 }

@@ -17,9 +17,6 @@ CHANGE_EXPIRED: ChangeKind
 CHANGE_LEFT: ChangeKind
 CHANGE_SET: ChangeKind
 DESCRIPTOR: _descriptor.FileDescriptor
-GAP_RECOVERY_NONE: GapRecoveryMode
-GAP_RECOVERY_REPLAY_BUFFER: GapRecoveryMode
-GAP_RECOVERY_RETAINED_ONLY: GapRecoveryMode
 RECEIPT_DELIVERED: ReceiptOutcome
 RECEIPT_DROPPED: ReceiptOutcome
 RECEIPT_TIMED_OUT: ReceiptOutcome
@@ -222,7 +219,7 @@ class ListRetainedResponse(_message.Message):
     def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ..., more: bool = ...) -> None: ...
 
 class Message(_message.Message):
-    __slots__ = ["content_type", "correlation_id", "delivery_count", "delivery_id", "headers", "message_id", "payload", "retained", "sequence_number", "source_node_id", "source_sequence", "timestamp_ms", "topic", "ttl_ms"]
+    __slots__ = ["content_type", "correlation_id", "delivery_count", "delivery_id", "headers", "message_id", "payload", "retained", "source_node_id", "source_sequence", "timestamp_ms", "topic", "ttl_ms"]
     class HeadersEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -238,7 +235,6 @@ class Message(_message.Message):
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     PAYLOAD_FIELD_NUMBER: _ClassVar[int]
     RETAINED_FIELD_NUMBER: _ClassVar[int]
-    SEQUENCE_NUMBER_FIELD_NUMBER: _ClassVar[int]
     SOURCE_NODE_ID_FIELD_NUMBER: _ClassVar[int]
     SOURCE_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     TIMESTAMP_MS_FIELD_NUMBER: _ClassVar[int]
@@ -252,13 +248,12 @@ class Message(_message.Message):
     message_id: str
     payload: bytes
     retained: bool
-    sequence_number: int
     source_node_id: str
     source_sequence: int
     timestamp_ms: int
     topic: str
     ttl_ms: int
-    def __init__(self, message_id: _Optional[str] = ..., topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., timestamp_ms: _Optional[int] = ..., source_node_id: _Optional[str] = ..., correlation_id: _Optional[str] = ..., sequence_number: _Optional[int] = ..., headers: _Optional[_Mapping[str, str]] = ..., delivery_id: _Optional[int] = ..., delivery_count: _Optional[int] = ..., retained: bool = ..., ttl_ms: _Optional[int] = ..., source_sequence: _Optional[int] = ...) -> None: ...
+    def __init__(self, message_id: _Optional[str] = ..., topic: _Optional[str] = ..., payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., timestamp_ms: _Optional[int] = ..., source_node_id: _Optional[str] = ..., correlation_id: _Optional[str] = ..., headers: _Optional[_Mapping[str, str]] = ..., delivery_id: _Optional[int] = ..., delivery_count: _Optional[int] = ..., retained: bool = ..., ttl_ms: _Optional[int] = ..., source_sequence: _Optional[int] = ...) -> None: ...
 
 class MessageBatch(_message.Message):
     __slots__ = ["messages"]
@@ -267,13 +262,12 @@ class MessageBatch(_message.Message):
     def __init__(self, messages: _Optional[_Iterable[_Union[Message, _Mapping]]] = ...) -> None: ...
 
 class MessageEvent(_message.Message):
-    __slots__ = ["backpressure_warning", "gap", "heartbeat", "message", "message_batch", "replay_complete", "replay_message", "retained_message", "subscription_info"]
+    __slots__ = ["backpressure_warning", "gap", "heartbeat", "message", "message_batch", "replay_message", "retained_message", "subscription_info"]
     BACKPRESSURE_WARNING_FIELD_NUMBER: _ClassVar[int]
     GAP_FIELD_NUMBER: _ClassVar[int]
     HEARTBEAT_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_BATCH_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
-    REPLAY_COMPLETE_FIELD_NUMBER: _ClassVar[int]
     REPLAY_MESSAGE_FIELD_NUMBER: _ClassVar[int]
     RETAINED_MESSAGE_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIPTION_INFO_FIELD_NUMBER: _ClassVar[int]
@@ -282,11 +276,10 @@ class MessageEvent(_message.Message):
     heartbeat: Heartbeat
     message: Message
     message_batch: MessageBatch
-    replay_complete: ReplayComplete
     replay_message: Message
     retained_message: Message
     subscription_info: SubscriptionInfo
-    def __init__(self, subscription_info: _Optional[_Union[SubscriptionInfo, _Mapping]] = ..., message: _Optional[_Union[Message, _Mapping]] = ..., retained_message: _Optional[_Union[Message, _Mapping]] = ..., heartbeat: _Optional[_Union[Heartbeat, _Mapping]] = ..., replay_message: _Optional[_Union[Message, _Mapping]] = ..., replay_complete: _Optional[_Union[ReplayComplete, _Mapping]] = ..., backpressure_warning: _Optional[_Union[BackpressureWarning, _Mapping]] = ..., message_batch: _Optional[_Union[MessageBatch, _Mapping]] = ..., gap: _Optional[_Union[Gap, _Mapping]] = ...) -> None: ...
+    def __init__(self, subscription_info: _Optional[_Union[SubscriptionInfo, _Mapping]] = ..., message: _Optional[_Union[Message, _Mapping]] = ..., retained_message: _Optional[_Union[Message, _Mapping]] = ..., heartbeat: _Optional[_Union[Heartbeat, _Mapping]] = ..., replay_message: _Optional[_Union[Message, _Mapping]] = ..., backpressure_warning: _Optional[_Union[BackpressureWarning, _Mapping]] = ..., message_batch: _Optional[_Union[MessageBatch, _Mapping]] = ..., gap: _Optional[_Union[Gap, _Mapping]] = ...) -> None: ...
 
 class NodeReceipt(_message.Message):
     __slots__ = ["dropped", "node_id", "node_name", "outcome", "subscribers"]
@@ -411,16 +404,6 @@ class RenewTokenResponse(_message.Message):
     not_renewed: _containers.RepeatedScalarFieldContainer[str]
     def __init__(self, not_renewed: _Optional[_Iterable[str]] = ...) -> None: ...
 
-class ReplayComplete(_message.Message):
-    __slots__ = ["latest_sequence", "replayed_count", "topic"]
-    LATEST_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
-    REPLAYED_COUNT_FIELD_NUMBER: _ClassVar[int]
-    TOPIC_FIELD_NUMBER: _ClassVar[int]
-    latest_sequence: int
-    replayed_count: int
-    topic: str
-    def __init__(self, topic: _Optional[str] = ..., replayed_count: _Optional[int] = ..., latest_sequence: _Optional[int] = ...) -> None: ...
-
 class RestoreRequest(_message.Message):
     __slots__ = ["messages"]
     MESSAGES_FIELD_NUMBER: _ClassVar[int]
@@ -434,7 +417,7 @@ class RestoreResponse(_message.Message):
     def __init__(self, versions: _Optional[_Iterable[_Union[RetainedVersion, _Mapping]]] = ...) -> None: ...
 
 class ResumeSubscribeRequest(_message.Message):
-    __slots__ = ["gap_recovery_mode", "last_message_id", "last_sequence_per_source", "last_sequence_per_topic", "options", "position", "receive_retained", "subscription_id", "topics"]
+    __slots__ = ["last_sequence_per_source", "options", "position", "receive_retained", "subscription_id", "topics"]
     class LastSequencePerSourceEntry(_message.Message):
         __slots__ = ["key", "value"]
         KEY_FIELD_NUMBER: _ClassVar[int]
@@ -442,32 +425,19 @@ class ResumeSubscribeRequest(_message.Message):
         key: str
         value: int
         def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
-    class LastSequencePerTopicEntry(_message.Message):
-        __slots__ = ["key", "value"]
-        KEY_FIELD_NUMBER: _ClassVar[int]
-        VALUE_FIELD_NUMBER: _ClassVar[int]
-        key: str
-        value: int
-        def __init__(self, key: _Optional[str] = ..., value: _Optional[int] = ...) -> None: ...
-    GAP_RECOVERY_MODE_FIELD_NUMBER: _ClassVar[int]
-    LAST_MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     LAST_SEQUENCE_PER_SOURCE_FIELD_NUMBER: _ClassVar[int]
-    LAST_SEQUENCE_PER_TOPIC_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     RECEIVE_RETAINED_FIELD_NUMBER: _ClassVar[int]
     SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
     TOPICS_FIELD_NUMBER: _ClassVar[int]
-    gap_recovery_mode: GapRecoveryMode
-    last_message_id: str
     last_sequence_per_source: _containers.ScalarMap[str, int]
-    last_sequence_per_topic: _containers.ScalarMap[str, int]
     options: SubscribeRequest
     position: str
     receive_retained: bool
     subscription_id: str
     topics: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., last_message_id: _Optional[str] = ..., last_sequence_per_topic: _Optional[_Mapping[str, int]] = ..., gap_recovery_mode: _Optional[_Union[GapRecoveryMode, str]] = ..., receive_retained: bool = ..., options: _Optional[_Union[SubscribeRequest, _Mapping]] = ..., position: _Optional[str] = ..., last_sequence_per_source: _Optional[_Mapping[str, int]] = ...) -> None: ...
+    def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., receive_retained: bool = ..., options: _Optional[_Union[SubscribeRequest, _Mapping]] = ..., position: _Optional[str] = ..., last_sequence_per_source: _Optional[_Mapping[str, int]] = ...) -> None: ...
 
 class RetainedChange(_message.Message):
     __slots__ = ["kind", "message"]
@@ -603,9 +573,6 @@ class AckMode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
 class Backpressure(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
-    __slots__ = []
-
-class GapRecoveryMode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = []
 
 class ChangeKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):

@@ -226,8 +226,6 @@ export interface GetMemoryResponse {
   resident: number;
   collections_count: number;
   collections_duration_ms: number;
-  history: number;
-  history_messages_count: number;
   retained: number;
   retained_messages_count: number;
   subscriber_queue_count: number;
@@ -438,8 +436,6 @@ export interface Memory {
   heap_max_bytes: number;
   resident_bytes: number;
   direct_bytes: number;
-  history_bytes: number;
-  history_messages: number;
   retained_bytes: number;
   retained_messages: number;
   limit_bytes: number;

@@ -81,8 +81,7 @@ public final class Inspection {
     public record InspectTopic(String topic) {}
 
     /** The router's state of one topic. */
-    public record TopicHoldings(
-            long lastSequence, int historyMessages, long historyBytes, Optional<Envelope> retained) {}
+    public record TopicHoldings(Optional<Envelope> retained) {}
 
     /**
      * The outbound queues of this node.

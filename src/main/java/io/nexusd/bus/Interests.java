@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The subscriptions of applications, the messages that a resumed one has missed, and the interest of this node and its peers. */
+/** The subscriptions of applications, and the interest of this node and its peers. */
 public final class Interests {
     /** Adds a local subscription. Messages that are routed after the reply are delivered to it. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -29,16 +29,9 @@ public final class Interests {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Unsubscribe> UNSUBSCRIBE = new Address<>("interests.unsubscribe");
 
-    /** A local subscription has begun or ceased to depend on the history. */
+    /** Requests the retained messages for a resumed subscription, which gets them on request and after a gap. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<HistoryUse> HISTORY_USE = new Address<>("interests.history-use");
-
-    /**
-     * Requests the messages that a resumed subscription has missed. The reply covers every message that was routed before it; messages
-     * that are routed later are delivered after it.
-     */
-    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Query<Replay, Replayed> REPLAY = new Query<>("interests.replay");
+    public static final Query<Filters, Retained> RETAINED = new Query<>("interests.retained");
 
     /** Requests the filters of the local subscriptions. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -129,75 +122,19 @@ public final class Interests {
     /** The handle of the subscription to remove. */
     public record Unsubscribe(long handle) {}
 
-    /**
-     * The position of a resumed subscription, and the messages that it requests.
-     *
-     * @param after by topic, the last number that the application has received, as it states
-     * @param writtenUpTo by topic, the last number that was written to its stream, for topics with later messages; the application may have
-     *     received less
-     * @param afterMessageId the last message that the application has received, empty for none; on topics that are not in {@code after},
-     *     the application has the messages before it
-     * @param missedAfterId the message after which the application has missed every one on topics that are in neither map; empty if it has
-     *     missed none there
-     * @param messages whether the messages are requested, or only the numbers
-     * @param retained whether the retained messages on its topics are requested; if {@code messages} are, they are sent in any case for
-     *     topics whose history has a gap
-     */
-    public record Replay(
-            List<String> filters,
-            Map<String, Long> after,
-            Map<String, Long> writtenUpTo,
-            String afterMessageId,
-            String missedAfterId,
-            boolean messages,
-            boolean retained) {
-        public Replay {
+    /** The filters of a subscription. */
+    public record Filters(List<String> filters) {
+        public Filters {
             filters = List.copyOf(filters);
-            after = Map.copyOf(after);
-            writtenUpTo = Map.copyOf(writtenUpTo);
-        }
-
-        /** Returns the same request with another {@link #missedAfterId}. */
-        public Replay withMissedAfter(String messageId) {
-            return new Replay(filters, after, writtenUpTo, afterMessageId, messageId, messages, retained);
         }
     }
 
-    /**
-     * The messages that a subscription has missed.
-     *
-     * @param exact whether this node knows every position that the application states; if not, the whole history of those topics
-     *     is included, and the number of missing messages is unknown
-     * @param bytes the memory of the messages of the topics
-     * @param isTruncated whether messages that the history has are left out for lack of memory
-     */
-    public record Replayed(
-            List<TopicReplay> topics, List<Envelope> retained, boolean exact, long bytes, boolean isTruncated) {
-        /** A reply that leaves nothing out, and whose memory is not charged. */
-        public Replayed(List<TopicReplay> topics, List<Envelope> retained, boolean exact) {
-            this(topics, retained, exact, 0, false);
-        }
-
-        public Replayed {
-            topics = List.copyOf(topics);
-            retained = List.copyOf(retained);
-        }
-    }
-
-    /**
-     * The messages in the history of one topic with numbers above {@code after}.
-     *
-     * @param lastSequence the newest number of the topic
-     * @param missing the size of the gap: messages with numbers above {@code after} that are not in {@code messages}
-     */
-    public record TopicReplay(String topic, long after, List<Numbered> messages, long lastSequence, long missing) {
-        public TopicReplay {
+    /** The retained messages that match some filters. */
+    public record Retained(List<Envelope> messages) {
+        public Retained {
             messages = List.copyOf(messages);
         }
     }
-
-    /** A message with its number on its topic on this node. */
-    public record Numbered(Envelope envelope, long sequence) {}
 
     /** The number of local subscriptions by filter. */
     public record Topics(Map<String, Integer> subscriptionsByFilter) {
@@ -229,9 +166,6 @@ public final class Interests {
             filters = List.copyOf(filters);
         }
     }
-
-    /** Whether the subscription with this handle may resume from the history. */
-    public record HistoryUse(long handle, boolean isNeeded) {}
 
     /** The members from which a subscription can get no message. */
     public record Barred(Set<NodeId> members) {

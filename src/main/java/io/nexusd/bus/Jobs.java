@@ -113,7 +113,6 @@ public final class Jobs {
     /**
      * A job for one worker.
      *
-     * @param sequence its number on its topic on this node, 0 for none
      * @param deliveries how often handlers have started it before
      * @param isClaimed whether the worker has started it already
      */
@@ -121,7 +120,6 @@ public final class Jobs {
             long id,
             long handle,
             Envelope envelope,
-            long sequence,
             int deliveries,
             boolean fromPeer,
             String lastError,

@@ -317,31 +317,20 @@ public final class Routing {
     /**
      * One message and the handles of the local subscriptions that get it, each once.
      *
-     * @param sequence its number on its topic on this node, 0 for none
      * @param subscriptions those without a group
      * @param assignments the group members that get it besides
      * @param receipt the number under which its outcomes are reported in SETTLED, 0 for none
      */
     public record Delivery(
-            Envelope envelope,
-            long sequence,
-            List<Long> subscriptions,
-            List<Assignment> assignments,
-            boolean fromPeer,
-            long receipt) {
+            Envelope envelope, List<Long> subscriptions, List<Assignment> assignments, boolean fromPeer, long receipt) {
         public Delivery {
             subscriptions = List.copyOf(subscriptions);
             assignments = List.copyOf(assignments);
         }
 
         /** A message whose outcomes are not reported. */
-        public Delivery(
-                Envelope envelope,
-                long sequence,
-                List<Long> subscriptions,
-                List<Assignment> assignments,
-                boolean fromPeer) {
-            this(envelope, sequence, subscriptions, assignments, fromPeer, 0);
+        public Delivery(Envelope envelope, List<Long> subscriptions, List<Assignment> assignments, boolean fromPeer) {
+            this(envelope, subscriptions, assignments, fromPeer, 0);
         }
 
         /** The number of subscriptions that get the message. */
@@ -455,27 +444,20 @@ public final class Routing {
     /**
      * One message that its assigned group member did not get.
      *
-     * @param sequence its number on its topic on this node, 0 where it is unknown
      * @param deliveries as in {@link Incoming}
      * @param triedMember the handle of the member on this node that gets it again only if there is no other member, 0 for none
      * @param receipt as in {@link Delivery}
      */
     public record Redelivery(
-            Envelope envelope,
-            String sharedFilter,
-            int hops,
-            long sequence,
-            int deliveries,
-            long triedMember,
-            long receipt) {
+            Envelope envelope, String sharedFilter, int hops, int deliveries, long triedMember, long receipt) {
         /** A message that no member has received yet. */
-        public Redelivery(Envelope envelope, String sharedFilter, int hops, long sequence) {
-            this(envelope, sharedFilter, hops, sequence, 0, 0, 0);
+        public Redelivery(Envelope envelope, String sharedFilter, int hops) {
+            this(envelope, sharedFilter, hops, 0, 0, 0);
         }
 
         /** The message after one more delivery that was not acknowledged. */
         public Redelivery delivered() {
-            return new Redelivery(envelope, sharedFilter, 0, sequence, deliveries + 1, triedMember, receipt);
+            return new Redelivery(envelope, sharedFilter, 0, deliveries + 1, triedMember, receipt);
         }
     }
 }

@@ -88,7 +88,6 @@ final class MessageDecoder {
         Arrays.fill(types, ProtoFieldReader.LENGTH_DELIMITED);
         IntStream.of(
                         Message.TIMESTAMP_MS_FIELD_NUMBER,
-                        Message.SEQUENCE_NUMBER_FIELD_NUMBER,
                         Message.DELIVERY_ID_FIELD_NUMBER,
                         Message.DELIVERY_COUNT_FIELD_NUMBER,
                         Message.RETAINED_FIELD_NUMBER,
@@ -106,7 +105,7 @@ final class MessageDecoder {
         long timestampMs = 0;
         Utf8String source = Utf8String.EMPTY;
         String correlationId = "";
-        long sequence = 0;
+
         long deliveryId = 0;
         int deliveryCount = 0;
         boolean retained = false;
@@ -129,7 +128,6 @@ final class MessageDecoder {
                 case Message.TIMESTAMP_MS_FIELD_NUMBER -> timestampMs = fields.value();
                 case Message.SOURCE_NODE_ID_FIELD_NUMBER -> source = texts.get(bytes, start, end);
                 case Message.CORRELATION_ID_FIELD_NUMBER -> correlationId = Utf8StringCache.decode(bytes, start, end);
-                case Message.SEQUENCE_NUMBER_FIELD_NUMBER -> sequence = fields.value();
                 case Message.HEADERS_FIELD_NUMBER -> isUsual = headers.add(bytes, start, end);
                 case Message.DELIVERY_ID_FIELD_NUMBER -> deliveryId = fields.value();
                 case Message.DELIVERY_COUNT_FIELD_NUMBER -> deliveryCount = (int) fields.value();
@@ -157,7 +155,6 @@ final class MessageDecoder {
                         timestampMs,
                         source.string(),
                         correlationId,
-                        sequence,
                         headers.headers().isEmpty() ? Map.of() : Map.copyOf(headers.headers()),
                         deliveryId,
                         deliveryCount,

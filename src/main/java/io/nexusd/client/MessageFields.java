@@ -6,7 +6,6 @@ import java.util.Map;
  * The fields of a received message.
  *
  * @param payload never changed
- * @param sequence its number on its topic on the node of the subscription; 0 for none
  * @param deliveryId 0 without acknowledgements
  * @param ttlMs the lifetime of a retained message; 0 for none
  * @param sourceSequence its unsigned number on the node of its publisher; 0 for none
@@ -20,7 +19,7 @@ record MessageFields(
         long timestampMs,
         String source,
         String correlationId,
-        long sequence,
+
         Map<String, String> headers,
         long deliveryId,
         int deliveryCount,

@@ -51,7 +51,6 @@ public final class ReceivedMessage {
     private final long timestampMs;
     private final String source;
     private final String correlationId;
-    private final long sequence;
     private final Map<String, String> headers;
     private final long deliveryId;
     private final int deliveryCount;
@@ -81,7 +80,6 @@ public final class ReceivedMessage {
         timestampMs = fields.timestampMs();
         source = fields.source();
         correlationId = fields.correlationId();
-        sequence = fields.sequence();
         headers = fields.headers();
         deliveryId = fields.deliveryId();
         deliveryCount = fields.deliveryCount();
@@ -101,7 +99,6 @@ public final class ReceivedMessage {
                 System.currentTimeMillis(),
                 "",
                 message.correlationId(),
-                0,
                 message.headers(),
                 0,
                 1,
@@ -193,11 +190,6 @@ public final class ReceivedMessage {
     /** The lifetime of a retained message in milliseconds, from its publish; 0 for none. */
     public long ttlMs() {
         return ttlMs;
-    }
-
-    /** Its number on its topic on the node of the subscription; 0 for none. */
-    public long sequence() {
-        return sequence;
     }
 
     /** The number of times that the message was delivered to an acknowledged subscription, this time included; 0 for others. */

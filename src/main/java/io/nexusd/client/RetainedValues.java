@@ -129,7 +129,6 @@ final class RetainedValues {
                 message.getTimestampMs(),
                 message.getSourceNodeId(),
                 message.getCorrelationId(),
-                0,
                 message.getHeadersCount() == 0 ? Map.of() : Map.copyOf(message.getHeadersMap()),
                 0,
                 0,

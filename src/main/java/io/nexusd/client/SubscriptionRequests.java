@@ -2,7 +2,6 @@ package io.nexusd.client;
 
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.Backpressure;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -60,22 +59,18 @@ final class SubscriptionRequests {
         return GrpcFrames.frame(ResumeSubscribeRequest.newBuilder()
                 .setSubscriptionId(subscriptionId)
                 .addAllTopics(first.getTopicsList())
-                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_NONE)
                 .setReceiveRetained(first.getReceiveRetained())
                 .setOptions(first)
                 .build());
     }
 
     /** Asks for the messages after a position. Retained messages were delivered before, as far as there were any. */
-    Buffer resume(String subscriptionId, String lastLiveId, MeshPosition inMesh) {
+    Buffer resume(String subscriptionId, MeshPosition inMesh) {
         return GrpcFrames.frame(ResumeSubscribeRequest.newBuilder()
                 .setSubscriptionId(subscriptionId)
                 .addAllTopics(first.getTopicsList())
-                // Without a message, the start of the subscription is the position.
-                .setLastMessageId(lastLiveId.isEmpty() ? subscriptionId : lastLiveId)
                 .setPosition(inMesh.token())
                 .putAllLastSequencePerSource(inMesh.lastSequences())
-                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)
                 .setOptions(first.toBuilder().setReceiveRetained(false).setAwaitInterestMs(0))
                 .build());
     }

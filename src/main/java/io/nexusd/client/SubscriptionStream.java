@@ -56,7 +56,6 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
     private volatile String id = "";
     private volatile Informed informed = new Informed(0, 0);
     private boolean closed;
-    private String lastLiveId = "";
     /** The time at which a drain is over; empty without one. */
     private OptionalLong drainEndMs = OptionalLong.empty();
 
@@ -297,7 +296,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             call.write(requests.claim(id));
         } else {
             seen.beginReplay();
-            call.write(requests.resume(id, lastLiveId, inMesh));
+            call.write(requests.resume(id, inMesh));
         }
         call.halfClose();
     }
@@ -326,7 +325,6 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         }
         if (message.kind() == Kind.LIVE) {
             seen.endReplay();
-            lastLiveId = message.id();
         }
         seen.add(message.id());
         if (options.isAcknowledged()) {

@@ -90,12 +90,8 @@ public final class EnvelopeEncoder {
                 - payloadBytes;
     }
 
-    /**
-     * Encodes a message as a Message, for applications.
-     *
-     * @param sequence its number on its topic on this node, 0 for none
-     */
-    public static EncodedEnvelope forApplications(Envelope envelope, long sequence) {
+    /** Encodes a message as a Message, for applications. */
+    public static EncodedEnvelope forApplications(Envelope envelope) {
         byte[] rest = NONE;
         if (envelope.retain()
                 || !envelope.correlationId().isEmpty()
@@ -108,20 +104,16 @@ public final class EnvelopeEncoder {
                     .build()
                     .toByteArray();
         }
-        int sequenceBytes = sequence == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(sequence);
-        int numberAt = sequenceBytes + rest.length;
+        int numberAt = rest.length;
         byte[] tail = new byte[numberAt + (envelope.number() == 0 ? 0 : ProtoFieldWriter.FIXED64_BYTES)];
         if (envelope.number() != 0) {
             ProtoFieldWriter.fixed64(tail, numberAt, Message.SOURCE_SEQUENCE_FIELD_NUMBER, envelope.number());
         }
-        if (sequence != 0) {
-            ProtoFieldWriter.number(tail, 0, Message.SEQUENCE_NUMBER_FIELD_NUMBER, sequence);
-        }
-        System.arraycopy(rest, 0, tail, sequenceBytes, rest.length);
+        System.arraycopy(rest, 0, tail, 0, rest.length);
         return new EncodedEnvelope(headOf(envelope), tail);
     }
 
-    /** The cached head of a message to which {@link #forApplications} would add only its two numbers; null for any other. */
+    /** The cached head of a message to which {@link #forApplications} would add only its number; null for any other. */
     public static byte[] headOfPlain(Envelope envelope) {
         return envelope.encoded() instanceof MessageHead cached
                         && !envelope.retain()

@@ -8,11 +8,11 @@ public final class EventSize {
     /** Allowance for everything but the payload: topic, ids, content type, headers. */
     public static final int ENVELOPE_BYTES = 1024 * 1024;
 
-    /** Largest encoding of the sequence number, the event field, the timestamp, and what a retained message has in addition. */
+    /** Largest encoding of the source sequence, the event field, the timestamp, and what a retained message has in addition. */
     public static final int NUMBERS_BYTES = 11 + 6 + 11 + 13;
 
     /**
-     * The size of an event without the content of the request: two ids of 36 characters, timestamp, sequence number, delivery id and count,
+     * The size of an event without the content of the request: two ids of 36 characters, timestamp, source sequence, delivery id and count,
      * the lifetime of a retained message, the tags and lengths of the event and of a batch, and a trace context that the daemon adds.
      */
     public static final int FIXED_EVENT_BYTES = 2 * 38 + 4 * 11 + 13 + 2 * 6 + 124;
@@ -68,16 +68,11 @@ public final class EventSize {
         return size;
     }
 
-    /**
-     * The exact size of a message in a gRPC frame of its own, computed without encoding it.
-     *
-     * @param sequence its number on its topic on this node, 0 for none
-     */
-    public static int ofFrame(Envelope envelope, long sequence) {
+    /** The exact size of a message in a gRPC frame of its own, computed without encoding it. */
+    public static int ofFrame(Envelope envelope) {
         int size = envelope.encoded().isEmpty()
                 ? headBytes(envelope)
                 : envelope.encoded().size();
-        size += sequence == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(sequence);
         size += envelope.number() == 0 ? 0 : ProtoFieldWriter.FIXED64_BYTES;
         size += optionalField(envelope.correlationId());
         if (!envelope.headers().isEmpty()) {

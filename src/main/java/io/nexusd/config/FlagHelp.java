@@ -25,7 +25,7 @@ final class FlagHelp {
             Map.entry("discovery", "Discovery by multicast:"),
             Map.entry("peers", "Configured peers:"),
             Map.entry("delivery", "Delivery:"),
-            Map.entry("history", "History and resuming:"),
+            Map.entry("history", "Resuming:"),
             Map.entry("log", "Logging:"));
 
     /** The commands of the program, each with its purpose. */

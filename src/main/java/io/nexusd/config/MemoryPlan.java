@@ -24,7 +24,6 @@ final class MemoryPlan {
                         + size(Math.min(settings.retained().maxBytes(), Shares.retained(limit)))
                         + " of retained messages, "
                         + size(Math.min(settings.history().logBytes(), limit)) + " of origin log, "
-                        + size(Math.min(settings.history().maxBytes(), limit)) + " of history, "
                         + size(Shares.clients(limit))
                         + " each of connections and subscriptions; queues take what is free");
     }

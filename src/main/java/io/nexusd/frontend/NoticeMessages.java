@@ -6,7 +6,6 @@ import io.nexusd.proto.sidecar.BackpressureWarning;
 import io.nexusd.proto.sidecar.Gap;
 import io.nexusd.proto.sidecar.Heartbeat;
 import io.nexusd.proto.sidecar.MessageEvent;
-import io.nexusd.proto.sidecar.ReplayComplete;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.telemetry.Meters;
 import java.util.Locale;
@@ -22,11 +21,6 @@ public final class NoticeMessages {
             event.setSubscriptionInfo(of(info));
         } else if (notice instanceof Notice.BackpressureWarning warning) {
             event.setBackpressureWarning(of(warning));
-        } else if (notice instanceof Notice.ReplayComplete complete) {
-            event.setReplayComplete(ReplayComplete.newBuilder()
-                    .setTopic(complete.topic())
-                    .setReplayedCount(complete.replayed())
-                    .setLatestSequence(complete.latestSequence()));
         } else if (notice instanceof Notice.Gap gap) {
             event.setGap(of(gap));
         } else if (notice instanceof Notice.Checkpoint checkpoint) {

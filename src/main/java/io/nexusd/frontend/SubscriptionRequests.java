@@ -3,7 +3,6 @@ package io.nexusd.frontend;
 import io.nexusd.core.session.Acknowledgement;
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.JobStatus;
@@ -88,14 +87,10 @@ public final class SubscriptionRequests {
     public static ResumeOptions options(ResumeSubscribeRequest request) {
         return new ResumeOptions(
                 request.getSubscriptionId(),
-                recovery(request),
-                request.getLastMessageId(),
-                request.getLastSequencePerTopicMap(),
                 request.getReceiveRetained(),
                 request.getTopicsList(),
                 options(request.getOptions()),
-                position(request.getPosition(), request.getLastSequencePerSourceMap()),
-                0);
+                position(request.getPosition(), request.getLastSequencePerSourceMap()));
     }
 
     /** Parses a position, and adds the numbers of the messages after it; empty for an empty text. */
@@ -120,20 +115,6 @@ public final class SubscriptionRequests {
         } catch (IllegalArgumentException e) {
             throw new SessionException(SessionException.Reason.INVALID_POSITION, e.getMessage());
         }
-    }
-
-    private static GapRecovery recovery(ResumeSubscribeRequest request) {
-        return switch (request.getGapRecoveryMode()) {
-            case GAP_RECOVERY_NONE -> GapRecovery.NONE;
-            case GAP_RECOVERY_RETAINED_ONLY -> GapRecovery.RETAINED_ONLY;
-            case GAP_RECOVERY_REPLAY_BUFFER -> GapRecovery.REPLAY;
-            case UNRECOGNIZED ->
-                throw new SessionException(
-                        SessionException.Reason.INVALID,
-                        "gap_recovery_mode is " + request.getGapRecoveryModeValue()
-                                + "; it must be GAP_RECOVERY_NONE, GAP_RECOVERY_RETAINED_ONLY or"
-                                + " GAP_RECOVERY_REPLAY_BUFFER");
-        };
     }
 
     /** Returns what an application reports about deliveries. */

@@ -26,7 +26,7 @@ final class HeapSizer {
 
     private static final long COUNTED_NS = 3_000_000_000L;
 
-    /** About what the origin log holds at the rate from which the heap grows, with the history. */
+    /** About what the origin log holds at the rate from which the heap grows. */
     private static final int TOUCHED_BYTES = 24 << 20;
 
     /** Less growth of the old generation than this, or than a quarter, is not worth a pause. */

@@ -345,13 +345,7 @@ public record Settings(
     }
 
     /** Section {@code history}. */
-    public record History(
-            int messagesPerTopic,
-            long maxBytes,
-            long pausedSubscriptionTtlMs,
-            long durableSubscriptionTtlMs,
-            int lingerMs,
-            long logBytes) {}
+    public record History(long pausedSubscriptionTtlMs, long durableSubscriptionTtlMs, int lingerMs, long logBytes) {}
 
     /** Section {@code retained}. */
     public record Retained(int maxMessages, long maxBytes) {}

@@ -9,7 +9,6 @@ import io.grpc.StatusRuntimeException;
 import io.nexusd.client.Collector;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.GetPeersRequest;
 import io.nexusd.proto.sidecar.GetPeersResponse;
 import io.nexusd.proto.sidecar.GetTopicsRequest;
@@ -38,7 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class LargestMessageIT {
     private static final Duration SOON = Duration.ofSeconds(60);
 
-    /** In half of it, the history gives way to a full log, 25,000 filters and the queues, and keeps no message of this size. */
+    /** In half of it, a full log and 25,000 filters leave the queues too little room for messages of this size. */
     private static final String HEAP_OF_A_POD = "-Xmx256m";
 
     private static TestDaemon near;
@@ -179,10 +178,9 @@ class LargestMessageIT {
             retained.awaitEvents(events -> events.stream().anyMatch(event -> event.hasRetainedMessage()));
             ForeignSubscription replayed = client.resume(ResumeSubscribeRequest.newBuilder()
                     .setSubscriptionId(client == nearby ? pausedHere : pausedThere)
-                    .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)
                     .build());
-            replayed.awaitEvents(events -> events.stream().anyMatch(event -> event.hasReplayComplete()));
-            assertThat(replayed.replayed()).as("%s", replayed.completions()).hasSize(4);
+            replayed.awaitEvents(events -> replayed.replayed().size() >= 4);
+            assertThat(replayed.replayed()).hasSize(4);
             retained.close();
             replayed.close();
         }

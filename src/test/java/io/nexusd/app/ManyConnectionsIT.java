@@ -9,7 +9,6 @@ import io.grpc.stub.StreamObserver;
 import io.nexusd.client.Collector;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
@@ -165,11 +164,14 @@ class ManyConnectionsIT {
     void shouldResumeOnAnotherConnection() {
         ForeignClient first = connect();
         ForeignClient second = connect();
-        ForeignSubscription before = first.subscribe("moving");
+        ForeignSubscription before = first.subscribe(SubscribeRequest.newBuilder()
+                .addTopics("moving")
+                .setAcceptPositions(true)
+                .build());
         second.publish("moving", "1");
         before.awaitMessages(1);
 
-        ForeignSubscription after = second.resume(resume(before.id(), 1));
+        ForeignSubscription after = second.resume(afterFirstMessage(before));
         assertThat(before.awaitEnd().getCode()).isEqualTo(Status.Code.ABORTED);
         first.publish("moving", "2");
         assertThat(after.awaitMessages(1).payloads()).containsExactly("2");
@@ -177,7 +179,7 @@ class ManyConnectionsIT {
         after.cancel();
         await().atMost(LIMIT).until(() -> daemon.metric("nexusd_active_subscriptions", "") == 0);
         second.publish("moving", "3");
-        ForeignSubscription back = first.resume(resume(before.id(), 2));
+        ForeignSubscription back = first.resume(afterFirstMessage(after));
         await().atMost(LIMIT).untilAsserted(() -> assertThat(back.replayed()).containsExactly("3"));
         second.publish("moving", "4");
         assertThat(back.awaitMessages(1).payloads()).containsExactly("4");
@@ -209,11 +211,12 @@ class ManyConnectionsIT {
         return client;
     }
 
-    private static ResumeSubscribeRequest resume(String id, long last) {
+    private static ResumeSubscribeRequest afterFirstMessage(ForeignSubscription stream) {
+        Message first = stream.messages().get(0);
         return ResumeSubscribeRequest.newBuilder()
-                .setSubscriptionId(id)
-                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)
-                .putLastSequencePerTopic("moving", last)
+                .setSubscriptionId(stream.id())
+                .setPosition(stream.info().getPosition())
+                .putLastSequencePerSource(first.getSourceNodeId(), first.getSourceSequence())
                 .build();
     }
 

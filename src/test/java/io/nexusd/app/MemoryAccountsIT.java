@@ -44,9 +44,7 @@ class MemoryAccountsIT {
 
     @Test
     void shouldChargeWhatClientsAndQueuesHold() throws Throwable {
-        TestDaemon daemon = start(builder("accounts-clients")
-                .environment("NEXUSD_HISTORY_LOG_BYTES", "0")
-                .environment("NEXUSD_HISTORY_MAX_BYTES", "0"));
+        TestDaemon daemon = start(builder("accounts-clients").environment("NEXUSD_HISTORY_LOG_BYTES", "0"));
 
         compare(daemon, "connections", () -> {
             for (int i = 0; i < 1000; i++) {
@@ -107,13 +105,7 @@ class MemoryAccountsIT {
             publish(origin, 1, i -> Message.of("events/0", new byte[1]));
             await().atMost(LoopbackMesh.LIMIT).until(() -> PodDaemon.held(origin, "links") == 0);
 
-            compare(
-                    origin,
-                    "log",
-                    () -> compare(
-                            receiver,
-                            "history",
-                            () -> publish(origin, 60_000, i -> Message.of("events/" + i % 1000, new byte[256]))));
+            compare(origin, "log", () -> publish(origin, 60_000, i -> Message.of("events/" + i % 1000, new byte[256])));
             compare(
                     origin,
                     "jobs",

@@ -8,7 +8,6 @@ import io.grpc.stub.ClientCalls;
 import io.nexusd.client.ForeignClient;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.client.NexusdClient;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
@@ -72,7 +71,8 @@ class RecoveryIT {
         mesh.stop(1);
         Iterator<MessageEvent> events = resumeWithoutAGap(resume);
         int received = 0;
-        for (MessageEvent event = events.next(); !event.hasReplayComplete(); event = events.next()) {
+        while (received < 150_000) {
+            MessageEvent event = events.next();
             if (!event.hasHeartbeat()) {
                 assertThat(event.hasReplayMessage())
                         .as("%s after %d", event, received)
@@ -84,7 +84,6 @@ class RecoveryIT {
                         .isEqualTo(received++);
             }
         }
-        assertThat(received).isEqualTo(150_000);
     }
 
     /** The live messages fill the queue of the subscriber, which holds the link. The pages of the log need the same link. */
@@ -148,8 +147,6 @@ class RecoveryIT {
     }
 
     private static ResumeSubscribeRequest.Builder resume(ForeignSubscription of) {
-        return ResumeSubscribeRequest.newBuilder()
-                .setSubscriptionId(of.id())
-                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER);
+        return ResumeSubscribeRequest.newBuilder().setSubscriptionId(of.id());
     }
 }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.nexusd.client.ForeignSubscription;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.PublishRequest;
@@ -71,7 +70,6 @@ class TracingIT {
                     .client()
                     .resume(ResumeSubscribeRequest.newBuilder()
                             .setSubscriptionId(single.id())
-                            .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)
                             .build());
             back.awaitEvents(events -> events.stream().anyMatch(MessageEvent::hasReplayMessage));
             assertContext(back.events().stream()

@@ -109,7 +109,7 @@ class CodecTest {
                 .setPayload(ByteString.copyFrom(payload))
                 .setTimestampMs(1_700_000_000_000L)
                 .setSourceNodeId("node")
-                .setSequenceNumber(number)
+                .setSourceSequence(number)
                 .putHeaders("k", "v")
                 .build();
     }

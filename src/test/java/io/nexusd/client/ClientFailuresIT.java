@@ -35,9 +35,9 @@ class ClientFailuresIT {
 
     @Test
     void shouldMissAndRepeatNothingWhenItsConnectionsAreCut() throws InterruptedException {
-        // The history holds what is published until the client is connected again, however slow the machine is.
+        // The log holds what is published until the client is connected again, however slow the machine is.
         try (TestDaemon daemon = TestDaemon.onLoopback("cut")
-                        .environment("NEXUSD_HISTORY_MESSAGES_PER_TOPIC", "1000000")
+                        .environment("NEXUSD_HISTORY_LINGER_MS", "600000")
                         .start()
                         .awaitReady();
                 TcpProxy proxy = new TcpProxy(daemon.appPort());

@@ -110,7 +110,7 @@ class DeliveriesTest {
 
     private static ReceivedMessage arrive(Deliveries deliveries, long id, Acknowledger from) {
         MessageFields fields =
-                new MessageFields("m" + id, "jobs", new byte[0], "", 1, "node", "", 0, Map.of(), id, 1, false, 0, 0);
+                new MessageFields("m" + id, "jobs", new byte[0], "", 1, "node", "", Map.of(), id, 1, false, 0, 0);
         ReceivedMessage message = new ReceivedMessage(ReceivedMessage.Kind.LIVE, fields, from);
         deliveries.arrived(message, 0);
         return message;

@@ -98,7 +98,6 @@ class EncodingTest {
                 .setTimestampMs(1234)
                 .setSourceNodeId("node")
                 .setCorrelationId("c")
-                .setSequenceNumber(77)
                 .putHeaders("k", "v")
                 .setDeliveryId(5)
                 .setDeliveryCount(2)
@@ -120,7 +119,6 @@ class EncodingTest {
             assertThat(decoded.publishedAt().toEpochMilli()).isEqualTo(1234);
             assertThat(decoded.sourceNode()).isEqualTo("node");
             assertThat(decoded.correlationId()).isEqualTo("c");
-            assertThat(decoded.sequence()).isEqualTo(77);
             assertThat(decoded.headers()).isEqualTo(Map.of("k", "v"));
             assertThat(decoded.deliveryId()).isEqualTo(5);
             assertThat(decoded.deliveryCount()).isEqualTo(2);

@@ -8,7 +8,6 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
-import io.nexusd.proto.sidecar.ReplayComplete;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,13 +89,6 @@ public final class ForeignSubscription implements AutoCloseable {
         return events().stream()
                 .filter(MessageEvent::hasRetainedMessage)
                 .map(event -> event.getRetainedMessage().getPayload().toStringUtf8())
-                .toList();
-    }
-
-    public List<ReplayComplete> completions() {
-        return events().stream()
-                .filter(MessageEvent::hasReplayComplete)
-                .map(MessageEvent::getReplayComplete)
                 .toList();
     }
 

@@ -128,7 +128,7 @@ class EnvelopeDecoderTest {
                     .as("seed %d", seed)
                     .isEqualTo(MeshProtoMapper.toProto(other));
             assertThat(Message.parseFrom(
-                            EnvelopeEncoder.forApplications(envelope, 300).toByteArray()))
+                            EnvelopeEncoder.forApplications(envelope).toByteArray()))
                     .as("seed %d", seed)
                     .isEqualTo(Message.newBuilder()
                             .setMessageId(other.messageId())
@@ -140,7 +140,6 @@ class EnvelopeDecoderTest {
                             .setRetained(other.retain())
                             .setTtlMs(other.retain() ? other.ttlMs() : 0)
                             .setCorrelationId(other.correlationId())
-                            .setSequenceNumber(300)
                             .putAllHeaders(other.headers())
                             .build());
         } catch (InvalidProtocolBufferException e) {

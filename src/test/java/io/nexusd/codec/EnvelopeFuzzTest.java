@@ -31,8 +31,7 @@ class EnvelopeFuzzTest extends ProtobufTarget<MessageEnvelope> {
         try {
             return List.of(
                     Envelopes.unencoded(envelope),
-                    Message.parseFrom(
-                            EnvelopeEncoder.forApplications(envelope, 1).toByteArray()));
+                    Message.parseFrom(EnvelopeEncoder.forApplications(envelope).toByteArray()));
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError("subscribers cannot read the message", e);
         }

@@ -41,7 +41,6 @@ public class MessageCodecBenchmark {
     private final PublishRequestDecoder fields = new PublishRequestDecoder();
     private final Utf8String source = Utf8String.of(NODE);
     private byte[] request;
-    private long sequence;
 
     /** Encodes the publish. */
     @Setup
@@ -58,7 +57,7 @@ public class MessageCodecBenchmark {
     public byte[] byHand() {
         fields.read(request, 0, request.length);
         Envelope envelope = fields.envelope(ids.next(77), 77, 0, source, fields.headers(), 0);
-        EncodedEnvelope encoded = EnvelopeEncoder.forApplications(envelope, ++sequence);
+        EncodedEnvelope encoded = EnvelopeEncoder.forApplications(envelope);
         byte[] target = new byte[encoded.size()];
         encoded.writeTo(target, 0);
         return target;
@@ -88,7 +87,6 @@ public class MessageCodecBenchmark {
                 .setTimestampMs(envelope.timestampMs())
                 .setSourceNodeId(envelope.source())
                 .setCorrelationId(envelope.correlationId())
-                .setSequenceNumber(++sequence)
                 .putAllHeaders(envelope.headers())
                 .build()
                 .toByteArray();

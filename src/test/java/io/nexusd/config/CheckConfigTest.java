@@ -118,8 +118,6 @@ class CheckConfigTest {
             delivery.default-message-ttl-ms: 0  # default
             delivery.ttl-reaper-interval-ms: 1000  # default
             delivery.drain-timeout-ms: 10000  # default
-            history.messages-per-topic: 1000  # default
-            history.max-bytes: 52428800  # default
             history.paused-subscription-ttl-ms: 300000  # default
             history.durable-subscription-ttl-ms: never  # default
             history.linger-ms: 30000  # default

@@ -26,7 +26,7 @@ final class ConfFile {
                     "auth",
                     "Credentials of applications. A call may have a token (authorization: Bearer TOKEN); otherwise the"
                             + " certificate of the connection or the user behind a unix socket identifies the caller."),
-            entry("history", "Recent messages, kept for subscriptions that resume."),
+            entry("history", "What subscriptions resume from, and for how long."),
             entry("retained", "The last retained message of each topic, for later subscribers."),
             entry("jobs", "Messages for consumer groups of workers."),
             entry("tracing", "OpenTelemetry spans (publish, route, forward, deliver)."));

@@ -2,6 +2,7 @@ package io.nexusd.config;
 
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.Removal;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -58,6 +59,15 @@ final class HelmSchema {
         for (Key<?> key : Keys.ALL) {
             if (!OF_THE_POD.contains(key.path())) {
                 put(root, key.path(), schema(key).put("description", key.effect()));
+            }
+        }
+        // Values outlast a release. The daemon warns about these keys.
+        for (Removal removal : Keys.TABLE.removals()) {
+            if (removal.value().isEmpty()) {
+                put(
+                        root,
+                        removal.key().path(),
+                        new JsonObject().put("description", "This key " + removal.warning() + "."));
             }
         }
         return root;

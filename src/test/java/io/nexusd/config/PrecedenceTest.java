@@ -193,7 +193,7 @@ class PrecedenceTest {
                 .contains(
                         "blockTimeoutMs=5100, slowSubscriberShare=30, defaultMessageTtlMs=100, ttlReaperIntervalMs=1100")
                 .contains(
-                        "messagesPerTopic=1100, maxBytes=52428900, pausedSubscriptionTtlMs=300100,",
+                        "History[pausedSubscriptionTtlMs=300100,",
                         "durableSubscriptionTtlMs=100, lingerMs=30100,",
                         "logBytes=58720356")
                 .contains("Retained[maxMessages=100100, maxBytes=67108964", "Log[level=TRACE, format=JSON");

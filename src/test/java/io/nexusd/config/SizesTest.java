@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sizes with units, for all keys in bytes and from every source. */
 class SizesTest {
+    private static final String VARIABLE = "NEXUSD_HISTORY_LOG_BYTES";
+
     @TempDir
     Path dir;
 
@@ -42,7 +44,7 @@ class SizesTest {
         "1T, 1099511627776"
     })
     void shouldAcceptUnits(String text, String bytes) {
-        assertThat(value(load(dir, Map.of(), "--max-buffer-memory", text), "history.max-bytes"))
+        assertThat(value(load(dir, Map.of(VARIABLE, text)), "history.log-bytes"))
                 .isEqualTo(bytes);
     }
 
@@ -72,8 +74,8 @@ class SizesTest {
                 "5 0M", "1KiBs", "0x10"
             })
     void shouldRejectInvalidSizes(String text) {
-        assertThat(report(dir, Map.of(), "--max-buffer-memory", text))
-                .contains("history.max-bytes: ", "(flag --max-buffer-memory): is not a size")
+        assertThat(report(dir, Map.of(VARIABLE, text)))
+                .contains("history.log-bytes: ", VARIABLE + "): is not a size")
                 .contains(
                         "must be an integer from 0 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024)");
     }
@@ -81,8 +83,8 @@ class SizesTest {
     @ParameterizedTest
     @ValueSource(strings = {"2T", "-1K", "99999999999T", "17179869184G", "999999999999999999999999999999999999999999G"})
     void shouldRejectSizesOutOfRange(String text) {
-        assertThat(report(dir, Map.of(), "--max-buffer-memory", text))
-                .contains("history.max-bytes: '" + text + "' (flag --max-buffer-memory): is out of range");
+        assertThat(report(dir, Map.of(VARIABLE, text)))
+                .contains("history.log-bytes: '" + text + "' (", VARIABLE + "): is out of range");
     }
 
     @Test

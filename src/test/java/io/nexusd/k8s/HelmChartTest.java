@@ -239,7 +239,7 @@ class HelmChartTest {
     @ValueSource(
             strings = {
                 "{config: {log: {level: DEBUG}}}",
-                "{config: {peers: {retry-count: 3, dns-refresh-ms: 500}, history: {max-bytes: 16M}}}",
+                "{config: {peers: {retry-count: 3, dns-refresh-ms: 500}, history: {log-bytes: 16M}}}",
                 "{config: {delivery: {drain-timeout-ms: 5000, backpressure-policy: block}, cluster: {id: blue}}}",
                 "{config: {discovery: {multicast: {enabled: false}}, connections: {max-per-port: 100}}}"
             })

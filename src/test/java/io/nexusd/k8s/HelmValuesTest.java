@@ -290,7 +290,7 @@ class HelmValuesTest {
                 "config: {log: {level: LOUD}} | at '/config/log/level': value must be one of 'TRACE', 'DEBUG'",
                 "config: {mesh: {port: 0}} | at '/config/mesh/port': minimum: got 0, want 1",
                 "config: {mesh: {port: '5671'}} | at '/config/mesh/port': got string, want integer",
-                "config: {history: {max-bytes: 64X}} | at '/config/history/max-bytes'",
+                "config: {history: {log-bytes: 64X}} | at '/config/history/log-bytes'",
                 "config: {node: {name: n}} | at '/config/node': additional properties 'name' not allowed",
                 "config: null | missing property 'config'",
                 "image: {repository: null} | at '/image': missing property 'repository'",
@@ -315,7 +315,7 @@ class HelmValuesTest {
                 "{affinity: null, imagePullSecrets: null, discovery: multicast}",
                 "config: {mesh: null, delivery: null, log: {level: null}}",
                 "podDisruptionBudget: {maxUnavailable: 50%}",
-                "config: {history: {max-bytes: 64M}, peers: {static: [a:1, b:2]}}",
+                "config: {history: {log-bytes: 64M}, peers: {static: [a:1, b:2]}}",
                 "config: {peers: {static: 'a:1,b:2'}, discovery: {multicast: {enabled: auto}}}");
     }
 

@@ -50,7 +50,7 @@ class LifePodIT {
                 yaml.replace("level: INFO", "level: DEBUG").replace("max-bytes: 33554432", "max-bytes: 16777216"));
         for (TestDaemon daemon : daemons) {
             LiveFile.awaitInForce(daemon, "log.level", "DEBUG");
-            LiveFile.awaitInForce(daemon, "history.max-bytes", 16777216);
+            LiveFile.awaitInForce(daemon, "retained.max-bytes", 16777216);
         }
         cluster.editYaml(yaml ->
                 yaml.replace("level: DEBUG", "level: LOUD").replace("max-bytes: 16777216", "max-bytes: 8388608"));
@@ -60,12 +60,12 @@ class LifePodIT {
                     .pollInterval(POLL)
                     .until(() -> !LiveFile.lastReload(daemon).getBoolean("successful"));
             assertThat(LiveFile.inForce(daemon, "log.level")).isEqualTo("DEBUG");
-            assertThat(LiveFile.inForce(daemon, "history.max-bytes")).isEqualTo("16777216");
+            assertThat(LiveFile.inForce(daemon, "retained.max-bytes")).isEqualTo("16777216");
         }
         cluster.editYaml(yaml -> yaml.replace("level: LOUD", "level: INFO"));
         for (TestDaemon daemon : daemons) {
             LiveFile.awaitInForce(daemon, "log.level", "INFO");
-            LiveFile.awaitInForce(daemon, "history.max-bytes", 8388608);
+            LiveFile.awaitInForce(daemon, "retained.max-bytes", 8388608);
         }
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.nexusd.client.ForeignSubscription;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
@@ -48,7 +47,6 @@ class SoakLabIT {
         try (Lab lab = Lab.withHosts(3)) {
             Host.Options options = Host.Options.of("--peers", lab.host(0).endpoint())
                     .with("NEXUSD_PEERS_RETRY_INTERVAL_MS", "300")
-                    .with("NEXUSD_HISTORY_MAX_BYTES", "8000000")
                     .with("NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_BYTES", "8000000")
                     .with("NEXUSD_MESH_OUTBOUND_QUEUE_BYTES", "8000000");
             TestDaemon[] daemons = new TestDaemon[3];
@@ -90,7 +88,7 @@ class SoakLabIT {
             report(round, daemons[0]);
             assertThat(accepted.get()).as("seed %d", seed).isPositive();
             if (settledHeap > 0) {
-                // Queues and history have grown within their limits.
+                // Queues and logs have grown within their limits.
                 assertThat(daemons[0].heapAfterCollection()).as("seed %d", seed).isLessThan(settledHeap + 30_000_000);
             }
         }
@@ -174,7 +172,6 @@ class SoakLabIT {
                         .resume(ResumeSubscribeRequest.newBuilder()
                                 .setSubscriptionId(id)
                                 .addTopics("soak/#")
-                                .setGapRecoveryMode(GapRecoveryMode.forNumber(own.nextInt(3)))
                                 .build());
         String current = subscription.id();
         subscription.counting();

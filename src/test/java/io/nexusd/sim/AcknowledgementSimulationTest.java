@@ -83,7 +83,7 @@ class AcknowledgementSimulationTest {
         reader.cancel();
         sim.await("the end of the reader", () -> !client.topics().containsKey("news"));
 
-        GrpcSubscription restarted = client.resume(worker.resumption().clearGapRecoveryMode());
+        GrpcSubscription restarted = client.resume(worker.resumption());
 
         assertThat(restarted.awaitMessages(1).messages().get(0).getDeliveryCount())
                 .isEqualTo(2);

@@ -15,7 +15,6 @@ import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -99,30 +98,29 @@ class DeliverySimulationTest {
     }
 
     @Test
-    void shouldRedeliverToAnotherMemberWithTheSameNumber() {
+    void shouldRedeliverToAnotherMemberOnly() {
         GrpcSubscription outside = client.subscribe("jobs/#");
         GrpcSubscription stalled = sim.grpc(node).subscribe(member()).pause();
         PublishRequest.Builder large = message("jobs/x", "").setPayload(ByteString.copyFrom(new byte[500_000]));
         IntStream.range(0, 40).forEach(i -> client.publish(large));
-        outside.awaitMessages(40);
+        List<String> ids = outside.awaitMessages(40).messages().stream()
+                .map(Message::getMessageId)
+                .toList();
 
         GrpcSubscription other = client.subscribe(member());
         client.unsubscribe(stalled.id());
         stalled.resume();
 
         assertThat(awaitAll(List.of(stalled, other), 40))
-                .extracting(Message::getSequenceNumber)
-                .containsExactlyInAnyOrderElementsOf(upTo(40));
+                .extracting(Message::getMessageId)
+                .containsExactlyInAnyOrderElementsOf(ids);
         assertThat(other.messages()).as("redelivered messages").isNotEmpty();
         other.cancel();
         client.publish(large);
         assertThat(outside.awaitMessages(41).messages())
-                .extracting(Message::getSequenceNumber)
-                .containsExactlyElementsOf(upTo(41));
-        client.pause(outside.id());
-        GrpcSubscription again = client.resume(outside.resumption().putLastSequencePerTopic("jobs/x", 0));
-        assertThat(again.awaitReplays(1).replayed()).hasSize(41);
-        assertThat(again.info().getMissedMessageCount()).isZero();
+                .extracting(Message::getMessageId)
+                .hasSize(41)
+                .doesNotHaveDuplicates();
         assertThat(node.metric("nexusd_messages_delivered_total", "delivery_type", "remote"))
                 .isZero();
     }
@@ -177,9 +175,5 @@ class DeliverySimulationTest {
                                 .sum()
                         == count);
         return members.stream().flatMap(member -> member.messages().stream()).toList();
-    }
-
-    private static List<Long> upTo(long last) {
-        return LongStream.rangeClosed(1, last).boxed().toList();
     }
 }

@@ -7,15 +7,11 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.proto.sidecar.Message;
-import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -122,20 +118,16 @@ class GroupSimulationTest {
         }
 
         void check() {
-            GrpcSubscription last = comeBack().awaitEvent(MessageEvent::hasReplayComplete);
+            GrpcSubscription last = comeBack();
             List<Message> received = streams.stream()
                     .flatMap(stream -> stream.received().stream())
                     .toList();
             assertThat(received)
-                    .extracting(Message::getSequenceNumber)
-                    .isEqualTo(LongStream.rangeClosed(1, MESSAGES).boxed().toList());
-            Map<String, Long> numberById =
-                    received.stream().collect(Collectors.toMap(Message::getMessageId, Message::getSequenceNumber));
-            assertThat(ofMembers())
-                    .as("a member sees the number that the others see, or none")
-                    .allMatch(message -> message.getSequenceNumber() == 0
-                            || numberById.get(message.getMessageId()) == message.getSequenceNumber());
-            assertThat(last.replayed()).isEmpty();
+                    .extracting(Message::getSourceSequence)
+                    .hasSize(MESSAGES)
+                    .doesNotHaveDuplicates()
+                    .isSorted();
+            assertThat(last.info().getReplayStarted()).isFalse();
         }
     }
 

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
-import io.nexusd.proto.sidecar.ReplayComplete;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import java.util.ArrayList;
@@ -52,9 +50,7 @@ public final class GrpcSubscription {
 
     /** The request that continues it with the missed messages, without a position. */
     public ResumeSubscribeRequest.Builder resumption() {
-        return ResumeSubscribeRequest.newBuilder()
-                .setSubscriptionId(id())
-                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER);
+        return ResumeSubscribeRequest.newBuilder().setSubscriptionId(id());
     }
 
     public List<MessageEvent> events() {
@@ -101,13 +97,6 @@ public final class GrpcSubscription {
                 .toList();
     }
 
-    public List<ReplayComplete> completions() {
-        return events.stream()
-                .filter(MessageEvent::hasReplayComplete)
-                .map(MessageEvent::getReplayComplete)
-                .toList();
-    }
-
     public static String text(Message message) {
         return message.getPayload().toStringUtf8();
     }
@@ -125,9 +114,8 @@ public final class GrpcSubscription {
         return this;
     }
 
-    /** Waits for the end of the replay of this many topics. */
-    public GrpcSubscription awaitReplays(int topics) {
-        sim.await("the replay of " + topics + " topics", () -> completions().size() == topics);
+    public GrpcSubscription awaitReplayed(int count) {
+        sim.await(count + " replayed messages", () -> replayed().size() >= count);
         return this;
     }
 

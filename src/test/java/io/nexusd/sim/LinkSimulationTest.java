@@ -8,7 +8,6 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.proto.sidecar.Message;
 import io.nexusd.sim.load.Simulated;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -232,11 +231,7 @@ class LinkSimulationTest {
         sim.node(1).kill();
         sender.publishNumbers("steady", 10, 30);
         sim.await("the start", sim.node(1).start()::isStarted);
-        GrpcSubscription after = sim.node(1)
-                .client()
-                .resume(before.resumption()
-                        .addTopics("steady")
-                        .setLastMessageId(before.messages().get(9).getMessageId()));
+        GrpcSubscription after = sim.node(1).client().resume(before.resumption().addTopics("steady"));
         after.awaitMessages(20);
         sender.publish("steady", "30");
 
@@ -244,7 +239,6 @@ class LinkSimulationTest {
         assertThat(after.info().getGapDetected()).isTrue();
         assertThat(after.info().getMissedMessageCount()).isEqualTo(-1);
         assertThat(after.payloads()).isEqualTo(numbers(10, 31));
-        assertThat(after.messages()).extracting(Message::getSequenceNumber).startsWith(1L, 2L);
     }
 
     @Test

@@ -33,35 +33,21 @@ class QuietSimulationTest {
     }
 
     @Test
-    void shouldKeepTheHistoryOfASidecarOnlyForSubscriptionsWithoutAPosition() {
-        Simulation sim = withSidecar();
-        sim.node(1).client().subscribe(awaiting("current").setAcceptPositions(true));
-        sim.node(1).client().subscribe(awaiting("older"));
-
-        publish(sim, "current");
-        assertThat(historyBytes(sim)).isLessThan(1_100_000);
-
-        publish(sim, "older");
-        assertThat(historyBytes(sim)).isGreaterThan(MESSAGES * PAYLOAD_BYTES);
-    }
-
-    @Test
     void shouldResumeOnASidecarFromTheOriginLog() {
         Simulation sim = withSidecar();
         GrpcClient client = sim.node(1).client();
         GrpcSubscription first = client.subscribe(awaiting("a").setAcceptPositions(true));
         publish(sim, "a");
 
-        GrpcSubscription resumed = client.resume(first.resumption()
-                .setLastMessageId(first.id())
-                .setPosition(first.info().getPosition()));
+        GrpcSubscription resumed =
+                client.resume(first.resumption().setPosition(first.info().getPosition()));
 
-        assertThat(resumed.awaitReplays(1).replayed()).hasSize(MESSAGES);
+        assertThat(resumed.awaitReplayed(MESSAGES).replayed()).hasSize(MESSAGES);
         assertThat(resumed.hasGap()).isFalse();
     }
 
     @Test
-    void shouldKeepTheHistoryOfASidecarDuringAPauseThatOutlastsTheOriginLog() {
+    void shouldQueueOnASidecarDuringAPauseThatOutlastsTheOriginLog() {
         Simulation sim = withSidecar();
         GrpcClient client = sim.node(1).client();
         GrpcSubscription first = client.subscribe(awaiting("a").setAcceptPositions(true));
@@ -72,10 +58,8 @@ class QuietSimulationTest {
         GrpcSubscription resumed =
                 client.resume(first.resumption().setPosition(first.info().getPosition()));
 
-        assertThat(resumed.awaitReplays(1).replayed()).hasSize(MESSAGES);
+        assertThat(resumed.awaitReplayed(MESSAGES).replayed()).hasSize(MESSAGES);
         assertThat(resumed.hasGap()).isFalse();
-        publish(sim, "a");
-        assertThat(historyBytes(sim)).isLessThan(1_100_000);
     }
 
     private static Simulation withSidecar() {
@@ -89,9 +73,5 @@ class QuietSimulationTest {
             sim.node(0).client().publish(topic, "x".repeat(PAYLOAD_BYTES));
         }
         sim.run(ofSeconds(1));
-    }
-
-    private static int historyBytes(Simulation sim) {
-        return sim.node(1).view("/api/v1/node").getJsonObject("memory").getInteger("history_bytes");
     }
 }

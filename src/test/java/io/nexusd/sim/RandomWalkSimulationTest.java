@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -61,14 +60,6 @@ class RandomWalkSimulationTest {
                     .toList();
         }
 
-        /** The position for topics without a number. */
-        Optional<String> firstId() {
-            return received().stream()
-                    .filter(message -> !GrpcSubscription.text(message).startsWith(BRIEF))
-                    .map(Message::getMessageId)
-                    .findFirst();
-        }
-
         void pause() {
             if (!isAway) {
                 isAway = true;
@@ -77,9 +68,8 @@ class RandomWalkSimulationTest {
             }
         }
 
-        /** An application that has received nothing has no position to resume from. */
         void breakOff() {
-            if (!isAway && firstId().isPresent()) {
+            if (!isAway) {
                 isAway = true;
                 client.kill();
                 client = sim.grpc(node);
@@ -89,14 +79,10 @@ class RandomWalkSimulationTest {
         void resume() {
             if (isAway) {
                 isAway = false;
-                ResumeSubscribeRequest.Builder request = streams.get(0)
-                        .resumption()
-                        .addTopics(FILTER)
-                        .setLastMessageId(firstId().orElse(""))
-                        .putAllLastSequencePerTopic(received().stream()
-                                .collect(Collectors.toMap(Message::getTopic, Message::getSequenceNumber, Math::max)));
+                ResumeSubscribeRequest.Builder request =
+                        streams.get(0).resumption().addTopics(FILTER);
                 GrpcSubscription stream = client.resume(request);
-                assertThat(stream.info().getMissedMessageCount()).isBetween(0, briefs);
+                assertThat(stream.info().getMissedMessageCount()).isZero();
                 streams.add(stream);
             }
         }
@@ -111,6 +97,8 @@ class RandomWalkSimulationTest {
             List<String> got = received().stream()
                     .map(GrpcSubscription::text)
                     .filter(text -> !text.isEmpty() && !text.startsWith(BRIEF))
+                    // After a broken stream, a client without a position gets messages twice.
+                    .distinct()
                     .toList();
             // Payloads have the form "topic node step".
             Function<String, String> source = text -> text.substring(0, text.lastIndexOf(' '));
@@ -171,7 +159,7 @@ class RandomWalkSimulationTest {
                         sim.heal();
                         sim.awaitMesh().run(ofSeconds(3));
                         walkers.forEach(Walker::check);
-                        // Recovered messages have no numbers from which to resume.
+
                         walkers.forEach(Walker::renew);
                         isCut = false;
                     }

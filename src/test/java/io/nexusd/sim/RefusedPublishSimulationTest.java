@@ -196,7 +196,6 @@ class RefusedPublishSimulationTest {
         assertThat(subscriber.messages().subList(2, 4)).isEqualTo(waiting.publications());
     }
 
-    /** The node of the worker has the job in its history, under another number than the log has the message. */
     @Test
     void shouldRecoverAHeldMessageOnceAndInOrderOnTheNodeOfItsWorker() {
         Simulation mesh = new Simulation(1, 3).declare("workers", "jobs").up();

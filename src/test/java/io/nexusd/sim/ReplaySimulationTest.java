@@ -1,25 +1,27 @@
 package io.nexusd.sim;
 
+import static io.nexusd.sim.GrpcClient.awaiting;
 import static io.nexusd.sim.GrpcClient.message;
 import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
-import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishBatch;
 import io.nexusd.proto.sidecar.PublishBatchResponse;
-import io.nexusd.proto.sidecar.ReplayComplete;
+import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Subscriptions of one daemon that pause, linger and resume, with what they get from its history. */
+/** Subscriptions of one daemon that pause, linger and resume, without a position. */
 @Simulated
 class ReplaySimulationTest {
     private Simulation sim;
@@ -28,7 +30,7 @@ class ReplaySimulationTest {
 
     @BeforeEach
     void start() {
-        sim = new Simulation(1, 1).set("history.messages-per-topic", 50).up();
+        sim = new Simulation(1, 1).set("delivery.subscriber-queue-limit", 50).up();
         node = sim.node(0);
         client = node.client();
     }
@@ -43,10 +45,7 @@ class ReplaySimulationTest {
         GrpcSubscription first = client.subscribe("p/+");
         client.publishNumbers("p/a", 0, 5);
         client.publishNumbers("p/b", 0, 2);
-        assertThat(first.awaitMessages(7).messages())
-                .filteredOn(message -> message.getTopic().equals("p/a"))
-                .extracting(Message::getSequenceNumber)
-                .containsExactly(1L, 2L, 3L, 4L, 5L);
+        first.awaitMessages(7);
         assertThat(client.pause(first.id()).getPauseTtlMs()).isEqualTo(300_000);
         assertThat(first.awaitEnd().isOk()).isTrue();
         assertThat(client.topics()).containsKey("p/+");
@@ -60,14 +59,12 @@ class ReplaySimulationTest {
         assertThat(second.info().getGapDetected()).isFalse();
         assertThat(second.info().getReplayStarted()).isTrue();
         assertThat(second.id()).isEqualTo(first.id());
-        assertThat(second.replayed()).containsExactlyInAnyOrder("5", "6", "7", "8", "9", "0");
-        assertThat(second.completions()).containsExactlyInAnyOrder(complete("p/a", 5, 10), complete("p/c", 1, 1));
+        assertThat(second.replayed()).containsExactly("5", "6", "7", "8", "9", "0");
         assertThat(second.payloads()).isEqualTo(numbers(10, 20));
-        assertThat(second.messages().get(0).getSequenceNumber()).isEqualTo(11);
         assertThat(second.events().get(second.events().size() - 1).hasMessage()).isTrue();
     }
 
-    /** More topics than a subscription without a stream remembers one by one. */
+    /** The origin log has what the queue has dropped. */
     @Test
     void shouldReplayMessagesOnManyTopics() {
         GrpcSubscription first = client.subscribe("devices/#");
@@ -82,85 +79,81 @@ class ReplaySimulationTest {
         }
         client.stream("PublishBatchStream", batches, PublishBatchResponse.parser());
 
-        GrpcSubscription second = client.resume(first.resumption()).awaitReplays(11_000);
+        GrpcSubscription second = client.resume(first.resumption()).awaitReplayed(11_000);
 
         assertThat(second.replayed()).hasSize(11_000);
         assertThat(second.info().getMissedMessageCount()).isZero();
     }
 
     @Test
-    void shouldReportTheExactNumberOfMissedMessages() {
-        GrpcSubscription first = client.subscribe("gap/#");
-        client.publishNumbers("gap/x", 0, 3);
-        client.pause(first.awaitMessages(3).id());
-        client.publishNumbers("gap/x", 3, 80);
+    void shouldKeepTheQueueOfAPauseThatOutlastsTheLog() {
+        GrpcSubscription first = client.subscribe("long");
+        client.publishNumbers("long", 0, 3);
+        first.awaitMessages(3);
+        sim.run(ofMinutes(3));
+        client.pause(first.id());
+        client.publishNumbers("long", 3, 53);
+        sim.run(ofMinutes(4));
 
-        GrpcSubscription second = client.resume(first.resumption()).awaitReplays(1);
-        assertThat(second.info().getGapDetected()).isTrue();
-        assertThat(second.info().getMissedMessageCount()).isEqualTo(27);
-        assertThat(second.replayed()).isEqualTo(numbers(30, 80));
-        client.pause(second.id());
-        client.publishNumbers("gap/x", 80, 84);
+        GrpcSubscription second = client.resume(first.resumption());
 
-        GrpcSubscription third =
-                client.resume(first.resumption().setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_NONE));
-        client.publish("gap/x", "84");
-        assertThat(third.awaitMessages(1).payloads()).containsExactly("84");
-        assertThat(third.info().getMissedMessageCount()).isEqualTo(4);
-        assertThat(third.info().getReplayStarted()).isFalse();
-        assertThat(third.replayed()).isEmpty();
+        assertThat(second.awaitReplayed(50).replayed()).isEqualTo(numbers(3, 53));
+        assertThat(second.hasGap()).isFalse();
     }
 
-    @Test
-    void shouldResumeAfterTheLastMessageOfTheApplication() {
-        GrpcSubscription first = client.subscribe("say");
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4, 9, 10})
+    void shouldResumeAtThePositionOfTheApplication(int received) {
+        GrpcSubscription first = client.subscribe(awaiting("say").setAcceptPositions(true));
         client.publishNumbers("say", 0, 10);
         client.pause(first.awaitMessages(10).id());
         client.publishNumbers("say", 10, 12);
+        ResumeSubscribeRequest.Builder request =
+                first.resumption().setPosition(first.info().getPosition());
+        first.messages()
+                .subList(0, received)
+                .forEach(had -> request.putLastSequencePerSource(had.getSourceNodeId(), had.getSourceSequence()));
 
-        GrpcSubscription fromNumber = client.resume(first.resumption().putLastSequencePerTopic("say", 4));
-        assertThat(fromNumber.awaitReplays(1).replayed()).isEqualTo(numbers(4, 12));
-        assertThat(fromNumber.info().getGapDetected()).isFalse();
-        client.pause(fromNumber.id());
+        GrpcSubscription second = client.resume(request);
 
-        String seventh = first.messages().get(6).getMessageId();
-        GrpcSubscription fromMessage = client.resume(first.resumption().setLastMessageId(seventh));
-        assertThat(fromMessage.awaitReplays(1).replayed()).isEqualTo(numbers(7, 12));
-
-        GrpcSubscription negative = client.tryResume(first.resumption().putLastSequencePerTopic("say", -1));
-        assertThat(negative.awaitEnd().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+        assertThat(second.awaitReplayed(12 - received).replayed()).isEqualTo(numbers(received, 12));
+        assertThat(second.hasGap()).isFalse();
     }
 
     /** What was written to a stream that broke may never have arrived. */
     @Test
-    void shouldReplayEverythingToAnApplicationThatHasReceivedNothing() {
+    void shouldRepeatWhatWasWrittenToABrokenStream() {
         client.publishNumbers("start/1", 0, 5);
         GrpcSubscription first = client.subscribe("start/+");
         client.publishNumbers("start/1", 5, 7);
         client.publishNumbers("start/2", 7, 9);
-        client.pause(first.awaitMessages(4).id());
+        first.awaitMessages(4).cancel();
+        awaitNoStream();
         client.publish("start/3", "9");
         client.publish("start/1", "10");
 
         for (int attempt = 0; attempt < 3; attempt++) {
-            GrpcSubscription again = client.resume(first.resumption().setLastMessageId(first.id()));
+            GrpcSubscription again = client.resume(first.resumption());
 
-            assertThat(again.awaitReplays(3).replayed()).containsExactlyInAnyOrderElementsOf(numbers(5, 11));
+            assertThat(again.awaitReplayed(6).replayed()).isEqualTo(numbers(5, 11));
             assertThat(again.info().getGapDetected()).isFalse();
-            client.pause(again.id());
+            again.cancel();
         }
     }
 
     @Test
-    void shouldReportAnUnknownGapIfTheLastMessageIsNoLongerInTheHistory() {
+    void shouldReportAGapIfWhatWasWrittenHasLeftTheLog() {
         GrpcSubscription first = client.subscribe("gone");
-        client.publishNumbers("gone", 0, 100);
-        String third = first.awaitMessages(100).messages().get(2).getMessageId();
-        client.pause(first.id());
+        client.publishNumbers("gone", 0, 10);
+        sim.run(ofMinutes(2));
+        client.publishNumbers("gone", 10, 12);
+        first.awaitMessages(12).cancel();
+        awaitNoStream();
+        client.publish("gone", "12");
 
-        GrpcSubscription second = client.resume(first.resumption().setLastMessageId(third));
+        GrpcSubscription second = client.resume(first.resumption());
 
-        assertThat(second.awaitReplays(1).replayed()).isEqualTo(numbers(50, 100));
+        assertThat(second.awaitReplayed(3).replayed()).isEqualTo(numbers(10, 13));
         assertThat(second.info().getGapDetected()).isTrue();
         assertThat(second.info().getMissedMessageCount()).isEqualTo(-1);
     }
@@ -179,7 +172,7 @@ class ReplaySimulationTest {
 
         GrpcSubscription second = client.resume(first.resumption());
 
-        assertThat(second.awaitReplays(1).replayed()).isEqualTo(numbers(3, 6));
+        assertThat(second.awaitReplayed(6).replayed()).isEqualTo(numbers(0, 6));
         assertThat(second.info().getMissedMessageCount()).isZero();
     }
 
@@ -209,7 +202,7 @@ class ReplaySimulationTest {
         client.publish("cancelled", "0");
 
         GrpcSubscription second = client.resume(first.resumption());
-        assertThat(second.awaitReplays(1).replayed()).containsExactly("0");
+        assertThat(second.awaitReplayed(1).replayed()).containsExactly("0");
 
         second.cancel();
         awaitEnd("cancelled");
@@ -231,37 +224,36 @@ class ReplaySimulationTest {
 
     @Test
     void shouldCreateASubscriptionForAnIdOfAnotherNode() {
-        GrpcSubscription here = client.subscribe("renumbered");
-        client.publishNumbers("renumbered", 0, 5);
+        GrpcSubscription here = client.subscribe("moved");
+        client.publishNumbers("moved", 0, 5);
 
         GrpcSubscription resumed = client.resume(here.awaitMessages(5)
                 .resumption()
                 .setSubscriptionId("sub-of-another-node")
-                .addTopics("renumbered")
-                .setLastMessageId(here.messages().get(2).getMessageId())
-                .putLastSequencePerTopic("renumbered", 777));
-        client.publish("renumbered", "5");
+                .addTopics("moved"));
+        client.publish("moved", "5");
 
         assertThat(resumed.awaitMessages(1).payloads()).containsExactly("5");
         assertThat(resumed.id()).isEqualTo("sub-of-another-node");
         assertThat(resumed.info().getGapDetected()).isTrue();
         assertThat(resumed.info().getMissedMessageCount()).isEqualTo(-1);
-        assertThat(resumed.replayed()).containsExactly("3", "4");
+        assertThat(resumed.replayed()).isEmpty();
     }
 
     @Test
-    void shouldFallBackToTheRetainedMessageWithoutHistory() {
+    void shouldFallBackToTheRetainedMessageAfterAGap() {
         GrpcSubscription first = client.subscribe("fallback/#");
         client.pause(first.id());
         client.publish(message("fallback/long", "state").setRetain(true));
         client.publishNumbers("fallback/long", 0, 60);
         client.publish(message("fallback/short", "replayed").setRetain(true));
+        sim.run(ofMinutes(2));
 
-        GrpcSubscription second = client.resume(first.resumption()).awaitReplays(2);
+        GrpcSubscription second = client.resume(first.resumption()).awaitReplayed(50);
         assertThat(second.info().getReplayStarted()).isTrue();
-        assertThat(second.info().getMissedMessageCount()).isEqualTo(11);
+        assertThat(second.info().getMissedMessageCount()).isEqualTo(-1);
         assertThat(second.retained()).containsExactly("state");
-        assertThat(second.replayed()).hasSize(51).contains("replayed");
+        assertThat(second.replayed()).hasSize(50).contains("replayed");
         client.pause(second.id());
 
         GrpcSubscription third = client.resume(first.resumption());
@@ -292,9 +284,9 @@ class ReplaySimulationTest {
 
         GrpcSubscription second = client.resume(first.resumption().setReceiveRetained(true));
 
-        assertThat(second.awaitReplays(1).replayed()).containsExactly("1");
+        assertThat(second.awaitReplayed(1).replayed()).containsExactly("1");
         assertThat(second.retained()).isEmpty();
-        assertThat(second.info().getMissedMessageCount()).isEqualTo(1);
+        second.awaitEvent(event -> event.getBackpressureWarning().getMessagesExpired() == 1);
         sim.await("its removal", () -> node.metric("nexusd_retained_messages") == 0);
     }
 
@@ -304,13 +296,5 @@ class ReplaySimulationTest {
 
     private void awaitEnd(String filter) {
         sim.await("the end of " + filter, ofSeconds(60), () -> !client.topics().containsKey(filter));
-    }
-
-    private static ReplayComplete complete(String topic, int count, long latest) {
-        return ReplayComplete.newBuilder()
-                .setTopic(topic)
-                .setReplayedCount(count)
-                .setLatestSequence(latest)
-                .build();
     }
 }

@@ -144,7 +144,7 @@ class ResumeSimulationTest {
         sim.node(1).client().publish(message("expiring", "old").setTtlMs(1));
         sim.node(1).client().publishNumbers("expiring", 0, 40);
 
-        GrpcSubscription resumed = sim.node(2).client().resume(resume).awaitEvent(MessageEvent::hasReplayComplete);
+        GrpcSubscription resumed = sim.node(2).client().resume(resume).awaitReplayed(40);
 
         sim.check();
         assertThat(resumed.replayed()).isEqualTo(numbers(0, 40));

@@ -1,12 +1,17 @@
 package io.nexusd.testkit;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.nexusd.client.ForeignSubscription;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 
 /** A subscriber that has a position and no session, so that only origin logs can serve it. */
 public record AbsentSubscriber(SubscribeRequest options, String id, String position) {
+    /** The field without which a node of the last release does not replay. */
+    private static final UnknownFieldSet REPLAY_MODE = UnknownFieldSet.newBuilder()
+            .addField(5, UnknownFieldSet.Field.newBuilder().addVarint(2).build())
+            .build();
+
     /** Subscribes at a node and unsubscribes again. */
     public static AbsentSubscriber of(TestDaemon node, String filter) {
         SubscribeRequest options = SubscribeRequest.newBuilder()
@@ -25,7 +30,7 @@ public record AbsentSubscriber(SubscribeRequest options, String id, String posit
                         .setSubscriptionId(id)
                         .setOptions(options)
                         .setPosition(position)
-                        .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER)
+                        .setUnknownFields(REPLAY_MODE)
                         .build());
     }
 }

@@ -116,6 +116,9 @@ public final class Baseline {
                 "--include",
                 packageName,
                 "--include-exclusively",
+                // The changelog has the upgrade step.
+                "--exclude",
+                "io.nexusd.client.ReceivedMessage#sequence()",
                 "--ignore-missing-classes",
                 "--error-on-binary-incompatibility",
                 "--error-on-source-incompatibility"))) {

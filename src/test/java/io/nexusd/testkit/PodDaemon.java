@@ -24,7 +24,6 @@ public final class PodDaemon {
                         .strip()
                         .split(" ", -1))
                 .environment("NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_BYTES", "8M")
-                .environment("NEXUSD_HISTORY_MAX_BYTES", "32M")
                 .environment("NEXUSD_MESH_OUTBOUND_QUEUE_BYTES", "8M")
                 .environment("NEXUSD_RETAINED_MAX_BYTES", "32M");
     }

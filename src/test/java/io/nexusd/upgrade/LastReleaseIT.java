@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.client.Message;
+import io.nexusd.config.keys.Keys;
 import io.nexusd.testkit.AbsentSubscriber;
 import io.nexusd.testkit.Baseline;
 import io.nexusd.testkit.LiveFile;
@@ -12,6 +13,7 @@ import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.PodDaemon;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,12 @@ class LastReleaseIT {
         try (MixedMesh mesh = new MixedMesh(Baseline.jar(), TestDaemon.jar())) {
             mesh.awaitFull();
 
-            assertThat(LiveFile.shown(mesh.node(1)).getJsonObject("keys").fieldNames())
+            List<String> accepted = new ArrayList<>(
+                    LiveFile.shown(mesh.node(1)).getJsonObject("keys").fieldNames());
+            Keys.TABLE.removals().stream()
+                    .filter(removal -> removal.value().isEmpty())
+                    .forEach(removal -> accepted.add(removal.key().path()));
+            assertThat(accepted)
                     .containsAll(
                             LiveFile.shown(mesh.node(0)).getJsonObject("keys").fieldNames());
             await().atMost(MixedMesh.LIMIT)

@@ -131,7 +131,6 @@ final class Subscribe extends Subcommand implements MessageStream.Receiver {
                     .put("content_type", message.contentType())
                     .put("timestamp_ms", message.publishedAt().toEpochMilli())
                     .put("source", message.sourceNode())
-                    .put("sequence", message.sequence())
                     .put("retained", isRetained)
                     .put("headers", headers));
         } else {

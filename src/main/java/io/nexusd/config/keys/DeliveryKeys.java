@@ -15,7 +15,7 @@ import io.nexusd.config.schema.Key;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 
-/** The configuration keys of delivery, history, retained messages and memory. */
+/** The configuration keys of delivery, resuming, retained messages and memory. */
 public final class DeliveryKeys {
     static final Key<Integer> SUBSCRIBER_QUEUE_LIMIT = Key.of(
                     "delivery.subscriber-queue-limit",
@@ -90,25 +90,6 @@ public final class DeliveryKeys {
             .defaultsTo(10 * SECOND)
             .in("ms")
             .explained("With 0 it stops at once.");
-
-    static final Key<Integer> HISTORY_MESSAGES_PER_TOPIC = Key.of(
-                    "history.messages-per-topic",
-                    integer(0, 1_000_000),
-                    "core.routing",
-                    "Number of recent messages kept of each topic for subscriptions that resume; 0 keeps none.")
-            .defaultsTo(1000)
-            .flag("--message-buffer-size")
-            .in("messages");
-
-    static final Key<Long> HISTORY_MAX_BYTES = Key.of(
-                    "history.max-bytes",
-                    longInteger(0, ONE_TIB),
-                    "config, core.routing",
-                    "Maximum size of the history of all topics; beyond it the least recently used topic is removed.")
-            .defaultsTo(50 * MIB)
-            .flag("--max-buffer-memory")
-            .in("bytes")
-            .explained("With 0 there is no history.");
 
     public static final Key<Long> PAUSED_SUBSCRIPTION_TTL_MS = Key.of(
                     "history.paused-subscription-ttl-ms",

@@ -4,11 +4,9 @@ import java.util.Locale;
 
 /** The kinds of state that are charged to the {@link MemoryBudget}. The elastic ones come first, in the order in which they give way. */
 public enum Holder {
-    /** The recent messages of each topic, as far as the origin log does not have them. */
-    HISTORY(5, 0),
     /** The logs that drained nodes have handed over. */
     INHERITED_LOGS(10, 0),
-    /** The numbers and the index of topics. */
+    /** The index of topics. */
     TOPICS(10, 0),
     /** The origin log of this node. */
     LOG(40, 0),

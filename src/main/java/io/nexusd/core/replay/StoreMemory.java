@@ -4,7 +4,6 @@ import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
-import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Settings;
 
@@ -18,21 +17,19 @@ public final class StoreMemory {
 
     private final MemoryBudget budget;
     private final Store store;
-    private final History history;
     private final ReplayNode replay;
-    private final Account ofHistory;
     private final Account ofInherited;
     private final Account ofTopics;
     private final Account ofLog;
     private Settings.History keys;
     private long heldAtBalance;
 
-    public StoreMemory(MemoryBudget budget, Store store, History history, ReplayNode replay, Settings.History keys) {
+    public StoreMemory(MemoryBudget budget, Store store, ReplayNode replay, Settings.History keys) {
         this.budget = budget;
         this.store = store;
-        this.history = history;
+
         this.replay = replay;
-        ofHistory = budget.open(Holder.HISTORY);
+
         ofInherited = budget.open(Holder.INHERITED_LOGS);
         ofTopics = budget.open(Holder.TOPICS);
         ofLog = budget.open(Holder.LOG);
@@ -41,7 +38,7 @@ public final class StoreMemory {
 
     public void apply(Settings.History changed) {
         keys = changed;
-        history.setLimits(keys.messagesPerTopic(), keys.maxBytes());
+
         balance();
     }
 
@@ -50,7 +47,6 @@ public final class StoreMemory {
         ofLog.set(replay.ownBytes());
         ofInherited.set(replay.inheritedBytes());
         ofTopics.set(store.topicBytes());
-        ofHistory.set(history.memoryBytes());
         return Math.abs(budget.held() - heldAtBalance) >= Math.min(MAX_STEP_BYTES, budget.limit() / STEP_DIVISOR);
     }
 
@@ -63,11 +59,8 @@ public final class StoreMemory {
                 keys.lingerMs() * 1_000_000L));
         ofLog.set(replay.ownBytes());
         ofInherited.set(replay.inheritedBytes());
-        history.setMaxTopicBytes(Math.min(Shares.topics(budget.limit()), budget.allowance(Holder.TOPICS)));
+        store.setMaxTopicBytes(Math.min(Shares.topics(budget.limit()), budget.allowance(Holder.TOPICS)));
         ofTopics.set(store.topicBytes());
-        // A quarter of the blocks of the history may be spare.
-        history.setMaxBytes(Math.min(keys.maxBytes(), budget.allowance(Holder.HISTORY) / 4 * 3));
-        ofHistory.set(history.memoryBytes());
         heldAtBalance = budget.held();
     }
 }

@@ -13,8 +13,7 @@ import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.Backlogs;
 import io.nexusd.core.retained.RetainedPublishes;
-import io.nexusd.core.store.GroupNumbers;
-import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
@@ -27,7 +26,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 
 /**
- * The routing decisions: which local subscriptions and which peers get a message, and its number on its topic. Does no I/O; the router
+ * The routing decisions: which local subscriptions and which peers get a message. Does no I/O; the router
  * carries out the decisions. Not thread-safe.
  */
 final class Dispatch {
@@ -57,7 +56,7 @@ final class Dispatch {
     private final Backlogs backlogs;
     private final Log log;
     private final RouteTable routes;
-    private final History history;
+    private final Store store;
     private final Latecomers latecomers;
     private final RetainedPublishes retained;
     private final Listener listener;
@@ -67,14 +66,14 @@ final class Dispatch {
 
     Dispatch(
             RouteTable routes,
-            History history,
+            Store store,
             Log log,
             Backlogs backlogs,
             Latecomers latecomers,
             RetainedPublishes retained,
             Listener listener) {
         this.routes = routes;
-        this.history = history;
+        this.store = store;
         this.log = log;
         this.backlogs = backlogs;
         this.latecomers = latecomers;
@@ -98,7 +97,7 @@ final class Dispatch {
         boolean refusesAll = backlogs.refusesAll();
         IntFunction<String> topics = i -> accepted.get(i).topic();
         for (int i = 0; i < accepted.size(); i++) {
-            history.prefetch(topics, i, accepted.size());
+            store.prefetch(topics, i, accepted.size());
             JobOptions options = JobOptions.of(accepted.get(i));
             Envelope envelope = withoutInstructions(accepted.get(i));
             boolean isSubmitted = batch.isSubmitted(i);
@@ -232,8 +231,7 @@ final class Dispatch {
             batch.countReceivers(known);
         }
         if (subscriptions > 0) {
-            batch.deliver(
-                    index, new Delivery(envelope, history.record(envelope), route.subscriptions(), assignments, false));
+            batch.deliver(index, new Delivery(envelope, route.subscriptions(), assignments, false));
         }
         latecomers.keep(envelope, receivers, route.sharedFilters(), nowNs);
         batch.forward(index, envelope, receivers);
@@ -271,17 +269,15 @@ final class Dispatch {
      */
     DispatchBatch peerMessages(PeerMessages received, Spans.Maker spans) {
         DispatchBatch batch = new DispatchBatch(received.messages().size());
-        GroupNumbers numbers = new GroupNumbers(history, routes::subscriptions);
         IntFunction<String> topics = i -> received.messages().get(i).envelope().topic();
         for (int i = 0; i < received.messages().size(); i++) {
-            history.prefetch(topics, i, received.messages().size());
-            peerMessage(i, received.messages().get(i), numbers, spans, batch);
+            store.prefetch(topics, i, received.messages().size());
+            peerMessage(i, received.messages().get(i), spans, batch);
         }
         return batch;
     }
 
-    private void peerMessage(
-            int index, Incoming incoming, GroupNumbers numbers, Spans.Maker spans, DispatchBatch batch) {
+    private void peerMessage(int index, Incoming incoming, Spans.Maker spans, DispatchBatch batch) {
         Envelope envelope = incoming.envelope();
         Spans.Span span = spans == null ? null : spans.begin(Spans.Step.ROUTE, envelope);
         RouteTable.Route route = routes.route(envelope.topic());
@@ -299,13 +295,12 @@ final class Dispatch {
                         new Assignment(member.get(), sharedFilter, incoming.hops(), incoming.deliveries()));
             } else {
                 batch.leaveUnassigned(
-                        new Redelivery(envelope, sharedFilter, incoming.hops(), 0, incoming.deliveries(), 0, 0));
+                        new Redelivery(envelope, sharedFilter, incoming.hops(), incoming.deliveries(), 0, 0));
             }
         }
         int targets = subscriptions.size() + assignments.size();
         if (targets > 0) {
-            long sequence = incoming.direct() ? history.record(envelope) : numbers.of(envelope, incoming.hops() > 0);
-            batch.deliver(index, new Delivery(envelope, sequence, subscriptions, assignments, true));
+            batch.deliver(index, new Delivery(envelope, subscriptions, assignments, true));
         }
         if (span != null) {
             span.put("nexusd.subscriptions", targets);

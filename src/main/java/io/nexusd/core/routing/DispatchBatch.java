@@ -335,8 +335,8 @@ final class DispatchBatch implements JobBatch {
     /** Requests the outcomes of all messages under this number. */
     void confirmAs(long receipt) {
         this.receipt = receipt;
-        deliveries.replaceAll(one -> new Delivery(
-                one.envelope(), one.sequence(), one.subscriptions(), one.assignments(), one.fromPeer(), receipt));
+        deliveries.replaceAll(
+                one -> new Delivery(one.envelope(), one.subscriptions(), one.assignments(), one.fromPeer(), receipt));
         forwardings.replaceAll(one -> new Forwarding(one.envelope(), one.receivers(), receipt));
     }
 

@@ -16,10 +16,10 @@ final class FilterCounter {
     /**
      * Counts messages and finds the filters that match a retained message.
      *
-     * @param numbered by topic, the number of its messages
+     * @param received by topic, the number of its messages
      * @param retained topics with a retained message
      */
-    static GetTopicsResponse count(GetTopicsResponse filters, Map<String, Long> numbered, Collection<String> retained) {
+    static GetTopicsResponse count(GetTopicsResponse filters, Map<String, Long> received, Collection<String> retained) {
         TopicTrie<String> trie = new TopicTrie<>();
         filters.getTopicsList().stream()
                 .map(TopicInterest::getFilter)
@@ -27,7 +27,7 @@ final class FilterCounter {
                 .forEach(filter -> trie.add(filter, filter));
         Map<String, Long> messages = new HashMap<>();
         Set<String> matched = new HashSet<>();
-        numbered.forEach((topic, count) -> {
+        received.forEach((topic, count) -> {
             matched.clear();
             trie.match(topic, matched);
             matched.forEach(filter -> messages.merge(filter, count, Long::sum));

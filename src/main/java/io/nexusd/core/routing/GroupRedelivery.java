@@ -6,8 +6,6 @@ import io.nexusd.bus.Routing.Forwarding;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.routing.UnassignedMessages.Waiting;
-import io.nexusd.core.store.GroupNumbers;
-import io.nexusd.core.store.History;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
@@ -25,7 +23,6 @@ final class GroupRedelivery {
 
     private final NodeId self;
     private final RouteTable routes;
-    private final History history;
     private final UnassignedMessages unassigned;
     private final BiPredicate<NodeId, Envelope> accepts;
 
@@ -62,18 +59,12 @@ final class GroupRedelivery {
      * @param byteLimit the largest number of their bytes
      * @param accepts whether another node would accept a message from this one
      */
-    GroupRedelivery(
-            NodeId self,
-            RouteTable routes,
-            History history,
-            int limit,
-            long byteLimit,
-            BiPredicate<NodeId, Envelope> accepts) {
+    GroupRedelivery(NodeId self, RouteTable routes, int limit, long byteLimit, BiPredicate<NodeId, Envelope> accepts) {
+
         this.accepts = accepts;
         unassigned = new UnassignedMessages(limit, byteLimit);
         this.self = self;
         this.routes = routes;
-        this.history = history;
     }
 
     /**
@@ -83,9 +74,8 @@ final class GroupRedelivery {
      */
     Decisions decide(List<Redelivery> messages, long waitNs, long nowNs) {
         Decisions decisions = new Decisions();
-        GroupNumbers numbers = new GroupNumbers(history, routes::subscriptions);
         for (Redelivery message : messages) {
-            boolean waits = !assign(message, message.hops() + 1, numbers, decisions, nowNs);
+            boolean waits = !assign(message, message.hops() + 1, decisions, nowNs);
             if (waits && (waitNs == 0 || !unassigned.add(new Waiting(message, nowNs + waitNs)))) {
                 decisions.unassignable.add(message);
             }
@@ -96,9 +86,8 @@ final class GroupRedelivery {
     /** Decides again about the messages that wait for a member. */
     Decisions retry(long nowNs) {
         Decisions decisions = new Decisions();
-        GroupNumbers numbers = new GroupNumbers(history, routes::subscriptions);
         for (Waiting waiting : unassigned.takeAll()) {
-            boolean waits = !assign(waiting.message(), 0, numbers, decisions, nowNs);
+            boolean waits = !assign(waiting.message(), 0, decisions, nowNs);
             if (waits && (waiting.untilNs() - nowNs <= 0 || !unassigned.add(waiting))) {
                 decisions.unassignable.add(waiting.message());
             }
@@ -121,7 +110,7 @@ final class GroupRedelivery {
     }
 
     /** Assigns a message, or counts it as expired; returns false if there is no member for it. */
-    private boolean assign(Redelivery message, int hops, GroupNumbers numbers, Decisions decisions, long nowNs) {
+    private boolean assign(Redelivery message, int hops, Decisions decisions, long nowNs) {
         if (message.envelope().expiredAt(nowNs)) {
             decisions.expired.add(message);
             return true;
@@ -139,7 +128,7 @@ final class GroupRedelivery {
         }
         if (member.isPresent()) {
             Assignment assignment = new Assignment(member.get(), sharedFilter, hops, message.deliveries());
-            decisions.deliveries.add(delivery(message, numbers, assignment));
+            decisions.deliveries.add(delivery(message, assignment));
         } else if (node.isPresent()) {
             Receiver receiver = new Receiver(node.get(), false, List.of(sharedFilter), hops, message.deliveries());
             decisions.forwardings.add(new Forwarding(message.envelope(), List.of(receiver), message.receipt()));
@@ -147,11 +136,10 @@ final class GroupRedelivery {
         return member.isPresent() || node.isPresent();
     }
 
-    /** The message keeps its number and its origin. */
-    private Delivery delivery(Redelivery message, GroupNumbers numbers, Assignment assignment) {
+    /** The message keeps its origin. */
+    private Delivery delivery(Redelivery message, Assignment assignment) {
         Envelope envelope = message.envelope();
-        long sequence = message.sequence() > 0 ? message.sequence() : numbers.of(envelope, true);
         boolean fromPeer = !envelope.source().equals(self.value());
-        return new Delivery(envelope, sequence, List.of(), List.of(assignment), fromPeer, message.receipt());
+        return new Delivery(envelope, List.of(), List.of(assignment), fromPeer, message.receipt());
     }
 }

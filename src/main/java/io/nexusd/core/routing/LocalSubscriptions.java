@@ -13,7 +13,6 @@ import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +35,6 @@ final class LocalSubscriptions {
     /** The subscriptions that wait for their retained messages. */
     private final Set<Long> starting = new HashSet<>();
 
-    private final Set<Long> historyUsers = new HashSet<>();
     /** Read by metrics scrapes on other threads. */
     private final AtomicInteger filters = new AtomicInteger();
 
@@ -70,20 +68,11 @@ final class LocalSubscriptions {
         bus.answer(Interests.SUBSCRIBE, this::onSubscribe);
         bus.answer(Interests.REFILTER, this::onRefilter);
         bus.on(Interests.UNSUBSCRIBE, unsubscribe -> onUnsubscribe(unsubscribe.handle()));
-        bus.on(Interests.HISTORY_USE, use -> {
-            if (use.isNeeded()) {
-                historyUsers.add(use.handle());
-            } else {
-                historyUsers.remove(use.handle());
-            }
-        });
+        bus.answer(
+                Interests.RETAINED,
+                wanted -> Future.succeededFuture(new Interests.Retained(retained.matching(wanted.filters()))));
         bus.answer(Interests.TOPICS, () -> Future.succeededFuture(new Interests.Topics(interest.counts())));
         bus.answer(Interests.INTEREST_REVISION, () -> Future.succeededFuture(interest.revision()));
-    }
-
-    /** Whether a subscription of a topic may resume from the history. */
-    boolean needHistory(String topic) {
-        return !historyUsers.isEmpty() && !Collections.disjoint(historyUsers, routes.subscriptions(topic));
     }
 
     Interest interest() {

@@ -2,7 +2,6 @@ package io.nexusd.core.routing;
 
 import io.nexusd.bus.AlignedTimer;
 import io.nexusd.bus.Bus;
-import io.nexusd.bus.Interests;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
@@ -31,7 +30,6 @@ import io.nexusd.core.jobs.service.JobOutlet;
 import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
-import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.core.replay.ReplayService;
 import io.nexusd.core.replay.StoreMemory;
@@ -40,7 +38,6 @@ import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.core.retained.RetainedStore;
 import io.nexusd.core.retained.SharedStateService;
 import io.nexusd.core.roaming.RoamingService;
-import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -55,7 +52,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The router. Owns the interest of the local subscriptions ({@link LocalSubscriptions}) and of every peer, the history and the retained
+ * The router. Owns the interest of the local subscriptions ({@link LocalSubscriptions}) and of every peer, the origin log and the retained
  * messages. {@link Dispatch} decides where messages go; the router delivers them to the local subscriptions and forwards them to peers.
  */
 public final class RouterVerticle extends VerticleBase {
@@ -68,7 +65,6 @@ public final class RouterVerticle extends VerticleBase {
     private final RouteTable routes;
     private final SidecarGate sidecars;
     private final Store store;
-    private final History history;
     private final Account startupMemory;
     private final RetainedStore retainedStore;
     private final Latecomers startupReplay;
@@ -113,8 +109,6 @@ public final class RouterVerticle extends VerticleBase {
         routes = new RouteTable(store);
         routes.setReaders(sidecars::mayRead);
         startupMemory = bus.memory().open(Holder.LINKS);
-        history = new History(
-                store, settings.history().messagesPerTopic(), settings.history().maxBytes());
         retainedStore = new RetainedStore(
                 settings.retained().maxMessages(), settings.retained().maxBytes());
         forwarder = new Forwarder(bus, meters);
@@ -151,13 +145,12 @@ public final class RouterVerticle extends VerticleBase {
                 vertx, bus, notes.peers(), () -> settings.node().name());
         confirmations.listen();
         replay = new ReplayService(bus, meters, notes, routes::isRouted, store, settings, this::balance);
-        storeMemory = new StoreMemory(bus.memory(), store, history, replay.node(), settings.history());
+        storeMemory = new StoreMemory(bus.memory(), store, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(
                 bus,
                 meters,
                 notes.peers(),
                 routes,
-                history,
                 replay.node(),
                 confirmations::onJobSettled,
                 job -> onRouted(job, true, 1, 0));
@@ -172,13 +165,10 @@ public final class RouterVerticle extends VerticleBase {
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx);
-        dispatch = new Dispatch(routes, history, new OriginLog(), jobs, startupReplay, retained, this::onRouted);
+        dispatch = new Dispatch(routes, store, new OriginLog(), jobs, startupReplay, retained, this::onRouted);
 
         subscriptions.listen();
-        if (settings.node().role() == Settings.Role.SIDECAR) {
-            history.keepOnlyFor(subscriptions::needHistory);
-        }
-        new RoutingInspector(vertx, routes, subscriptions.interest(), history, retainedStore, jobs, unreachable)
+        new RoutingInspector(vertx, routes, subscriptions.interest(), store, retainedStore, jobs, unreachable)
                 .answerOn(bus, tap);
 
         groupMessages = new GroupMessages(
@@ -188,7 +178,6 @@ public final class RouterVerticle extends VerticleBase {
                 new GroupRedelivery(
                         self,
                         routes,
-                        history,
                         settings.delivery().subscriberQueueLimit(),
                         waitingBytes(settings.delivery().subscriberQueueBytes()),
                         sidecars::acceptsReturned),
@@ -239,23 +228,11 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void listenToMessages() {
-        ReplayQuery replays = new ReplayQuery(history, retained::matching);
         bus.answer(Routing.PUBLISH, publish -> gate.pass(() -> onPublish(publish)));
         bus.answer(Routing.PUBLISH_CONFIRMED, publish -> gate.pass(() -> onPublishConfirmed(publish)));
         bus.answer(Routing.PEER_MESSAGES, this::onPeerMessages);
         bus.on(Links.ISOLATION, dispatch::onIsolation);
         bus.on(Routing.REDELIVER, redeliver -> redeliver(redeliver.messages()));
-        bus.answer(Interests.REPLAY, wanted -> Future.succeededFuture(replay(replays, wanted)));
-    }
-
-    /** The copies of a reply are charged here until the sessions have it, so that many resumes at once cannot exhaust the memory. */
-    private Interests.Replayed replay(ReplayQuery replays, Interests.Replay wanted) {
-        MemoryBudget budget = bus.memory();
-        long room = budget.allowance(Holder.QUEUES) - budget.held(Holder.QUEUES);
-        Interests.Replayed found = replays.of(wanted, Math.max(0, room / 2), System.nanoTime());
-        budget.charge(Holder.QUEUES, found.bytes());
-        vertx.runOnContext(v -> budget.charge(Holder.QUEUES, -found.bytes()));
-        return found;
     }
 
     private long waitingBytes(long configuredBytes) {
@@ -330,12 +307,13 @@ public final class RouterVerticle extends VerticleBase {
     }
 
     private void reap() {
-        long nowNs = System.nanoTime();
-        history.reap(nowNs);
-        retained.reap(nowNs);
+        retained.reap(System.nanoTime());
     }
 
     private void onRouted(Envelope envelope, boolean fromPeer, int subscriptions, int peers) {
+        if (subscriptions > 0) {
+            store.countReceived(envelope.topic());
+        }
         topicMeters.count(envelope, fromPeer);
         tap.record(envelope, fromPeer, subscriptions, peers);
     }

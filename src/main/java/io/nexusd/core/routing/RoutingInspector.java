@@ -7,7 +7,7 @@ import io.nexusd.core.cluster.UnreachablePeers;
 import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.retained.RetainedStore;
 import io.nexusd.core.retained.RetainedView;
-import io.nexusd.core.store.History;
+import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
@@ -30,7 +30,7 @@ final class RoutingInspector {
     private final Vertx vertx;
     private final RouteTable routes;
     private final Interest interest;
-    private final History history;
+    private final Store store;
     private final RetainedStore retained;
     private final JobService jobs;
     private final UnreachablePeers unreachable;
@@ -39,7 +39,7 @@ final class RoutingInspector {
             Vertx vertx,
             RouteTable routes,
             Interest interest,
-            History history,
+            Store store,
             RetainedStore retained,
             JobService jobs,
             UnreachablePeers unreachable) {
@@ -47,7 +47,7 @@ final class RoutingInspector {
         this.vertx = vertx;
         this.routes = routes;
         this.interest = interest;
-        this.history = history;
+        this.store = store;
         this.retained = retained;
         this.jobs = jobs;
     }
@@ -59,10 +59,10 @@ final class RoutingInspector {
         bus.answer(Inspection.TOPIC, wanted -> Future.succeededFuture(topic(wanted.topic())));
 
         bus.answer(Inspection.FILTER_COUNTS, wanted -> {
-            Map<String, Long> numbered = history.lastSequences();
+            Map<String, Long> received = store.received();
             List<Envelope> held = retained.all(System.nanoTime());
             return vertx.executeBlocking(() -> FilterCounter.count(
-                    wanted, numbered, held.stream().map(Envelope::topic).toList()));
+                    wanted, received, held.stream().map(Envelope::topic).toList()));
         });
         bus.answer(Inspection.TRAFFIC, () -> Future.succeededFuture(tap.traffic()));
     }
@@ -124,19 +124,11 @@ final class RoutingInspector {
                 .setSubscriptions(routes.subscriptionCount())
                 .setTopics(interest.size())
                 .setRetained(retained.size());
-        held.getMemoryBuilder()
-                .setHistory(history.bytes())
-                .setHistoryMessagesCount(history.messages())
-                .setRetained(retained.bytes())
-                .setRetainedMessagesCount(retained.size());
+        held.getMemoryBuilder().setRetained(retained.bytes()).setRetainedMessagesCount(retained.size());
         return held.build();
     }
 
     private TopicHoldings topic(String topic) {
-        return new TopicHoldings(
-                history.lastSequence(topic),
-                history.messages(topic),
-                history.bytesAfter(topic, 0),
-                Optional.ofNullable(retained.get(topic, System.nanoTime())));
+        return new TopicHoldings(Optional.ofNullable(retained.get(topic, System.nanoTime())));
     }
 }

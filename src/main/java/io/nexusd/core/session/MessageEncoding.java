@@ -10,10 +10,6 @@ import io.nexusd.model.Envelope;
  */
 @FunctionalInterface
 public interface MessageEncoding<F> {
-    /**
-     * Encodes a message.
-     *
-     * @param sequence its number on its topic on this node, 0 for none
-     */
-    F encode(Envelope envelope, long sequence);
+    /** Encodes a message. */
+    F encode(Envelope envelope);
 }

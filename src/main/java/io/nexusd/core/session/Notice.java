@@ -116,7 +116,4 @@ public sealed interface Notice extends SubscriberEvent {
             GAP
         }
     }
-
-    /** The replay of a topic, or of a filter without any topic, is complete. */
-    record ReplayComplete(String topic, int replayed, long latestSequence) implements Notice {}
 }

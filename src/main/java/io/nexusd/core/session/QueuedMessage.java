@@ -1,6 +1,7 @@
 package io.nexusd.core.session;
 
 import io.nexusd.bus.Jobs;
+import io.nexusd.bus.Routing.Delivery;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.codec.EventSize;
 import io.nexusd.core.flow.BoundedQueue;
@@ -20,7 +21,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         LIVE,
         /** The retained message of a topic. */
         RETAINED,
-        /** From the history, for a resumed subscription. */
+        /** Missed by a subscription that has resumed. */
         REPLAYED
     }
 
@@ -51,6 +52,8 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     /** The id of the lease of a job, otherwise 0. */
     private long lease;
 
+    private boolean isRouted;
+
     private MessageEncoding<?> encoding;
     private Object encoded;
 
@@ -66,7 +69,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     /**
      * A message for any number of subscriptions.
      *
-     * @param sequence its number on its topic on this node, 0 for none
+     * @param sequence for a retained message, the number by which the sink knows the request for it; otherwise 0
      * @param fromPeer whether it was published on another node
      * @param queuedNs the time of its arrival, on the monotonic clock
      */
@@ -76,7 +79,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         this.kind = kind;
         this.fromPeer = fromPeer;
         this.queuedNs = queuedNs;
-        bytes = EventSize.ofFrame(envelope, sequence);
+        bytes = EventSize.ofFrame(envelope);
         original = this;
         redelivery = null;
         span = null;
@@ -99,6 +102,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
         this.deliveries = deliveries;
         this.receipt = other.receipt;
         this.lease = other.lease;
+        isRouted = other.isRouted;
     }
 
     /** Sets the number under which the router expects the outcome. To be called before the message is assigned to subscriptions. */
@@ -109,7 +113,21 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
 
     /** The message as part of the replay of one subscription. */
     public QueuedMessage asReplayed() {
-        return new QueuedMessage(envelope, sequence, Kind.REPLAYED, fromPeer, queuedNs).confirmedAs(receipt);
+        QueuedMessage replayed = new QueuedMessage(envelope, sequence, Kind.REPLAYED, fromPeer, queuedNs);
+        replayed.isRouted = isRouted;
+        return replayed.confirmedAs(receipt);
+    }
+
+    /** A message that the router has just delivered. */
+    public static QueuedMessage of(Delivery delivery, long nowNs) {
+        QueuedMessage message = new QueuedMessage(delivery.envelope(), 0, Kind.LIVE, delivery.fromPeer(), nowNs);
+        message.isRouted = true;
+        return message.confirmedAs(delivery.receipt());
+    }
+
+    /** Whether it came from the router, and not from a log or from another copy of a session. */
+    public boolean isRouted() {
+        return isRouted;
     }
 
     /** A replayed message, or its delivery, for a sink that writes it like a live one. */
@@ -120,7 +138,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
 
     /** A job for one worker. */
     public static QueuedMessage of(Jobs.Lease lease, long nowNs) {
-        QueuedMessage job = new QueuedMessage(lease.envelope(), lease.sequence(), Kind.LIVE, lease.fromPeer(), nowNs);
+        QueuedMessage job = new QueuedMessage(lease.envelope(), 0, Kind.LIVE, lease.fromPeer(), nowNs);
         job.lease = lease.id();
         return new QueuedMessage(job, null, null, 0, lease.deliveries());
     }
@@ -152,7 +170,7 @@ public final class QueuedMessage implements SubscriberEvent, BoundedQueue.Elemen
     @SuppressWarnings("unchecked") // The form was created by this encoding.
     public <F> F encoded(MessageEncoding<F> wanted) {
         if (original.encoding != wanted) {
-            original.encoded = wanted.encode(envelope, sequence);
+            original.encoded = wanted.encode(envelope);
             original.encoding = wanted;
         }
         return (F) original.encoded;

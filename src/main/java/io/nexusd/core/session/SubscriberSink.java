@@ -16,9 +16,6 @@ public interface SubscriberSink {
 
         /** The sink was closed by either side. Called exactly once. */
         void onClosed();
-
-        /** The numbers of the messages of this session, for a sink that sends them. They continue from one sink to the next. */
-        EventCursor cursor();
     }
 
     /** The reason for which a stream is broken off. */
@@ -101,7 +98,7 @@ public interface SubscriberSink {
      */
     void write(List<QueuedMessage> messages);
 
-    /** Writes events that precede the live messages: retained and replayed messages, and the ends of replays, in order. */
+    /** Writes events that precede the live messages: retained and replayed messages, in order. */
     default void writeBacklog(List<SubscriberEvent> events) {
         for (SubscriberEvent event : events) {
             if (event instanceof QueuedMessage message) {

@@ -15,7 +15,7 @@ import java.nio.ByteOrder;
  *
  * <p>Messages leave from the front. Not thread-safe.
  */
-final class Batch extends Block {
+final class Batch {
     static final int RUN_BYTES = 20;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -29,6 +29,11 @@ final class Batch extends Block {
 
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
+    final int slot;
+    byte[] array;
+    /** The end of the last record. */
+    int size;
+
     /** The offset of the first record that has not left, and its run. */
     int start;
 
@@ -40,9 +45,6 @@ final class Batch extends Block {
     /** The size of the contents that have not left. */
     long contentBytes;
 
-    /** The number of records that the history has too. */
-    int kept;
-
     /** The number of records with large content. */
     int large;
 
@@ -52,7 +54,12 @@ final class Batch extends Block {
     private int filteredRuns;
 
     Batch(int slot, byte[] array) {
-        super(slot, array);
+        this.slot = slot;
+        this.array = array;
+    }
+
+    long address(int offset) {
+        return (long) slot << Integer.SIZE | offset;
     }
 
     /** The memory of a batch with an array of this length, once it has been searched. */

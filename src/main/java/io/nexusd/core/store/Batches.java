@@ -11,7 +11,6 @@ import java.util.List;
  * hand, so that their batch can be used again. Not thread-safe.
  */
 final class Batches {
-    private final Store store;
     private final Records records;
     private final BlockSizes sizes = new BlockSizes();
     private final Deque<Batch> behind = new ArrayDeque<>();
@@ -20,12 +19,8 @@ final class Batches {
     private long largeBytes;
     private long skippedBytes;
 
-    /** The last record, until the history has it or it may have moved. */
-    private long newest = Records.NONE;
-
-    Batches(Store store) {
-        this.store = store;
-        records = store.records;
+    Batches(Records records) {
+        this.records = records;
     }
 
     /** Chooses the size of new batches for a log of at most this size. */
@@ -54,9 +49,9 @@ final class Batches {
     void append(StoredTopic topic, Envelope message, byte[] tail, int contentBytes) {
         int length = sizes.ofRecord(contentBytes);
         Batch batch = withRoom(ahead, batchBytes, length);
-        newest = batch.address(batch.size);
-        Records.begin(batch.array, batch.size, length, topic.slot);
-        largeBytes += records.write(batch.array, batch.size, message, tail, Records.NO_SUFFIX);
+
+        Records.begin(batch.array, batch.size, length);
+        largeBytes += records.write(batch.array, batch.size, message, tail);
         batch.add(topic.slot, length, message.number());
         batch.contentBytes += contentBytes;
     }
@@ -68,24 +63,10 @@ final class Batches {
     private Batch withRoom(Deque<Batch> batches, long earlierBytes, int length) {
         if (!fits(batches, length)) {
             int bytes = sizes.ofBlock(earlierBytes, length + Batch.RUN_BYTES);
-            batches.addLast(records.newBlock(bytes, Batch::new));
+            batches.addLast(records.newBlock(bytes));
             batchBytes += Batch.memory(bytes);
         }
         return batches.peekLast();
-    }
-
-    /** Gives the history the address of the message that was just appended, once, if it has this topic and number; else {@link Records#NONE}. */
-    long share(StoredTopic topic, long number) {
-        Batch batch = ahead.peekLast();
-        if (newest == Records.NONE
-                || batch.topic(batch.runs - 1) != topic.slot
-                || batch.lastNumber(batch.runs - 1) != number) {
-            return Records.NONE;
-        }
-        long address = newest;
-        newest = Records.NONE;
-        batch.kept++;
-        return address;
     }
 
     /** Null if the log is empty. */
@@ -99,27 +80,22 @@ final class Batches {
     }
 
     /**
-     * Removes the first records of the first run of the {@link #oldest} batch or of that {@link #atHand}. The history keeps those that it
-     * has. Returns the size of their contents.
+     * Removes the first records of the first run of the {@link #oldest} batch or of that {@link #atHand}. Returns
+     * the size of their contents.
      *
      * @param end the offset after the last of them
      */
-    long remove(Batch batch, StoredTopic topic, int count, int end) {
-        long bytes = batch.kept == 0 && batch.large == 0
-                ? end - batch.start - count * Records.HEADER_BYTES
-                : release(batch, topic, end);
+    long remove(Batch batch, int count, int end) {
+        long bytes = batch.large == 0 ? end - batch.start - count * Records.HEADER_BYTES : release(batch, end);
         skippedBytes -= batch == behind.peekFirst() ? bytes : 0;
         removeFirst(batch, count, end, bytes);
         return bytes;
     }
 
-    private long release(Batch batch, StoredTopic topic, int end) {
+    private long release(Batch batch, int end) {
         long bytes = 0;
         for (int at = batch.start; at < end; at += Records.length(batch.array, at)) {
             bytes += records.contentBytes(batch.address(at));
-            if (batch.kept > 0 && store.keepForHistory(topic, batch.address(at))) {
-                batch.kept--;
-            }
             if (Records.length(batch.array, at) == Records.STUB_BYTES) {
                 largeBytes -= BlockSizes.memoryOfLarge(records.detach(batch.array, at).length);
                 batch.large--;
@@ -129,7 +105,7 @@ final class Batches {
     }
 
     private void removeFirst(Batch batch, int count, int end, long contentBytes) {
-        newest = Records.NONE;
+
         batch.contentBytes -= contentBytes;
         batch.removeFirst(count, end);
         if (batch.isEmpty()) {
@@ -159,10 +135,6 @@ final class Batches {
         System.arraycopy(source.array, at, target.array, target.size, length);
         target.add(topic.slot, length, Records.number(source.array, at));
         source.large -= length == Records.STUB_BYTES ? 1 : 0;
-        if (source.kept > 0 && store.readdress(source.address(at), address)) {
-            source.kept--;
-            target.kept++;
-        }
         int contentBytes = records.contentBytes(address);
         target.contentBytes += contentBytes;
         return contentBytes;
@@ -171,7 +143,7 @@ final class Batches {
     /** Moves the hand past a batch without copying it. */
     void skipBatch() {
         closeBehind();
-        newest = Records.NONE;
+
         skippedBytes += ahead.peekFirst().contentBytes;
         behind.addLast(ahead.removeFirst());
     }

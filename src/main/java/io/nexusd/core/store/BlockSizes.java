@@ -2,7 +2,7 @@ package io.nexusd.core.store;
 
 import io.nexusd.core.memory.Heap;
 
-/** Chooses the sizes of the blocks and records of a log or a history, and says how much memory they take. Not thread-safe. */
+/** Chooses the sizes of the blocks and records of a log, and says how much memory they take. Not thread-safe. */
 final class BlockSizes {
     /** A block has room for at least this many of its records, which bounds the unused room at its end. */
     private static final int RECORDS_OF_BLOCK = 6;

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -70,26 +69,21 @@ final class LogPage {
         fill(batch -> true, slot -> true);
     }
 
+    /** Copies the missed messages, until the page is full. */
     private void fill(Predicate<Batch> isSearched, IntPredicate isWanted) {
-        search(store.logged.above(after), isSearched, isWanted, this::add);
-    }
-
-    /** Passes on the addresses of the missed messages, until one is refused. */
-    private void search(
-            Iterable<Batch> batches, Predicate<Batch> isSearched, IntPredicate isWanted, LongPredicate takes) {
-        for (Batch batch : batches) {
+        for (Batch batch : store.logged.above(after)) {
             int end = isSearched.test(batch) ? batch.runs : 0;
             for (int run = batch.firstRun; run < end; run++) {
-                if (batch.lastNumber(run) > after && isWanted.test(batch.topic(run)) && !offer(batch, run, takes)) {
+                if (batch.lastNumber(run) > after && isWanted.test(batch.topic(run)) && !offer(batch, run)) {
                     return;
                 }
             }
         }
     }
 
-    private boolean offer(Batch batch, int run, LongPredicate takes) {
+    private boolean offer(Batch batch, int run) {
         for (int at = batch.start(run); at < batch.end(run); at += Records.length(batch.array, at)) {
-            if (Records.number(batch.array, at) > after && !takes.test(batch.address(at))) {
+            if (Records.number(batch.array, at) > after && !add(batch.address(at), batch.topic(run))) {
                 return false;
             }
         }
@@ -97,13 +91,13 @@ final class LogPage {
     }
 
     /** Copies a record; false if the page is full. */
-    private boolean add(long address) {
+    private boolean add(long address, int topic) {
         bytes += records.contentBytes(address);
         if (bytes > maxBytes && !messages.isEmpty()) {
             nextNumber = records.number(address);
             return false;
         }
-        messages.add(new Packed(store.origin, store.topics.at(records.topic(address)).name, records.copy(address), 0));
+        messages.add(new Packed(store.origin, store.topics.at(topic).name, records.copy(address), 0));
         return true;
     }
 

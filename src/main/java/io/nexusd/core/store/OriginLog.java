@@ -142,7 +142,7 @@ public final class OriginLog {
     private void remove(Batch batch, int count, int end, long number) {
         StoredTopic topic = topics.at(batch.topic(batch.firstRun));
         onEvicted(topic, number);
-        eviction.onRemoved(topic, batches.remove(batch, topic, count, end));
+        eviction.onRemoved(topic, batches.remove(batch, count, end));
         size -= count;
         if (topic.logBytes == 0) {
             topics.countLogged(topic, -1);

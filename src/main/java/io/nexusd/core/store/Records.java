@@ -9,13 +9,12 @@ import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.function.BiFunction;
 
 /**
  * The blocks of a store, and the layout of their records. An address is the slot of a block and an offset in it. A record is:
  *
  * <pre>
- * int32 length, int32 slot of the topic or -1 once released, int32 index in the history of the topic
+ * int32 length
  * the content, which begins with a {@link Packed} record
  * </pre>
  *
@@ -23,33 +22,25 @@ import java.util.function.BiFunction;
  * instead. Not thread-safe.
  */
 final class Records {
-    /** The address of no record. */
-    static final long NONE = -1;
 
-    static final int HEADER_BYTES = 12;
+    static final int HEADER_BYTES = 4;
 
     /** The length of the record of large content. Any other record is longer. */
     static final int STUB_BYTES = HEADER_BYTES + Integer.BYTES + Long.BYTES;
 
-    static final int RELEASED = -1;
-
-    static final byte[] NO_SUFFIX = new byte[0];
-
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final int TOPIC_AT = 4;
-    private static final int HISTORY_INDEX_AT = 8;
 
     /** A full store frees a block just before it needs one, so a few suffice. */
     private static final int MAX_SPARE_ARRAYS = 4;
 
-    private final Slots<Block> blocks = new Slots<>();
+    private final Slots<Batch> blocks = new Slots<>();
     private final Slots<byte[]> large = new Slots<>();
     private final Deque<byte[]> spare = new ArrayDeque<>();
 
-    /** Creates a block from its slot and an array of this length. */
-    <B extends Block> B newBlock(int bytes, BiFunction<Integer, byte[], B> constructor) {
-        B block = constructor.apply(blocks.next(), takeArray(bytes));
+    /** Creates a block with an array of this length. */
+    Batch newBlock(int bytes) {
+        Batch block = new Batch(blocks.next(), takeArray(bytes));
         blocks.add(block);
         return block;
     }
@@ -65,7 +56,7 @@ final class Records {
         return new byte[bytes];
     }
 
-    void free(Block block) {
+    void free(Batch block) {
         blocks.remove(block.slot);
         if (spare.size() == MAX_SPARE_ARRAYS) {
             spare.removeFirst();
@@ -78,7 +69,7 @@ final class Records {
         spare.clear();
     }
 
-    Block block(long address) {
+    Batch block(long address) {
         return blocks.get((int) (address >>> Integer.SIZE));
     }
 
@@ -86,65 +77,39 @@ final class Records {
         return (int) address;
     }
 
-    static void begin(byte[] array, int at, int length, int topic) {
+    static void begin(byte[] array, int at, int length) {
         INT.set(array, at, length);
-        INT.set(array, at + TOPIC_AT, topic);
     }
 
     static int length(byte[] array, int at) {
         return (int) INT.get(array, at);
     }
 
-    static int topic(byte[] array, int at) {
-        return (int) INT.get(array, at + TOPIC_AT);
-    }
-
-    static void markReleased(byte[] array, int at) {
-        INT.set(array, at + TOPIC_AT, RELEASED);
-    }
-
-    /** The number of a message in the log of its origin, also of a released one. */
+    /** The number of a message in the log of its origin. */
     static long number(byte[] array, int at) {
         return Packed.numberAt(array, at + HEADER_BYTES);
-    }
-
-    int topic(long address) {
-        return topic(block(address).array, offset(address));
     }
 
     long number(long address) {
         return number(block(address).array, offset(address));
     }
 
-    /** Meaningless unless the history has the record. */
-    int historyIndex(long address) {
-        return (int) INT.get(block(address).array, offset(address) + HISTORY_INDEX_AT);
-    }
-
-    void setHistoryIndex(long address, int index) {
-        INT.set(block(address).array, offset(address) + HISTORY_INDEX_AT, index);
-    }
-
     /**
      * Completes a record that was begun with a message. Returns the memory of its large content, or 0.
      *
      * @param tail see {@link Packed#tail}
-     * @param suffix follows the packed record
      */
-    long write(byte[] array, int at, Envelope message, byte[] tail, byte[] suffix) {
+    long write(byte[] array, int at, Envelope message, byte[] tail) {
         int packedBytes = Packed.length(message, tail);
         boolean isLarge = length(array, at) == STUB_BYTES;
-        byte[] target = isLarge ? new byte[packedBytes + suffix.length] : array;
+        byte[] target = isLarge ? new byte[packedBytes] : array;
         int offset = isLarge ? 0 : at + HEADER_BYTES;
         Packed.write(message, tail, target, offset);
-        if (suffix.length > 0) {
-            System.arraycopy(suffix, 0, target, offset + packedBytes, suffix.length);
-        }
         return isLarge ? attach(array, at, target) : 0;
     }
 
     /** Completes the record of large content, and returns the memory of that. */
-    long attach(byte[] array, int at, byte[] content) {
+    private long attach(byte[] array, int at, byte[] content) {
         INT.set(array, at + HEADER_BYTES, large.add(content));
         LONG.set(array, at + HEADER_BYTES + Integer.BYTES, Packed.numberAt(content, 0));
         return BlockSizes.memoryOfLarge(content.length);

@@ -1,19 +1,16 @@
 package io.nexusd.core.store;
 
-/**
- * The messages that a node keeps for replay, each once, in large blocks that are used again. The {@link OriginLog} and the {@link History}
- * are its views, and decide what stays. The history holds addresses in the batches of the log. A record that only the history has is in a
- * chain, because it lives for a different time. Not thread-safe.
- */
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntFunction;
+
+/** The topics of a node, and the messages of its {@link OriginLog} in large blocks that are used again. Not thread-safe. */
 public final class Store {
-    /** The part of the blocks of the history that may be spare. */
-    private static final int HISTORY_SPARE_DIVISOR = 4;
 
     final Records records = new Records();
     final Topics topics = new Topics();
-    final Batches logged = new Batches(this);
-    final Chain unlogged = new Chain(records, this::onMoved);
-    final Prefetch prefetch = new Prefetch(records, topics);
+    final Batches logged = new Batches(records);
+    private final Prefetch prefetch = new Prefetch(topics);
 
     /** The source of the messages of the log. */
     final String origin;
@@ -44,48 +41,29 @@ public final class Store {
         topics.get(topic).routeKey = key;
     }
 
-    /** Copies a record that leaves the log if the history has it, and returns whether it has. */
-    boolean keepForHistory(StoredTopic topic, long address) {
-        int index = records.historyIndex(address);
-        boolean isKept = topic.isKept(index, address);
-        if (isKept) {
-            tidyUnlogged();
-            long moved = unlogged.append(topic.slot, records.view(address));
-            records.setHistoryIndex(moved, index);
-            topic.setKept(index, moved);
-        }
-        return isKept;
+    /** Changes the limit of {@link #topicBytes}, and forgets topics above it. */
+    public void setMaxTopicBytes(long bytes) {
+        topics.setLimit(bytes);
     }
 
-    /** Removes a record that the history has just given up, unless the log has it. */
-    void releaseKept(long address) {
-        if (records.block(address) instanceof Batch batch) {
-            batch.kept--;
-        } else {
-            unlogged.release(address);
+    /** To be called before each message of a burst is routed. It only makes routing faster, see {@link Prefetch}. */
+    public void prefetch(IntFunction<String> topicOfMessage, int index, int count) {
+        if (index % Prefetch.MESSAGES == 0) {
+            prefetch.additions(topicOfMessage, index, Math.min(count, index + Prefetch.MESSAGES));
         }
     }
 
-    /** Compacts the chain of the history if that pays; returns whether a block was freed. */
-    boolean tidyUnlogged() {
-        return unlogged.compact(HISTORY_SPARE_DIVISOR);
+    /** Counts a message that has a receiver on this node. The store then keeps its topic while there is room. */
+    public void countReceived(String topic) {
+        topics.obtain(topic).received++;
     }
 
-    private void onMoved(long[] from, long[] to, int count) {
-        prefetch.moves(to, count);
-        for (int i = 0; i < count; i++) {
-            readdress(from[i], to[i]);
-        }
-    }
-
-    /** Gives the history the new address of a record if it has the old one, and returns whether it has. */
-    boolean readdress(long from, long to) {
-        StoredTopic topic = topics.at(records.topic(to));
-        int index = records.historyIndex(to);
-        boolean isKept = topic.isKept(index, from);
-        if (isKept) {
-            topic.setKept(index, to);
-        }
-        return isKept;
+    /** A copy of the counts of {@link #countReceived}, by topic. */
+    public Map<String, Long> received() {
+        Map<String, Long> counts = new HashMap<>();
+        topics.all().stream()
+                .filter(topic -> topic.received > 0)
+                .forEach(topic -> counts.put(topic.name, topic.received));
+        return counts;
     }
 }

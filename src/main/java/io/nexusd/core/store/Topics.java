@@ -11,9 +11,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
- * The topics of a store. A topic without records and without a sequence number is idle. It stays while there is room, so that a node with
+ * The topics of a store. A topic without records is idle. It stays while there is room, so that a node with
  * many topics does not create and collect them again and again. Not thread-safe.
  */
 final class Topics {
@@ -83,7 +84,7 @@ final class Topics {
         StoredTopic topic = get(name);
         if (topic == null) {
             if (idle >= MAX_IDLE || (isFull() && hasIdle())) {
-                removeIdle(CHECKED_FOR_NEW, Long.MAX_VALUE);
+                removeIdle(CHECKED_FOR_NEW, any -> true);
             }
             topic = new StoredTopic(name, bySlot.next());
             bySlot.add(topic);
@@ -101,20 +102,7 @@ final class Topics {
     void countLogged(StoredTopic topic, int change) {
         logged += change;
         loggedBytes += (long) change * topic.baseBytes();
-        idle -= topic.lastSequence == 0 ? change : 0;
-    }
-
-    /** To be called before a topic gets its first sequence number. */
-    void onNumbered(StoredTopic topic) {
-        idle -= topic.logBytes == 0 ? 1 : 0;
-    }
-
-    /** To be called after a topic has lost its sequence number. */
-    void onUnnumbered(StoredTopic topic) {
-        if (topic.logBytes == 0) {
-            idle++;
-            remove(topic);
-        }
+        idle -= change;
     }
 
     /** The number of topics that have a record in the log. */
@@ -136,32 +124,29 @@ final class Topics {
     void setLimit(long limitBytes) {
         maxBytes = limitBytes;
         while (isFull() && hasIdle()) {
-            removeIdle(CHECKED_FOR_NEW, Long.MAX_VALUE);
+            removeIdle(CHECKED_FOR_NEW, any -> true);
         }
     }
 
-    boolean isFull() {
+    private boolean isFull() {
         return bytes() > maxBytes;
     }
 
     /** Whether so many topics are idle that a few checks find one. */
-    boolean hasIdle() {
+    private boolean hasIdle() {
         return idle > byName.size() / CHECKED_FOR_NEW;
     }
 
-    /** Removes some idle topics whose last message is not above this number. */
+    /** Removes some idle topics without receivers on this node whose last message is not above this number. */
     void sweep(long throughNumber) {
-        removeIdle(CHECKED_IN_SWEEP, throughNumber);
+        removeIdle(CHECKED_IN_SWEEP, topic -> topic.received == 0 && topic.evictedThrough <= throughNumber);
     }
 
-    private void removeIdle(int checked, long throughNumber) {
+    private void removeIdle(int checked, Predicate<StoredTopic> isUnused) {
         for (int left = Math.min(checked, bySlot.end()); left > 0 && idle > 0; left--) {
             hand = hand + 1 < bySlot.end() ? hand + 1 : 0;
             StoredTopic topic = bySlot.get(hand);
-            if (topic != null
-                    && topic.logBytes == 0
-                    && topic.lastSequence == 0
-                    && topic.evictedThrough <= throughNumber) {
+            if (topic != null && topic.logBytes == 0 && isUnused.test(topic)) {
                 remove(topic);
             }
         }

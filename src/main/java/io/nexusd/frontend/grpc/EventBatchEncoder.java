@@ -126,9 +126,7 @@ final class EventBatchEncoder implements FlushListener {
     private static int bytes(QueuedMessage message, byte[] head) {
         int bytes = head == null
                 ? message.encoded(MESSAGE).size()
-                : head.length
-                        + (message.sequence() == 0 ? 0 : 1 + ProtoFieldWriter.varintBytes(message.sequence()))
-                        + (message.envelope().number() == 0 ? 0 : ProtoFieldWriter.FIXED64_BYTES);
+                : head.length + (message.envelope().number() == 0 ? 0 : ProtoFieldWriter.FIXED64_BYTES);
         return message.deliveryId() == 0
                 ? bytes
                 : bytes
@@ -151,9 +149,6 @@ final class EventBatchEncoder implements FlushListener {
             frame.message(message.encoded(MESSAGE));
         } else {
             frame.head(head);
-            if (message.sequence() != 0) {
-                frame.number(Message.SEQUENCE_NUMBER_FIELD_NUMBER, message.sequence());
-            }
             if (message.envelope().number() != 0) {
                 frame.fixed64(
                         Message.SOURCE_SEQUENCE_FIELD_NUMBER, message.envelope().number());

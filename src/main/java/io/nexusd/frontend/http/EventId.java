@@ -1,62 +1,32 @@
 package io.nexusd.frontend.http;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The id of an event, with which a subscriber resumes: {@code subscription/session.number/message}. The subscription id alone stands for everything
- * that was written. The id of the message is encoded as in a URL, because applications and other nodes choose some of them: a line break would begin
- * another event.
+ * The id of an event, with which a subscriber resumes. A browser returns it to any node, also during a rolling update, so the text between
+ * its two parts keeps the form that nodes of the last release read and write.
  *
  * @param subscription the id of the subscription
- * @param session the session to which the number belongs, empty for none
- * @param number the number of the last message in that session
- * @param messageId the last message, for a node that does not know the session; may be empty
- * @param position the text of a position for every node, or empty. It follows the message after {@code %00}
+ * @param position the text of a position; empty for a member of a group
  */
-record EventId(String subscription, String session, long number, String messageId, String position) {
-    private static final Pattern WITH_POSITION =
-            Pattern.compile("(.+)/([0-9a-z]{1,13})\\.([0-9]{1,18})/([0-9A-Za-z%*+._-]*)", Pattern.DOTALL);
-
+record EventId(String subscription, String position) {
+    private static final Pattern PARTS =
+            Pattern.compile("(.+)/[0-9a-z]{1,13}\\.[0-9]{1,18}/([0-9A-Za-z%*+._-]*)", Pattern.DOTALL);
     private static final String SEPARATOR = "%00";
 
-    EventId(String subscription, String session, long number, String messageId) {
-        this(subscription, session, number, messageId, "");
-    }
-
     static EventId parse(String text) {
-        Matcher matcher = WITH_POSITION.matcher(text);
+        Matcher matcher = PARTS.matcher(text);
         if (!matcher.matches()) {
-            return new EventId(text, "", 0, "");
+            return new EventId(text, "");
         }
-        String rest = matcher.group(4);
+        String rest = matcher.group(2);
         int at = rest.lastIndexOf(SEPARATOR);
-        return new EventId(
-                matcher.group(1),
-                matcher.group(2),
-                Long.parseLong(matcher.group(3)),
-                decoded(at < 0 ? rest : rest.substring(0, at)),
-                at < 0 ? "" : rest.substring(at + SEPARATOR.length()));
-    }
-
-    private static String decoded(String messageId) {
-        try {
-            return URLDecoder.decode(messageId, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException e) {
-            // The number is enough for the node that has assigned it.
-            return "";
-        }
+        return new EventId(matcher.group(1), at < 0 ? "" : rest.substring(at + SEPARATOR.length()));
     }
 
     @Override
     public String toString() {
-        return session.isEmpty()
-                ? subscription
-                : subscription + "/" + session + "." + number + "/"
-                        + URLEncoder.encode(messageId, StandardCharsets.UTF_8)
-                        + (position.isEmpty() && messageId.indexOf(0) < 0 ? "" : SEPARATOR + position);
+        return position.isEmpty() ? subscription : subscription + "/0.0/" + SEPARATOR + position;
     }
 }

@@ -1,8 +1,6 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.core.session.EndReason;
-import io.nexusd.core.session.EventCursor;
-import io.nexusd.core.session.EventCursor.Position;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.Notice.SubscriptionInfo;
 import io.nexusd.core.session.QueuedMessage;
@@ -19,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * The sink of a subscriber over HTTP. Numbers the messages, and passes them to the event loop of the connection, as many as the client reads. Lives on
+ * The sink of a subscriber over HTTP. Gives each event its id, and passes the events to the event loop of the connection, as many as the client reads. Lives on
  * the event loop of the sessions.
  */
 final class EventSink implements SubscriberSink {
@@ -35,52 +33,24 @@ final class EventSink implements SubscriberSink {
     private final Executor sessionLoop;
     private final Executor connectionLoop;
     private final EventWriter writer;
-    /** Where a resumed subscription continues; empty for a new one. */
-    private final Optional<Position> resumed;
-
-    /** Whether the session has resumed by a position, so that it knows all that is missing. */
-    private final boolean isPositioned;
 
     private final EventPosition anywhere = new EventPosition();
     private Listener listener;
-    /** Null for a subscription that acknowledges messages, and so resumes without a position. */
-    private EventCursor cursor;
 
-    private boolean isShared;
     private String subscription = "";
-    private String lastMessageId;
     private long unsentBytes;
     private Future<Void> lastWrite = Future.succeededFuture();
     private boolean isOver;
 
-    /**
-     * Creates a sink.
-     *
-     * @param lastMessageId the last message that the subscriber has, empty for none
-     */
-    EventSink(
-            Executor sessionLoop,
-            Executor connectionLoop,
-            EventWriter writer,
-            Optional<Position> resumed,
-            String lastMessageId,
-            boolean isPositioned) {
-        this.isPositioned = isPositioned;
+    EventSink(Executor sessionLoop, Executor connectionLoop, EventWriter writer) {
         this.sessionLoop = sessionLoop;
         this.connectionLoop = connectionLoop;
         this.writer = writer;
-        this.resumed = resumed;
-        this.lastMessageId = lastMessageId;
     }
 
     @Override
     public void open(SubscribeOptions options, Listener newListener) {
         listener = newListener;
-        isShared = !options.group().isEmpty();
-        if (options.acknowledgement().isEmpty()) {
-            cursor = listener.cursor();
-            resumed.ifPresent(position -> cursor.returnTo(position.number()));
-        }
         connectionLoop.execute(() -> writer.onClosed(() -> sessionLoop.execute(this::closed)));
     }
 
@@ -105,7 +75,7 @@ final class EventSink implements SubscriberSink {
         int bytes = 0;
         for (SubscriberEvent event : events) {
             if (event instanceof QueuedMessage message) {
-                out.add(numbered(message));
+                out.add(identified(message));
                 bytes += message.bytes();
             } else {
                 out.add(new StreamEvent.Other("", (Notice) event));
@@ -115,19 +85,11 @@ final class EventSink implements SubscriberSink {
         send(out, bytes);
     }
 
-    private StreamEvent numbered(QueuedMessage message) {
-        lastMessageId = message.envelope().messageId();
+    private StreamEvent identified(QueuedMessage message) {
         anywhere.onWritten(message);
-        boolean isFromLog = message.sequence() == 0
-                && message.envelope().number() != 0
-                && message.kind() != QueuedMessage.Kind.RETAINED;
-        if (cursor != null && !isFromLog) {
-            cursor.written(message.envelope().topic(), message.sequence());
-        }
         return new StreamEvent.Message(
                 id(),
                 message.envelope(),
-                message.sequence(),
                 message.kind(),
                 message.deliveryId(),
                 message.deliveries(),
@@ -163,34 +125,15 @@ final class EventSink implements SubscriberSink {
             anywhere.set(Optional.of(checkpoint.position()));
         } else if (notice instanceof SubscriptionInfo info) {
             anywhere.set(info.position());
-            send(List.of(started(info.at(Optional.empty(), info.node()))), NOTICE_BYTES);
+            subscription = info.id();
+            send(List.of(new StreamEvent.Other(id(), info.at(Optional.empty(), info.node()))), NOTICE_BYTES);
         } else {
             send(List.of(new StreamEvent.Other(notice instanceof Notice.Heartbeat ? id() : "", notice)), NOTICE_BYTES);
         }
     }
 
-    /** The first event: its id resumes where the stream began, with what is missing by then. */
-    private StreamEvent started(SubscriptionInfo info) {
-        subscription = info.id();
-        if (cursor == null || resumed.isEmpty()) {
-            return new StreamEvent.Other(id(), info);
-        }
-        Position position = resumed.get();
-        // A group has given what this member did not get to nobody else.
-        long lost = isShared ? position.behind() : position.missing();
-        boolean isKnown = position.isKnown() && info.missedMessages() != SubscriptionInfo.UNKNOWN;
-        long missed = isKnown ? info.missedMessages() + lost : SubscriptionInfo.UNKNOWN;
-        missed = isPositioned ? info.missedMessages() : missed;
-        cursor.missing(missed);
-        return new StreamEvent.Other(id(), info.missing(missed));
-    }
-
     private String id() {
-        String position = anywhere.text();
-        if (cursor == null) {
-            return position.isEmpty() ? subscription : new EventId(subscription, "0", 0, "", position).toString();
-        }
-        return new EventId(subscription, cursor.session(), cursor.last(), lastMessageId, position).toString();
+        return new EventId(subscription, anywhere.text()).toString();
     }
 
     private void send(List<StreamEvent> events, int bytes) {

@@ -114,9 +114,6 @@ final class JsonMessages {
 
     private static String fields(StreamEvent.Message message, Payload form) {
         JsonObject json = object(message.kind().name().toLowerCase(Locale.ROOT), message.envelope(), form);
-        if (message.sequence() != 0) {
-            json.put("sequence_number", message.sequence());
-        }
         String encoded = json.encode();
         return encoded.substring(0, encoded.length() - 1);
     }

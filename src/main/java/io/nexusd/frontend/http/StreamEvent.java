@@ -13,23 +13,15 @@ sealed interface StreamEvent {
     /**
      * A message.
      *
-     * @param sequence its number on its topic on this node, 0 for none
      * @param deliveryId 0 without acknowledgements
      * @param payloadField a large payload as a field of JSON, shared by all subscribers; otherwise empty
      */
     record Message(
-            String id,
-            Envelope envelope,
-            long sequence,
-            QueuedMessage.Kind kind,
-            long deliveryId,
-            int deliveries,
-            Bytes payloadField)
+            String id, Envelope envelope, QueuedMessage.Kind kind, long deliveryId, int deliveries, Bytes payloadField)
             implements StreamEvent {
         /** A message whose payload is encoded with the rest. */
-        public Message(
-                String id, Envelope envelope, long sequence, QueuedMessage.Kind kind, long deliveryId, int deliveries) {
-            this(id, envelope, sequence, kind, deliveryId, deliveries, Bytes.EMPTY);
+        public Message(String id, Envelope envelope, QueuedMessage.Kind kind, long deliveryId, int deliveries) {
+            this(id, envelope, kind, deliveryId, deliveries, Bytes.EMPTY);
         }
     }
 

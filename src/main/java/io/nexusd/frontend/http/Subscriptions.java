@@ -1,10 +1,7 @@
 package io.nexusd.frontend.http;
 
 import io.nexusd.core.session.Acknowledgement;
-import io.nexusd.core.session.EventCursor;
-import io.nexusd.core.session.EventCursor.Position;
 import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.service.Sessions;
@@ -53,10 +50,7 @@ public final class Subscriptions {
             try {
                 SubscribeOptions options = request.get();
                 if (lastEventId.isEmpty()) {
-                    sessions.subscribe(
-                            caller,
-                            options,
-                            new EventSink(sessionLoop, connectionLoop, writer, Optional.empty(), "", false));
+                    sessions.subscribe(caller, options, new EventSink(sessionLoop, connectionLoop, writer));
                 } else {
                     resume(caller, options, EventId.parse(lastEventId), writer, connectionLoop);
                 }
@@ -68,32 +62,13 @@ public final class Subscriptions {
 
     private void resume(
             Caller caller, SubscribeOptions options, EventId last, EventWriter writer, Executor connectionLoop) {
-        Optional<EventCursor> cursor = sessions.cursor(caller, last.subscription());
-        Position position = cursor.map(known -> last.session().isEmpty()
-                        ? known.position(known.session(), known.last())
-                        : known.position(last.session(), last.number()))
-                .orElse(Position.UNKNOWN);
-        // A session that knows the position needs no message, which the history may not have any more.
         ResumeOptions resume = new ResumeOptions(
                 last.subscription(),
-                GapRecovery.REPLAY,
-                position.isKnown() ? "" : last.messageId(),
-                position.isKnown() ? position.lastSequences() : Map.of(),
-                position.lacksRetained(),
+                false,
                 options.filters(),
                 options,
-                SubscriptionRequests.position(last.position(), Map.of()),
-                position.isKnown() ? position.missing() : -1);
-        sessions.resume(
-                caller,
-                resume,
-                new EventSink(
-                        sessionLoop,
-                        connectionLoop,
-                        writer,
-                        Optional.of(position),
-                        last.messageId(),
-                        resume.position().isPresent()));
+                SubscriptionRequests.position(last.position(), Map.of()));
+        sessions.resume(caller, resume, new EventSink(sessionLoop, connectionLoop, writer));
     }
 
     /** Ends a subscription. */

@@ -148,7 +148,7 @@ final class WorkerRoutes {
 
     private String json(Jobs.PolledJob job, JsonMessages.Payload form) {
         String message =
-                encoder.encode(new StreamEvent.Message("", job.envelope(), 0, QueuedMessage.Kind.LIVE, 0, 0), form);
+                encoder.encode(new StreamEvent.Message("", job.envelope(), QueuedMessage.Kind.LIVE, 0, 0), form);
         int attempt = job.token().getAttempt();
         return "{\"lease\":\""
                 + Base64.getUrlEncoder()

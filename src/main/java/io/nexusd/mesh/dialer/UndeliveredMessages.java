@@ -95,7 +95,7 @@ final class UndeliveredMessages {
         bus.publish(
                 Routing.REDELIVER,
                 new Redeliver(entry.sharedFilters.stream()
-                        .map(share -> new Redelivery(entry.envelope, share, entry.hops, 0, entry.deliveries, 0, 0))
+                        .map(share -> new Redelivery(entry.envelope, share, entry.hops, entry.deliveries, 0, 0))
                         .toList()));
     }
 }

@@ -10,7 +10,6 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.AckResponse;
-import io.nexusd.proto.sidecar.GapRecoveryMode;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.proto.sidecar.UnsubscribeRequest;
@@ -273,9 +272,7 @@ class CallBalancerIT {
     }
 
     private static ResumeSubscribeRequest.Builder resuming(ForeignSubscription subscription) {
-        return ResumeSubscribeRequest.newBuilder()
-                .setSubscriptionId(subscription.id())
-                .setGapRecoveryMode(GapRecoveryMode.GAP_RECOVERY_REPLAY_BUFFER);
+        return ResumeSubscribeRequest.newBuilder().setSubscriptionId(subscription.id());
     }
 
     private static Program nginx(Path directory, int port) throws IOException {

@@ -111,9 +111,15 @@ class ReleasedTestsIT {
         // They test internal modules, and the layout of the repository.
         Files.delete(tests.resolve("parts.test.js"));
         Files.delete(tests.resolve("install.test.js"));
-        try (DirectoryStream<Path> sources = Files.newDirectoryStream(tests, "*.test.js")) {
+        try (DirectoryStream<Path> sources = Files.newDirectoryStream(tests, "*.{test.js,ts}")) {
             for (Path source : sources) {
-                Files.writeString(source, Files.readString(source).replaceAll(CHANGED_IN_NODE, "test.skip$1"));
+                Files.writeString(
+                        source,
+                        Files.readString(source)
+                                .replaceAll(CHANGED_IN_NODE, "test.skip$1")
+                                // Messages have no number on their topic any more.
+                                .replace("assert.equal(message.sequence, 1n);", "")
+                                .replace("message.sequence", "0n"));
             }
         }
 

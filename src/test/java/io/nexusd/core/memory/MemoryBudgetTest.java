@@ -22,18 +22,18 @@ class MemoryBudgetTest {
     void shouldLetAnElasticHolderUseAllThatIsFreeButAHeadroom() {
         budget.charge(Holder.JOBS, 300_000);
 
-        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(640_000);
+        assertThat(budget.allowance(Holder.TOPICS)).isEqualTo(640_000);
     }
 
     @Test
     void shouldTakeFromCachesBeforeTheLogAndFromTheLogBeforeQueues() {
-        budget.charge(Holder.HISTORY, 300_000);
+        budget.charge(Holder.TOPICS, 300_000);
         budget.charge(Holder.LOG, 600_000);
         budget.charge(Holder.QUEUES, 300_000);
 
-        assertThat(budget.allowance(Holder.HISTORY)).isEqualTo(50_000);
-        assertThat(budget.allowance(Holder.LOG)).isEqualTo(590_000);
-        assertThat(budget.allowance(Holder.QUEUES)).isEqualTo(490_000);
+        assertThat(budget.allowance(Holder.TOPICS)).isEqualTo(100_000);
+        assertThat(budget.allowance(Holder.LOG)).isEqualTo(540_000);
+        assertThat(budget.allowance(Holder.QUEUES)).isEqualTo(440_000);
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.Backlogs;
 import io.nexusd.core.jobs.service.JobBatch;
 import io.nexusd.core.retained.RetainedPublishes;
-import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Envelopes;
@@ -41,7 +40,7 @@ class DispatchTest {
 
     private final Dispatch dispatch = new Dispatch(
             routes,
-            new History(store, 10, 1_000_000),
+            store,
             new Dispatch.Log() {
                 @Override
                 public Envelope append(Envelope envelope, long nowNs) {
@@ -142,7 +141,7 @@ class DispatchTest {
 
         DispatchBatch batch = publish(first, Envelopes.message("-", "nobody"), second);
 
-        assertThat(batch.deliveries()).containsExactly(new Delivery(first, 1, List.of(1L), List.of(), false));
+        assertThat(batch.deliveries()).containsExactly(new Delivery(first, List.of(1L), List.of(), false));
         assertThat(batch.forwardings())
                 .containsExactly(
                         new Forwarding(first, List.of(direct(PEER))), new Forwarding(second, List.of(direct(PEER))));
@@ -194,7 +193,7 @@ class DispatchTest {
 
         assertThat(batch.forwardings()).isEmpty();
         assertThat(batch.deliveries())
-                .containsExactly(new Delivery(envelope, 1, List.of(), List.of(new Assignment(5, SHARED, 0)), false));
+                .containsExactly(new Delivery(envelope, List.of(), List.of(new Assignment(5, SHARED, 0)), false));
     }
 
     @Test
@@ -218,7 +217,7 @@ class DispatchTest {
         DispatchBatch batch = receive(new Incoming(envelope, true, List.of(), 0));
 
         assertThat(batch.forwardings()).isEmpty();
-        assertThat(batch.deliveries()).containsExactly(new Delivery(envelope, 1, List.of(1L), List.of(), true));
+        assertThat(batch.deliveries()).containsExactly(new Delivery(envelope, List.of(1L), List.of(), true));
         assertThat(routed).containsExactly("1 from a peer to 1+0");
     }
 
@@ -229,7 +228,7 @@ class DispatchTest {
         DispatchBatch batch = receive(new Incoming(envelope, false, List.of(SHARED), 3));
 
         assertThat(batch.deliveries()).isEmpty();
-        assertThat(batch.unassigned()).containsExactly(new Redelivery(envelope, SHARED, 3, 0));
+        assertThat(batch.unassigned()).containsExactly(new Redelivery(envelope, SHARED, 3));
         assertThat(batch.targets()).isEqualTo(1);
     }
 

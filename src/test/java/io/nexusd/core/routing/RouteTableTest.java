@@ -2,9 +2,7 @@ package io.nexusd.core.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
-import io.nexusd.model.Envelopes;
 import io.nexusd.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +13,6 @@ class RouteTableTest {
     private static final NodeId PEER = new NodeId("peer");
 
     private final Store store = new Store("self");
-    private final History history = new History(store, 0, 0);
     private final RouteTable routes = new RouteTable(store);
 
     @Test
@@ -102,7 +99,7 @@ class RouteTableTest {
     void shouldNotGiveTheRouteOfAForgottenTopicToANewOne() {
         routes.addSubscription(1, List.of("a"));
         route("a");
-        history.setMaxTopicBytes(0);
+        store.setMaxTopicBytes(0);
 
         assertThat(route("b").subscriptions()).isEmpty();
         assertThat(store.has("a")).isFalse();
@@ -146,7 +143,7 @@ class RouteTableTest {
 
     /** The route of a topic that the store has, as after a message. */
     private RouteTable.Route route(String topic) {
-        history.record(Envelopes.of("id", topic));
+        store.countReceived(topic);
         return routes.route(topic);
     }
 

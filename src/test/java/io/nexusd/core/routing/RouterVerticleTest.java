@@ -81,7 +81,7 @@ class RouterVerticleTest {
                     assertThat(number).isPositive();
                     assertThat(deliveries)
                             .containsExactly(new Routing.Delivery(
-                                    envelope("1", "a/b").numbered(number), 1, List.of(7L), List.of(), false));
+                                    envelope("1", "a/b").numbered(number), List.of(7L), List.of(), false));
                     assertThat(forwardings)
                             .containsExactly(new Routing.Forwarding(
                                     envelope("1", "a/b").numbered(number),
@@ -101,7 +101,7 @@ class RouterVerticleTest {
                 .compose(subscribed -> bus.request(Routing.PEER_MESSAGES, new Routing.PeerMessages(List.of(once))))
                 .onComplete(context.succeeding(taken -> context.verify(() -> {
                     assertThat(deliveries)
-                            .containsExactly(new Routing.Delivery(envelope("1", "a"), 1, List.of(7L), List.of(), true));
+                            .containsExactly(new Routing.Delivery(envelope("1", "a"), List.of(7L), List.of(), true));
                     assertThat(forwardings).isEmpty();
                     context.completeNow();
                 })));
@@ -139,7 +139,7 @@ class RouterVerticleTest {
     }
 
     @Test
-    void shouldKeepTheNumberOfARedeliveredMessage(VertxTestContext context) {
+    void shouldKeepTheOriginOfARedeliveredMessage(VertxTestContext context) {
         String sharedFilter = new SharedFilter("g", "a").interest();
         List<Envelope> published = List.of(published("1"), published("2"));
         bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(7, List.of("a"), "", false))
@@ -150,81 +150,17 @@ class RouterVerticleTest {
                     bus.publish(
                             Routing.REDELIVER,
                             new Routing.Redeliver(List.of(
-                                    new Routing.Redelivery(published("2"), sharedFilter, 0, 2),
-                                    // A message returned by a link has no number.
-                                    new Routing.Redelivery(published("1"), sharedFilter, 1, 0))));
+                                    new Routing.Redelivery(published("2"), sharedFilter, 0),
+                                    new Routing.Redelivery(published("1"), sharedFilter, 1))));
                     return bus.request(Routing.PUBLISH, new Routing.Publish(List.of(published("3"))));
                 })
-                .compose(done -> replayAll())
-                .onComplete(context.succeeding(replayed -> context.verify(() -> {
+                .onComplete(context.succeeding(done -> context.verify(() -> {
                     assertThat(deliveries)
-                            .extracting(delivery -> delivery.envelope().messageId() + " number " + delivery.sequence()
-                                    + (delivery.fromPeer() ? " remote" : " local"))
-                            .containsExactly(
-                                    "1 number 1 local",
-                                    "2 number 2 local",
-                                    "2 number 2 local",
-                                    "1 number 1 local",
-                                    "3 number 3 local");
-                    assertThat(numbers(replayed)).containsExactly("1=1", "2=2", "3=3");
+                            .extracting(delivery ->
+                                    delivery.envelope().messageId() + (delivery.fromPeer() ? " remote" : " local"))
+                            .containsExactly("1 local", "2 local", "2 local", "1 local", "3 local");
                     context.completeNow();
                 })));
-    }
-
-    @Test
-    void shouldNotNumberMessagesOfGroupsBesideOtherSubscriptions(VertxTestContext context) {
-        String sharedFilter = new SharedFilter("g", "a").interest();
-        bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(7, List.of("a"), "", false))
-                .compose(subscribed ->
-                        bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(8, List.of("a"), "g", false)))
-                .compose(subscribed -> bus.request(
-                        Routing.PEER_MESSAGES,
-                        new Routing.PeerMessages(List.of(
-                                // A redelivery to the group before and after the message arrives for other
-                                // subscriptions, then a message for the group only.
-                                new Routing.Incoming(envelope("1", "a"), false, List.of(sharedFilter), 1),
-                                new Routing.Incoming(envelope("1", "a"), true, List.of(), 0),
-                                new Routing.Incoming(envelope("1", "a"), false, List.of(sharedFilter), 1),
-                                new Routing.Incoming(envelope("2", "a"), false, List.of(sharedFilter), 0),
-                                new Routing.Incoming(envelope("3", "a"), true, List.of(sharedFilter), 0),
-                                new Routing.Incoming(envelope("3", "a"), false, List.of(sharedFilter), 2)))))
-                .compose(taken -> replayAll())
-                .onComplete(context.succeeding(replayed -> context.verify(() -> {
-                    assertThat(deliveries)
-                            .extracting(Routing.Delivery::sequence)
-                            .containsExactly(0L, 1L, 1L, 0L, 2L, 2L);
-                    assertThat(numbers(replayed)).containsExactly("1=1", "3=2");
-                    context.completeNow();
-                })));
-    }
-
-    @Test
-    void shouldNumberMessagesOnceOnANodeWithGroupMembersOnly(VertxTestContext context) {
-        String sharedFilter = new SharedFilter("g", "a").interest();
-        Routing.Incoming redelivered = new Routing.Incoming(envelope("1", "a"), false, List.of(sharedFilter), 1);
-        Routing.Incoming next = new Routing.Incoming(envelope("2", "a"), false, List.of(sharedFilter), 0);
-        bus.request(Interests.SUBSCRIBE, new Interests.Subscribe(8, List.of("a"), "g", false))
-                .compose(subscribed -> bus.request(
-                        Routing.PEER_MESSAGES, new Routing.PeerMessages(List.of(redelivered, redelivered, next))))
-                .compose(taken -> replayAll())
-                .onComplete(context.succeeding(replayed -> context.verify(() -> {
-                    assertThat(deliveries)
-                            .extracting(Routing.Delivery::sequence)
-                            .containsExactly(1L, 1L, 2L);
-                    assertThat(numbers(replayed)).containsExactly("1=1", "2=2");
-                    context.completeNow();
-                })));
-    }
-
-    private Future<Interests.Replayed> replayAll() {
-        return bus.request(
-                Interests.REPLAY, new Interests.Replay(List.of("a"), Map.of("a", 0L), Map.of(), "", "", true, false));
-    }
-
-    private static List<String> numbers(Interests.Replayed replayed) {
-        return replayed.topics().get(0).messages().stream()
-                .map(numbered -> numbered.envelope().messageId() + "=" + numbered.sequence())
-                .toList();
     }
 
     /** A message that an application on this node has published. */

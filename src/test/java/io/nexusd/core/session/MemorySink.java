@@ -62,11 +62,11 @@ public final class MemorySink implements SubscriberSink {
         }
     }
 
-    /** The messages of one kind, as {@code topic=sequence}. */
+    /** The messages of one kind, as {@code topic=id}. */
     public List<String> received(Kind kind) {
         return messages.stream()
                 .filter(message -> message.kind() == kind)
-                .map(message -> message.topic() + "=" + message.sequence())
+                .map(message -> message.topic() + "=" + message.envelope().messageId())
                 .toList();
     }
 }

@@ -2,7 +2,6 @@ package io.nexusd.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nexusd.bus.Interests.Numbered;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
@@ -22,13 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The log and the history on one store, as a node uses them. */
+/** The log and the topics of one store, as a node uses them. */
 class StoreTest {
     private static final long MIB = 1 << 20;
 
     private final Store store = new Store("n");
     private final OriginLog log = new OriginLog(store);
-    private final History history = new History(store, 1000, 50 * MIB);
     private long number;
 
     static LongStream seeds() {
@@ -39,7 +37,6 @@ class StoreTest {
     @MethodSource("seeds")
     void shouldReturnOrReportEveryMessageWhileLimitsAndTrafficChange(long seed) {
         Random random = new Random(seed);
-        Map<String, List<Envelope>> recorded = new HashMap<>();
         List<Envelope> published = new ArrayList<>();
         long logBytes = 0;
         int topics = 1;
@@ -48,10 +45,8 @@ class StoreTest {
                 logBytes = 20_000L << random.nextInt(6);
                 topics = 1 << random.nextInt(10);
                 log.shrinkTo(logBytes);
-                history.setLimits(1 << random.nextInt(8), 20_000L << random.nextInt(6));
                 log.removeThrough(number - random.nextInt(3000));
-                history.reap(step);
-                check(published, recorded, step);
+                check(published);
             }
             int topicNumber = random.nextBoolean() ? 0 : random.nextInt(topics);
             String topic = "t/" + topicNumber % 3 + "/" + topicNumber;
@@ -59,28 +54,24 @@ class StoreTest {
             long expiresNs = random.nextInt(10) == 0 ? step + random.nextInt(2000) : Envelope.NEVER;
             Envelope message =
                     message(isOwn ? "n" : "peer" + step % 2, topic, random.nextInt(1 << random.nextInt(13)), expiresNs);
-            history.prefetch(i -> "t/" + i % 3 + "/" + i, 0, step % 100);
+            store.prefetch(i -> "t/" + i % 3 + "/" + i, 0, step % 100);
             if (isOwn) {
                 log.append(message, logBytes);
                 published.add(message);
             }
             if (random.nextInt(4) > 0) {
-                recorded.computeIfAbsent(topic, any -> new ArrayList<>()).add(message);
-                assertThat(history.record(message))
-                        .isEqualTo(recorded.get(topic).size());
+                store.countReceived(topic);
             }
         }
-        check(published, recorded, 6000);
+        check(published);
         assertThat(log.bytes()).isLessThan(logBytes + logBytes / 8);
 
         log.removeThrough(number);
-        check(published, recorded, 6000);
-        history.setLimits(0, 0);
+        check(published);
         assertThat(log.bytes()).isZero();
-        assertThat(store.unlogged.bytes()).isZero();
     }
 
-    private void check(List<Envelope> published, Map<String, List<Envelope>> recorded, long nowNs) {
+    private void check(List<Envelope> published) {
         for (String filter : List.of("#", "t/1/#", "t/+/4", "t/0/0")) {
             List<Envelope> found = readAll(log, filter, 3000);
             assertThat(found).isSortedAccordingTo(Comparator.comparingLong(Envelope::number));
@@ -93,41 +84,6 @@ class StoreTest {
             found.forEach(message -> assertThat(message).isEqualTo(byNumber.remove(message.number())));
             assertThat(byNumber.keySet()).allMatch(missing -> missing <= evicted);
         }
-        recorded.forEach((topic, all) -> {
-            for (Numbered kept : history.after(topic, 0, nowNs)) {
-                assertThat(kept.envelope()).isEqualTo(all.get((int) kept.sequence() - 1));
-            }
-        });
-    }
-
-    @Test
-    void shouldKeepAMessageOnceForLogAndHistory() {
-        for (int i = 0; i < 10_000; i++) {
-            publish("t/" + i % 100, 1000, 56 * MIB);
-        }
-
-        assertThat(history.messages()).isEqualTo(10_000);
-        assertThat(store.unlogged.bytes()).isZero();
-    }
-
-    @Test
-    void shouldKeepTheHistoryOfAMessageThatLeavesTheLog() {
-        Envelope small = publish("t", 10, MIB);
-        Envelope large = publish("t", 100_000, MIB);
-
-        log.removeThrough(number);
-
-        assertThat(history.after("t", 0, 0)).containsExactly(new Numbered(small, 1), new Numbered(large, 2));
-    }
-
-    @Test
-    void shouldKeepAnyIdAndSourceThatAnOlderPeerSends() {
-        Envelope odd = message("prüfer", "t", 5, Envelope.NEVER).withId("ö".repeat(300));
-
-        history.record(odd);
-
-        assertThat(history.after("t", 0, 0)).containsExactly(new Numbered(odd, 1));
-        assertThat(history.positionsAfter(odd.messageId(), List.of("t"))).isEmpty();
     }
 
     @Test
@@ -162,17 +118,29 @@ class StoreTest {
 
     @Test
     void shouldBoundTheTopicsOfMessagesThatEachHaveTheirOwn() {
-        history.setMaxTopicBytes(MIB);
+        store.setMaxTopicBytes(MIB);
         for (int i = 0; i < 100_000; i++) {
             Envelope message = message("n", "order/" + i, 10, Envelope.NEVER);
             log.append(message, MIB);
             if (i % 2 == 0) {
-                history.record(message);
+                store.countReceived(message.topic());
             }
         }
 
         assertThat(store.topicBytes()).isLessThan(MIB + MIB / 8);
         assertThat(read(log, "order/1", 0, 1).evictedThrough()).isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void shouldCountReceivedMessagesBeyondTheAgeOfTheLog() {
+        publish("a", 1, MIB);
+        publish("a", 1, MIB);
+        log.append(message("n", "unwanted", 1, Envelope.NEVER), MIB);
+
+        log.removeThrough(number);
+
+        assertThat(store.received()).isEqualTo(Map.of("a", 2L));
+        assertThat(store.has("unwanted")).isFalse();
     }
 
     @Test
@@ -196,7 +164,7 @@ class StoreTest {
     private Envelope publish(String topic, int bytes, long logBytes) {
         Envelope message = message("n", topic, bytes, Envelope.NEVER);
         log.append(message, logBytes);
-        history.record(message);
+        store.countReceived(message.topic());
         return message;
     }
 

@@ -70,8 +70,8 @@ class EventBatchEncoderTest {
     void shouldEncodeAPlainMessageAsAnyOther() throws InvalidProtocolBufferException {
         for (QueuedMessage message : plain("a")) {
             assertThat(MessageFramesTest.parse(message).getMessage())
-                    .isEqualTo(Message.parseFrom(EnvelopeEncoder.forApplications(message.envelope(), message.sequence())
-                            .toByteArray()));
+                    .isEqualTo(Message.parseFrom(
+                            EnvelopeEncoder.forApplications(message.envelope()).toByteArray()));
         }
     }
 

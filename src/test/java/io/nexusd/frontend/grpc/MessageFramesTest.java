@@ -35,7 +35,6 @@ class MessageFramesTest {
                 .setTimestampMs(123)
                 .setSourceNodeId("node")
                 .setCorrelationId("c")
-                .setSequenceNumber(9)
                 .putHeaders("k", "v")
                 .build();
 

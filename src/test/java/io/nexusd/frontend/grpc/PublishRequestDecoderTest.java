@@ -94,8 +94,7 @@ class PublishRequestDecoderTest {
                         Envelope.expiry(5, 0),
                         0,
                         EncodedForm.NONE));
-        assertThat(Message.parseFrom(
-                        EnvelopeEncoder.forApplications(envelope, 3).toByteArray()))
+        assertThat(Message.parseFrom(EnvelopeEncoder.forApplications(envelope).toByteArray()))
                 .as("seed %d", seed)
                 .isEqualTo(Message.newBuilder()
                         .setMessageId("id")
@@ -107,7 +106,6 @@ class PublishRequestDecoderTest {
                         .setRetained(expected.getRetain())
                         .setTtlMs(expected.getRetain() ? 5 : 0)
                         .setCorrelationId(expected.getCorrelationId())
-                        .setSequenceNumber(3)
                         .putAllHeaders(expected.getHeadersMap())
                         .build());
     }

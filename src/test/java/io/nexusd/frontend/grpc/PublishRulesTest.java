@@ -94,7 +94,7 @@ class PublishRulesTest {
                                 .setTimestampMs(-1)
                                 .setSourceNodeId("n".repeat(36))
                                 .setCorrelationId(request.getCorrelationId())
-                                .setSequenceNumber(-1)
+                                .setSourceSequence(-1)
                                 .putAllHeaders(request.getHeadersMap())))
                 .build();
     }

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Server-Sent Events as curl receives them, over broken connections and a restarted daemon. */
 @ExtendWith(ShowLogs.class)
 class EventStreamIT {
-    private static final int KEPT = 20;
 
     private static TestDaemon daemon;
     private static String url;
@@ -25,8 +24,6 @@ class EventStreamIT {
     static void start() {
         daemon = TestDaemon.onLoopback("event-stream")
                 .environment("NEXUSD_HISTORY_LINGER_MS", "600000")
-                .environment("NEXUSD_HISTORY_MESSAGES_PER_TOPIC", String.valueOf(KEPT))
-                .environment("NEXUSD_HISTORY_LOG_BYTES", "0")
                 .start()
                 .awaitReady();
         url = url(daemon);
@@ -83,30 +80,33 @@ class EventStreamIT {
     }
 
     @Test
-    void shouldTellExactlyHowManyMessagesAreMissing() {
-        String id;
-        try (EventStream stream = EventStream.open(url + "c/%23")) {
-            publish("c/1", 1, 3);
-            stream.awaitPayloads(3);
-            id = stream.lastId();
-        }
-        publish("c/1", 4, 3 + KEPT + 7);
-        String afterGap;
-        try (EventStream stream = EventStream.resume(url + "c/%23", id)) {
-            assertThat(stream.info().getInteger("missed_message_count")).isEqualTo(7);
-            assertThat(stream.info().getBoolean("gap_detected")).isTrue();
-            assertThat(stream.awaitPayloads(KEPT)).isEqualTo(payloads("c/1", 11, 10 + KEPT));
-            afterGap = stream.lastId();
-        }
-        // A client that has not read the first event yet gets the notice again.
-        try (EventStream stream = EventStream.resume(url + "c/%23", id)) {
-            assertThat(stream.info().getInteger("missed_message_count")).isEqualTo(7);
-            assertThat(stream.awaitPayloads(KEPT)).isEqualTo(payloads("c/1", 11, 10 + KEPT));
-        }
-        try (EventStream stream = EventStream.resume(url + "c/%23", afterGap)) {
-            assertThat(stream.info().getInteger("missed_message_count")).isZero();
-            publish("c/1", 11 + KEPT, 11 + KEPT);
-            assertThat(stream.awaitPayloads(1)).isEqualTo(payloads("c/1", 11 + KEPT, 11 + KEPT));
+    void shouldTellOfMissingMessagesUntilTheClientHasReadThat() {
+        try (TestDaemon logless = TestDaemon.onLoopback("event-stream-gap")
+                .environment("NEXUSD_HISTORY_LINGER_MS", "600000")
+                .environment("NEXUSD_HISTORY_LOG_BYTES", "0")
+                .start()
+                .awaitReady()) {
+            String topics = url(logless) + "c/%23";
+            String id;
+            try (EventStream stream = EventStream.open(topics)) {
+                publish(logless, "c/1", 1, 3);
+                id = stream.await(4).get(1).id();
+            }
+            String afterGap = "";
+            // The second time, as if the first event had not arrived.
+            for (int next = 4; next <= 5; next++) {
+                try (EventStream stream = EventStream.resume(topics, id)) {
+                    assertThat(stream.info().getBoolean("gap_detected")).isTrue();
+                    publish(logless, "c/1", next, next);
+                    assertThat(stream.awaitPayloads(1)).isEqualTo(payloads("c/1", next, next));
+                    afterGap = stream.lastId();
+                }
+            }
+            try (EventStream stream = EventStream.resume(topics, afterGap)) {
+                assertThat(stream.info().getBoolean("gap_detected")).isFalse();
+                publish(logless, "c/1", 6, 6);
+                assertThat(stream.awaitPayloads(1)).isEqualTo(payloads("c/1", 6, 6));
+            }
         }
     }
 

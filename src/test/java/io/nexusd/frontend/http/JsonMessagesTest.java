@@ -37,6 +37,6 @@ class JsonMessagesTest {
     private String encoded(String topic, String payload) {
         Envelope envelope = new Envelope(
                 "id", topic, Bytes.utf8(payload), "", 1, "n", false, "", 0, Map.of(), Envelope.expiry(0, 0));
-        return encoder.encode(new StreamEvent.Message("e", envelope, 1, Kind.LIVE, 0, 0), JsonMessages.Payload.AUTO);
+        return encoder.encode(new StreamEvent.Message("e", envelope, Kind.LIVE, 0, 0), JsonMessages.Payload.AUTO);
     }
 }

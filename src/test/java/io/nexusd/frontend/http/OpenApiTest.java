@@ -120,7 +120,7 @@ class OpenApiTest {
     void shouldDescribeMessages() {
         Envelope envelope = new Envelope(
                 "m", "t", Bytes.utf8("p"), "text/plain", 1, "n", false, "c", 0, Map.of("k", "v"), Envelope.NEVER);
-        StreamEvent.Message message = new StreamEvent.Message("id", envelope, 3, Kind.LIVE, 4, 1);
+        StreamEvent.Message message = new StreamEvent.Message("id", envelope, Kind.LIVE, 4, 1);
         Set<String> fields = new TreeSet<>(
                 new JsonObject(new JsonMessages().encode(message, JsonMessages.Payload.AUTO)).fieldNames());
         fields.add("payload_base64");

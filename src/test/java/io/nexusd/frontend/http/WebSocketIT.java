@@ -169,7 +169,6 @@ class WebSocketIT {
             assertThat(client.json(0).getBoolean("gap_detected")).isFalse();
             assertThat(client.json(1).getString("payload")).isEqualTo("2");
             assertThat(client.json(2).getString("payload")).isEqualTo("3");
-            assertThat(client.json(3).getString("type")).isEqualTo("replay_complete");
         }
     }
 

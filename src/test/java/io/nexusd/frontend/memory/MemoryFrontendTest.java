@@ -2,6 +2,7 @@ package io.nexusd.frontend.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.nexusd.bus.Bus;
@@ -13,7 +14,6 @@ import io.nexusd.core.session.MemorySink;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SessionException.Reason;
 import io.nexusd.core.session.SubscribeOptions;
@@ -28,7 +28,7 @@ import io.nexusd.testkit.TestSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -85,7 +85,11 @@ class MemoryFrontendTest {
 
         assertThat(first.ended).contains(EndReason.RESUMED_ELSEWHERE);
         assertThat(first.received(Kind.LIVE)).containsExactly("a=1");
-        assertThat(second.received(Kind.LIVE)).containsExactly("a=2");
+        // Without a position, the subscriber may not have read the first message.
+        await().until(() -> MemoryRun.await(frontend.call(sessions -> second.messages.size())) == 2);
+        assertThat(second.messages)
+                .extracting(message -> message.envelope().messageId())
+                .containsExactly("1", "2");
     }
 
     @Test
@@ -145,7 +149,7 @@ class MemoryFrontendTest {
     }
 
     private static ResumeOptions resume(String id) {
-        return new ResumeOptions(id, GapRecovery.REPLAY, "", Map.of(), false, List.of(), OPTIONS);
+        return new ResumeOptions(id, false, List.of(), OPTIONS, Optional.empty());
     }
 
     private Future<Routing.Published> publish(String... ids) {

@@ -9,7 +9,6 @@ import io.nexusd.core.session.MemorySink;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.service.Sessions;
 import io.nexusd.model.Envelope;
@@ -23,6 +22,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,6 +43,8 @@ public final class MemoryRun implements Callable<Map<String, Object>> {
     private final Settings settings = new TestSettings().build();
     private final MemoryFrontendVerticle frontend = new MemoryFrontendVerticle(bus, settings, meters);
 
+    private int published;
+
     /** Subscribes, pauses and resumes while messages are published; returns the events of the subscriber. */
     @Override
     public Map<String, Object> call() throws Exception {
@@ -56,8 +58,7 @@ public final class MemoryRun implements Callable<Map<String, Object>> {
             publish();
             long pausedMs = onSessions(sessions -> sessions.unsubscribe(CALLER, id, true));
             publish();
-            ResumeOptions resume =
-                    new ResumeOptions(id, GapRecovery.REPLAY, "", Map.of(), false, List.of(), options(""));
+            ResumeOptions resume = new ResumeOptions(id, false, List.of(), options(""), Optional.empty());
             run(sessions -> sessions.resume(CALLER, resume, second));
             publish();
             long queued = onSessions(Sessions::queued);
@@ -78,7 +79,7 @@ public final class MemoryRun implements Callable<Map<String, Object>> {
 
     private void publish() throws Exception {
         List<Envelope> messages = IntStream.range(0, MESSAGES)
-                .mapToObj(i -> Envelopes.message("m" + i, "a/b"))
+                .mapToObj(i -> Envelopes.message(String.valueOf(++published), "a/b"))
                 .toList();
         await(bus.request(Routing.PUBLISH, new Routing.Publish(messages)));
         // The streams are written at the end of the turn in which the messages arrived.

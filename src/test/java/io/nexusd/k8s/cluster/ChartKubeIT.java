@@ -31,7 +31,7 @@ class ChartKubeIT {
             assertThat(kube.run("kubectl get configmap " + SET + "-config -o yaml"))
                     .doesNotContain("missing.yaml");
 
-            assertThat(kube.run(UPGRADE + "replicas=2,config.history.max-bytes=17M"))
+            assertThat(kube.run(UPGRADE + "replicas=2,config.history.log-bytes=17M"))
                     .contains(cluster);
             kube.awaitMesh(SET, 2);
             // A change of the pod makes the kubelet copy the ConfigMap now instead of within a minute.

@@ -86,7 +86,6 @@ final class CrashRun implements AutoCloseable {
         this.perRound = perRound;
         daemons = TestDaemon.onLoopback("crash")
                 .environment("NEXUSD_HISTORY_LINGER_MS", "600000")
-                .environment("NEXUSD_HISTORY_MESSAGES_PER_TOPIC", "10000")
                 .environment("NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_LIMIT", "1000000")
                 .environment("NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_BYTES", "268435456")
                 .javaOptions("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");

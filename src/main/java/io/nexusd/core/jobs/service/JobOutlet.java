@@ -9,8 +9,6 @@ import io.nexusd.core.jobs.context.JobEffects.Move;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
-import io.nexusd.core.store.GroupNumbers;
-import io.nexusd.core.store.History;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
@@ -37,8 +35,6 @@ import org.slf4j.LoggerFactory;
 
 /** Carries out the effects of the {@code JobNode}: leases to the sessions, receipts, and the ledger. Lives on the event loop of the router. */
 public final class JobOutlet implements JobEffects {
-    /** The number of a job in the history. A held or moved job has a number that no log has, so a subscriber that reads the logs must skip it. */
-    private static final long BEFORE_ALL_LOGS = 1;
 
     private static final Logger LOG = LoggerFactory.getLogger(JobOutlet.class);
     private static final int MAX_LINES = 20;
@@ -55,7 +51,6 @@ public final class JobOutlet implements JobEffects {
     private final Meters meters;
     private final NotePeers peers;
     private final JobRoutes routes;
-    private final History history;
     private final ReplayNode replay;
     private final Receipts receipts;
     private final Consumer<Envelope> onArrived;
@@ -73,8 +68,6 @@ public final class JobOutlet implements JobEffects {
 
     /** Null unless the table of groups was full since the last log line. */
     private Integer evictedGroups;
-    /** Null while no lease waits to be sent. */
-    private GroupNumbers numbers;
 
     /** Creates the outlet. The messages of other nodes that this one first sees as jobs go to {@code onArrived}. */
     public JobOutlet(
@@ -82,7 +75,6 @@ public final class JobOutlet implements JobEffects {
             Meters meters,
             NotePeers peers,
             JobRoutes routes,
-            History history,
             ReplayNode replay,
             Receipts receipts,
             Consumer<Envelope> onArrived) {
@@ -90,7 +82,7 @@ public final class JobOutlet implements JobEffects {
         this.meters = meters;
         this.peers = peers;
         this.routes = routes;
-        this.history = history;
+
         this.replay = replay;
         this.receipts = receipts;
         this.onArrived = onArrived;
@@ -118,19 +110,9 @@ public final class JobOutlet implements JobEffects {
     public void lease(long id, long handle, JobCopy job, boolean isClaimed) {
         Envelope envelope = job.message().unpack();
         boolean fromPeer = !envelope.source().equals(peers.self().value());
-        boolean mayBeKnown = isClaimed
-                || job.deliveries() > 0
-                || !routes.subscriptions(envelope.topic()).isEmpty();
-        numbers = numbers == null ? new GroupNumbers(history, routes::subscriptions) : numbers;
         leases.add(new Jobs.Lease(
-                id,
-                handle,
-                envelope,
-                numbers.of(envelope.numbered(BEFORE_ALL_LOGS), mayBeKnown),
-                job.deliveries(),
-                fromPeer,
-                job.status().error(),
-                isClaimed));
+                id, handle, envelope, job.deliveries(), fromPeer, job.status().error(), isClaimed));
+
         if (!isClaimed && job.deliveries() == 0) {
             meters.jobTimers()
                     .of(job.group())
@@ -142,6 +124,9 @@ public final class JobOutlet implements JobEffects {
                                             - JobOptions.delayMs(envelope) * 1_000_000),
                             TimeUnit.NANOSECONDS);
         }
+        boolean mayBeKnown = isClaimed
+                || job.deliveries() > 0
+                || !routes.subscriptions(envelope.topic()).isEmpty();
         if (fromPeer && !mayBeKnown) {
             onArrived.accept(envelope);
         }
@@ -153,7 +138,6 @@ public final class JobOutlet implements JobEffects {
             bus.publish(Jobs.LEASED, new Jobs.Leased(List.copyOf(leases)));
         }
         leases.clear();
-        numbers = null;
     }
 
     @Override

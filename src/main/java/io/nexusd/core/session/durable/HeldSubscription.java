@@ -154,7 +154,7 @@ public final class HeldSubscription {
 
     /** Whether a log has yielded a message with a number from before this subscription, as that of a node with a late clock does. */
     public boolean precedesStart(QueuedMessage message) {
-        return message.sequence() == 0
+        return !message.isRouted()
                 && message.envelope().number() <= session.mailbox().start();
     }
 

@@ -1,6 +1,5 @@
 package io.nexusd.core.session.durable;
 
-import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.model.Position;
@@ -12,8 +11,6 @@ import java.util.Optional;
  * has been closed meanwhile. Lives on the event loop of the sessions.
  */
 public final class NameHolder implements SubscriberSink.Listener {
-    /** A name is resumed by its position, so the numbers of a stream need little memory. */
-    private static final int CURSOR_RUNS = 8;
 
     private final Caller caller;
     private final String id;
@@ -54,11 +51,6 @@ public final class NameHolder implements SubscriberSink.Listener {
     public void onClosed() {
         isClosed = true;
         onClosed.run();
-    }
-
-    @Override
-    public EventCursor cursor() {
-        return new EventCursor(Long.toString(System.currentTimeMillis(), Character.MAX_RADIX), () -> CURSOR_RUNS);
     }
 
     boolean isClosed() {

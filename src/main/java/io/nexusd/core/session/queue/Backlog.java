@@ -1,8 +1,5 @@
 package io.nexusd.core.session.queue;
 
-import io.nexusd.bus.Interests.Numbered;
-import io.nexusd.bus.Interests.TopicReplay;
-import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.core.session.SubscriberEvent;
@@ -18,17 +15,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The events that precede the live messages of a stream: retained and replayed messages. Counts the outcome of each message. Not
+ * The events that precede the live messages of a stream: retained messages, and those that a session has brought along. Counts the outcome of each message. Not
  * thread-safe.
  */
 public final class Backlog {
-    /** The approximate size of a ReplayComplete event on a stream. */
-    private static final int REPLAY_END_BYTES = 64;
 
     private static final int RUN_BYTES = 128;
     private static final int REFERENCE_BYTES = 4;
 
-    /** Consecutive messages of one kind. The replay of a topic ends with an event that counts those that were written. */
+    /** Consecutive messages of one kind, at least one. */
     private static final class Run {
         final Kind kind;
 
@@ -38,44 +33,20 @@ public final class Backlog {
         /** Whether the retained store has the same messages, so that they cost a reference each. */
         final boolean isShared;
 
-        /** Null unless the run is the replay of a topic; like the following field. */
-        final long[] sequences;
-
-        final String topic;
-        final long latestSequence;
-
-        /** The sequence number of all messages of any other run. */
+        /** The {@link QueuedMessage#sequence} of all its messages. */
         final long commonSequence;
 
         int next;
-        int replayed;
 
         Run(Kind kind, List<Envelope> messages, boolean isShared, long commonSequence) {
             this.kind = kind;
             this.commonSequence = commonSequence;
             this.messages = messages.toArray(Envelope[]::new);
             this.isShared = isShared;
-            sequences = null;
-            topic = null;
-            latestSequence = 0;
-        }
-
-        Run(TopicReplay found) {
-            kind = Kind.REPLAYED;
-            commonSequence = 0;
-            messages = found.messages().stream().map(Numbered::envelope).toArray(Envelope[]::new);
-            isShared = false;
-            sequences = found.messages().stream().mapToLong(Numbered::sequence).toArray();
-            topic = found.topic();
-            latestSequence = found.lastSequence();
         }
 
         boolean hasNext() {
             return next < messages.length;
-        }
-
-        long sequence() {
-            return sequences == null ? commonSequence : sequences[next];
         }
     }
 
@@ -86,7 +57,6 @@ public final class Backlog {
     private Journal journal = Journal.NONE;
     private int messages;
     private long bytes;
-    private String lastMessageId = "";
 
     /**
      * An empty backlog.
@@ -116,7 +86,7 @@ public final class Backlog {
         }
     }
 
-    /** Adds a message that is not replayed. */
+    /** Adds one message. */
     public void add(Envelope envelope, Kind kind) {
         add(envelope, kind, 0);
     }
@@ -126,11 +96,6 @@ public final class Backlog {
 
         meters.targets(1);
         add(new Run(kind, List.of(envelope), kind == Kind.RETAINED, sequence));
-    }
-
-    /** Adds the replay of a topic. Its messages were counted as targets before. */
-    public void addReplay(TopicReplay found) {
-        add(new Run(found));
     }
 
     private void add(Run run) {
@@ -199,84 +164,40 @@ public final class Backlog {
     public List<SubscriberEvent> next(int maxBytes, int maxMessages, long nowNs) {
         List<SubscriberEvent> events = new ArrayList<>();
         long taken = 0;
-        int replayed = 0;
-        int retained = 0;
-        while (!runs.isEmpty() && taken < maxBytes) {
+
+        while (!runs.isEmpty() && taken < maxBytes && events.size() < maxMessages) {
             Run run = runs.element();
-            if (!run.hasNext()) {
-                removeFirst();
-                if (run.topic != null) {
-                    events.add(new Notice.ReplayComplete(run.topic, run.replayed, run.latestSequence));
-                    taken += REPLAY_END_BYTES;
-                }
-                continue;
-            }
-            if (replayed + retained == maxMessages) {
-                break;
-            }
-            long sequence = run.sequence();
+
             Envelope envelope = take(run);
-            if (!run.hasNext() && run.topic == null) {
+            if (!run.hasNext()) {
                 removeFirst();
             }
             if (envelope.expiredAt(nowNs)) {
                 meters.dropped(Meters.Dropped.EXPIRED, envelope.topic(), 1);
                 continue;
             }
-            QueuedMessage message = run.topic == null
-                    ? memory.share(envelope, sequence, run.kind, nowNs)
-                    : new QueuedMessage(envelope, sequence, run.kind, false, nowNs);
-            lastMessageId = envelope.messageId();
+            QueuedMessage message = memory.share(envelope, run.commonSequence, run.kind, nowNs);
             events.add(message);
             taken += message.bytes();
-            if (run.topic != null) {
-                run.replayed++;
-                replayed++;
-            } else {
-                retained++;
-            }
         }
         if (!isAcknowledged) {
-            meters.delivered(Meters.Delivered.REPLAY, replayed);
-            meters.delivered(Meters.Delivered.RETAINED, retained);
+
+            meters.delivered(Meters.Delivered.RETAINED, events.size());
         }
         return events;
     }
 
-    /** The id of the last message that {@link #next} returned, empty before the first. */
-    public String lastMessageId() {
-        return lastMessageId;
-    }
-
-    /** Removes the oldest messages until at least this much memory is free, or none is left. The end of a replay stays. */
+    /** Removes the oldest messages until at least this much memory is free, or none is left. */
     public void shed(long wantedBytes, Consumer<Envelope> onLost) {
         long target = bytes - wantedBytes;
-        List<Run> ends = new ArrayList<>();
+
         while (bytes > target && messages > 0) {
             Run run = runs.element();
-            if (run.hasNext()) {
-                onLost.accept(take(run));
-            } else if (run.topic != null) {
-                ends.add(runs.remove());
-            }
-            if (!run.hasNext() && run.topic == null) {
+            onLost.accept(take(run));
+            if (!run.hasNext()) {
                 removeFirst();
             }
         }
-        for (int i = ends.size() - 1; i >= 0; i--) {
-            runs.addFirst(ends.get(i));
-        }
-    }
-
-    /** Empties the backlog: messages that were to be replayed count as missed again, the others as dropped for the reason. */
-    public void moveTo(MissedMessages missed, Meters.Dropped reason) {
-        for (Run run : runs) {
-            while (run.topic != null && run.hasNext()) {
-                long sequence = run.sequence();
-                missed.note(take(run), sequence);
-            }
-        }
-        drop(reason);
     }
 
     /** Empties the backlog, and counts its messages as dropped for the reason. */

@@ -147,16 +147,17 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
         return queue.oldest();
     }
 
-    /** Removes the messages that match, and returns them in order. */
-    public List<QueuedMessage> removeIf(Predicate<QueuedMessage> condition) {
-        return queue.removeIf(condition);
-    }
-
     /** Removes and returns all messages, and releases all producers. */
     public List<QueuedMessage> drain() {
         List<QueuedMessage> messages = queue.drain();
         throttle.release();
         return messages;
+    }
+
+    /** Releases all producers. Their waiting messages displace the oldest ones. */
+    public void releaseWaiting() {
+        queue.endWaiting(Settings.BackpressurePolicy.DROP_OLDEST);
+        throttle.release();
     }
 
     /** Whether more than half of the queue is full. */

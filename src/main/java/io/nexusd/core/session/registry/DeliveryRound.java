@@ -49,10 +49,8 @@ final class DeliveryRound {
         if (fromPeer) {
             linkReceivers.note(session, nowNs);
         }
-        if (!session.misses(messages)) {
-            for (int i = 0; i < messages.length; i++) {
-                offer(messages[i], first + i, session);
-            }
+        for (int i = 0; i < messages.length; i++) {
+            offer(messages[i], first + i, session);
         }
         if (session.isAway()) {
             if (!fromPeer) {

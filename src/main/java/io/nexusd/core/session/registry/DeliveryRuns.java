@@ -20,8 +20,7 @@ final class DeliveryRuns {
         QueuedMessage[] run = new QueuedMessage[end - first];
         for (int i = 0; i < run.length; i++) {
             Delivery one = deliveries.get(first + i);
-            run[i] = new QueuedMessage(one.envelope(), one.sequence(), QueuedMessage.Kind.LIVE, one.fromPeer(), nowNs)
-                    .confirmedAs(one.receipt());
+            run[i] = QueuedMessage.of(one, nowNs);
         }
         return run;
     }

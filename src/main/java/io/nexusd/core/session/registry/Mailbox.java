@@ -1,7 +1,5 @@
 package io.nexusd.core.session.registry;
 
-import io.nexusd.bus.Interests.Replayed;
-import io.nexusd.bus.Interests.TopicReplay;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery.Interrupted;
 import io.nexusd.bus.Routing.Redelivery;
@@ -12,8 +10,6 @@ import io.nexusd.core.session.Acknowledgement;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.QueuedMessage.Kind;
-import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.Subscriber;
@@ -23,11 +19,9 @@ import io.nexusd.core.session.ack.DurableSubscription;
 import io.nexusd.core.session.ack.GroupWorker;
 import io.nexusd.core.session.queue.Backlog;
 import io.nexusd.core.session.queue.DeliveryQueue;
-import io.nexusd.core.session.queue.MissedMessages;
 import io.nexusd.core.session.queue.SessionOutlet;
 import io.nexusd.core.session.resume.CatchUp;
-import io.nexusd.core.session.resume.ResumeDecision;
-import io.nexusd.core.session.resume.ResumePlan;
+import io.nexusd.core.session.resume.ResumePoint;
 import io.nexusd.core.session.resume.ResumeReplay;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.Envelope;
@@ -44,7 +38,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The messages that one subscription holds. They are written in this order: the backlog of retained and replayed messages, what the catch-up
+ * The messages that one subscription holds. They are written in this order: the backlog of retained messages, what the catch-up
  * reads from logs, the queue of live messages. With acknowledgements they are then in flight. Only this class, and what it creates, knows
  * these parts. Lives on the event loop of the sessions.
  */
@@ -111,7 +105,7 @@ public final class Mailbox {
                 backlog, catchUp, subscriber.options().positions(), queue, meters, acknowledged, outlet, onRoom);
     }
 
-    /** Whether messages that arrive without a sink, or were not acknowledged, stay here until the subscription is resumed. */
+    /** Whether messages stay here until they are acknowledged, also across streams. */
     public boolean keepsMessages() {
         return acknowledged instanceof DurableSubscription;
     }
@@ -266,7 +260,7 @@ public final class Mailbox {
         queue.discardFirst(mayDiscard);
     }
 
-    // Retained and replayed messages
+    // Retained messages
 
     /** Adds a message that precedes the live ones. */
     public void addToBacklog(Envelope message, Kind kind, long sequence) {
@@ -395,39 +389,15 @@ public final class Mailbox {
 
     // Resuming
 
-    /** The plan that puts what the router has found in its history before the live messages. */
-    public ResumePlan plan(MissedMessages missed, GapRecovery recovery, Replayed replayed) {
-        return new ResumePlan(subscriber, queue, backlog, missed, recovery, replayed, meters);
-    }
-
-    /** The decision where a resumed subscription gets its missed messages. */
-    ResumeDecision decision(ResumeOptions request, boolean isKnown, MissedMessages missed, String lastWrittenId) {
-        return new ResumeDecision(
-                subscriber.options(),
-                catchUp,
-                (recovery, replayed) -> plan(missed, recovery, replayed),
-                request,
-                isKnown,
-                lastWrittenId,
-                meters);
-    }
-
     /** Continues a subscription that has kept its messages; returns the number of those that its queue has lost. */
-    long continueKept(GapRecovery recovery, long nowNs) {
+    long continueKept(long nowNs) {
         long lost = queue.takeLosses();
         catchUp.surveyIfDue(nowNs);
-        if (recovery == GapRecovery.REPLAY) {
-            // Some applications wait for the end of the replay.
-            subscriber
-                    .options()
-                    .filters()
-                    .forEach(filter -> backlog.addReplay(new TopicReplay(filter, 0, List.of(), 0, 0)));
-        }
         return lost;
     }
 
-    void replayFrom(ResumeReplay replay, Position position, long nowNs) {
-        catchUp.resume(replay, position, nowNs);
+    void replayFrom(ResumeReplay replay, Position position, ResumePoint point, long nowNs) {
+        catchUp.resume(replay, position, point, nowNs);
     }
 
     // Acknowledgements
@@ -492,24 +462,22 @@ public final class Mailbox {
     }
 
     /**
-     * The stream has ended or was replaced. Messages that are not kept count as missed.
+     * The stream has ended or was replaced. The queue waits for the next stream, except that of a group member.
      *
      * @return messages for other members of the group
      */
-    List<Redelivery> restart(MissedMessages missed, Meters.Dropped outcome, long nowNs) {
+    List<Redelivery> restart(Meters.Dropped outcome, long nowNs) {
         List<Redelivery> unacknowledged = acknowledged == null ? List.of() : acknowledged.restart(nowNs);
         if (keepsMessages()) {
             return unacknowledged;
         }
         catchUp.reset(Meters.Dropped.SUPERSEDED);
-        backlog.moveTo(missed, outcome);
+        backlog.drop(outcome);
         List<Redelivery> shared = new ArrayList<>();
-        for (QueuedMessage message : queue.drain()) {
-            if (message.redelivery() != null) {
-                shared.add(message.redelivery());
-            } else {
-                missed.note(message.envelope(), message.sequence());
-            }
+        if (subscriber.options().isShared()) {
+            queue.drain().forEach(message -> shared.add(message.redelivery()));
+        } else {
+            queue.releaseWaiting();
         }
         shared.addAll(unacknowledged);
         return shared;
@@ -581,9 +549,9 @@ public final class Mailbox {
 
     // Memory
 
-    /** Charges what is held at present, and the given size of positions. */
-    void charge(long positionBytes) {
-        memory.charge(positionBytes + catchUp.anticipatedBytes());
+    /** Charges what is held at present. */
+    void charge() {
+        memory.charge(catchUp.anticipatedBytes());
     }
 
     /** The memory of the messages if no other subscription had them. */

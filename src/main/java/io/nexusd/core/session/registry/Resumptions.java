@@ -2,34 +2,27 @@ package io.nexusd.core.session.registry;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Interests;
-import io.nexusd.bus.Interests.Replay;
-import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Jobs;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SessionException.Reason;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.SubscriptionIds;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
-import io.nexusd.model.Position;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /**
- * Handles requests to resume subscriptions, known or not. Requests the missed messages from the router. Lives on the event loop of the
+ * Handles requests to resume subscriptions, known or not. Requests their retained messages from the router. Lives on the event loop of the
  * sessions.
  */
 public final class Resumptions {
-    /** The reply for a group member, which has no messages: other members have received them. */
-    private static final Replayed NOTHING_REPLAYED = new Replayed(List.of(), List.of(), false);
 
     /** Keeps the ids below 2^53, for JavaScript. */
     public static final long DELIVERY_IDS_PER_MS = 1000;
@@ -68,18 +61,20 @@ public final class Resumptions {
         }
         lifecycle.connect(session, sink);
         if (session.mailbox().keepsMessages()) {
-            continueKept(session, request);
+            continueKept(session);
             return;
         }
-        Future<Replayed> replayed = shared
-                ? lifecycle.route(session).map(subscribed -> NOTHING_REPLAYED)
-                : bus.request(Interests.REPLAY, replayOfKnown(session, request));
-        start(session, request, true, sink, request.replayedFrom(), replayed);
+        start(
+                session,
+                request,
+                true,
+                sink,
+                shared ? lifecycle.route(session).map(List.<Envelope>of()) : retainedFor(session));
     }
 
     /** Continues a session that has kept its messages. The only missed messages are those that its queue has lost. */
-    private static void continueKept(Session session, ResumeOptions request) {
-        long lost = session.mailbox().continueKept(request.recovery(), System.nanoTime());
+    private static void continueKept(Session session) {
+        long lost = session.mailbox().continueKept(System.nanoTime());
         Notice.SubscriptionInfo info =
                 new Notice.SubscriptionInfo(session.id(), session.options().filters(), lost > 0, lost, false);
         session.start(info, System.nanoTime());
@@ -102,29 +97,17 @@ public final class Resumptions {
     /** Starts a new session as the continuation of a subscription. */
     public void resumeCreated(Session session, ResumeOptions request, SubscriberSink sink) {
         Caller caller = session.caller();
-        SubscribeOptions options = session.options();
+
         session.resume(sink, caller, System.nanoTime());
         lifecycle.connect(session, sink);
-        // The numbers that the application states may be those of another node, so the history may have a gap on every
-        // topic.
-        Replay replay = replay(
-                request,
-                options.filters(),
-                Map.of(),
-                Map.of(),
-                hasNothing(request) ? "" : request.lastMessageId(),
-                options.retained() || request.recovery() == GapRecovery.REPLAY);
         lifecycle
                 .route(session)
                 .onSuccess(subscribed -> {
-                    Future<Replayed> replayed = options.isShared()
-                            ? Future.succeededFuture(NOTHING_REPLAYED)
-                            : bus.request(Interests.REPLAY, replay);
                     if (session.sink() == sink || session.sink() == null) {
                         // At once, so that the position outlasts a stream that breaks meanwhile.
-                        request.replayedFrom().ifPresent(session.mailbox()::moveTo);
+                        session.continueFrom(request.position());
                     }
-                    start(session, request, false, sink, request.replayedFrom(), replayed);
+                    start(session, request, false, sink, retainedFor(session));
                 })
                 .onFailure(e -> sink.end(EndReason.NOT_READY));
     }
@@ -134,11 +117,10 @@ public final class Resumptions {
             ResumeOptions request,
             boolean isKnown,
             SubscriberSink sink,
-            Optional<Position> position,
-            Future<Replayed> replayed) {
-        replayed.onSuccess(reply -> {
+            Future<List<Envelope>> retained) {
+        retained.onSuccess(reply -> {
                     if (lifecycle.isCurrent(session, sink)) {
-                        session.start(request, isKnown, position, reply, System.nanoTime());
+                        session.start(request, isKnown, reply, System.nanoTime());
                         checkBacklog(session, isKnown);
                         registry.balance();
                     }
@@ -176,56 +158,13 @@ public final class Resumptions {
         }
     }
 
-    /** Whether the application states that it has received no message: the last thing it has is the start of the subscription. */
-    private static boolean hasNothing(ResumeOptions request) {
-        return request.lastMessageId().equals(request.id());
-    }
-
-    static Replay replayOfKnown(Session session, ResumeOptions request) {
-        return positionOfKnown(session, request)
-                .withMissedAfter(session.missed().beforeOtherTopics());
-    }
-
-    private static Replay positionOfKnown(Session session, ResumeOptions request) {
-        if (hasNothing(request)) {
-            return replay(
-                    request,
-                    session.options().filters(),
-                    Map.of(),
-                    session.startPosition().resume(session.missed().lastByTopic()),
-                    session.startPosition().firstId(),
-                    request.retained());
-        }
-        return replay(
-                request,
-                session.options().filters(),
-                request.lastSequences(),
-                session.missed().lastByTopic(),
-                // The last written message gives the same position as the numbers, and the numbers are known for
-                // longer.
-                request.lastMessageId().equals(session.lastWrittenId()) ? "" : request.lastMessageId(),
-                request.retained());
-    }
-
-    private static Replay replay(
-            ResumeOptions request,
-            List<String> filters,
-            Map<String, Long> lastKnown,
-            Map<String, Long> lastWritten,
-            String lastMessageId,
-            boolean retained) {
-        GapRecovery recovery = request.recovery();
-        return new Replay(
-                filters,
-                lastKnown,
-                lastWritten,
-                lastMessageId,
-                "",
-                recovery == GapRecovery.REPLAY,
-                retained
-                        || recovery == GapRecovery.RETAINED_ONLY
-                        || request.position()
-                                .filter(position -> position.is(Position.Flag.LACKS_RETAINED))
-                                .isPresent());
+    /** A member of a group gets no retained messages. */
+    private Future<List<Envelope>> retainedFor(Session session) {
+        return session.options().isShared()
+                ? Future.succeededFuture(List.of())
+                : bus.request(
+                                Interests.RETAINED,
+                                new Interests.Filters(session.options().filters()))
+                        .map(Interests.Retained::messages);
     }
 }

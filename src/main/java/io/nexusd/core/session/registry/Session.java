@@ -1,21 +1,19 @@
 package io.nexusd.core.session.registry;
 
 import io.nexusd.bus.Inspection;
-import io.nexusd.bus.Interests.Replayed;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.flow.BoundedQueue;
 import io.nexusd.core.session.Acknowledgement;
-import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.Subscriber;
 import io.nexusd.core.session.SubscriberSink;
-import io.nexusd.core.session.queue.MissedMessages;
 import io.nexusd.core.session.queue.SessionOutlet;
-import io.nexusd.core.session.resume.ResumeDecision;
-import io.nexusd.core.session.resume.StartPosition;
+import io.nexusd.core.session.resume.ResumePoint;
+import io.nexusd.core.session.resume.ResumeReplay;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.admin.Client;
@@ -27,7 +25,7 @@ import java.util.OptionalLong;
 
 /**
  * The state of one subscription's stream: attached, resuming, streaming, paused or lingering. While it has a sink, its {@link Mailbox} is
- * written to it. Without one, messages count as missed, unless the mailbox keeps them. Lives on the event loop of the sessions.
+ * written to it. Without one, messages wait in the mailbox. Lives on the event loop of the sessions.
  */
 public final class Session {
     private final Subscriber subscriber;
@@ -43,8 +41,6 @@ public final class Session {
     private boolean awaitsFlush;
     private boolean isIdle;
     private Runnable onBusy = () -> {};
-    /** Null until a sink sends the numbers of messages. */
-    private EventCursor cursor;
 
     /**
      * A session that is not attached yet.
@@ -73,15 +69,10 @@ public final class Session {
         return mailbox;
     }
 
-    /** A message that the queue loses while the router looks up the missed ones counts as missed too. One that had to wait is read from its log. */
+    /** A message that the queue drops while it waits for a stream or for a catch-up is read from its log. */
     private boolean recovers(QueuedMessage message, BoundedQueue.Loss loss) {
-        if (state instanceof SessionState.Resuming resuming
-                && message.redelivery() == null
-                && !mailbox.keepsMessages()) {
-            resuming.missed().note(message.envelope(), message.sequence());
-            return true;
-        }
-        boolean isAway = !(state instanceof SessionState.Streaming) && options().positions();
+        boolean isAway =
+                !(state instanceof SessionState.Streaming) && (options().positions() || !mailbox.keepsMessages());
         if (loss == BoundedQueue.Loss.DROPPED && (isAway || mailbox.isCatchingUp()) && mailbox.readsAgain(message)) {
             return true;
         }
@@ -95,16 +86,16 @@ public final class Session {
     }
 
     /**
-     * Attaches a sink, which replaces a present one. Messages are counted as missed until {@link #start}.
+     * Attaches a sink, which replaces a present one. Nothing is written before {@link #start}.
      *
      * @return messages for other members of the group
      */
     public List<Redelivery> resume(SubscriberSink sink, Caller resuming, long nowNs) {
-        MissedMessages missed = missedSoFar();
+
         subscriber.setCaller(resuming);
         onResumed(nowNs);
-        enter(new SessionState.Resuming(sink, missed), nowNs);
-        return mailbox.restart(missed, Meters.Dropped.DISCONNECTED, nowNs);
+        enter(new SessionState.Resuming(sink), nowNs);
+        return mailbox.restart(Meters.Dropped.DISCONNECTED, nowNs);
     }
 
     /** A stream has taken the place of an earlier one, on this node or another. */
@@ -127,6 +118,9 @@ public final class Session {
         SubscriberSink sink = sink();
         state = new SessionState.Streaming(sink);
         Optional<Position> position = writer.position();
+        if (writer.resumePoint().confirmed().isEmpty()) {
+            position.ifPresent(writer.resumePoint()::confirm);
+        }
         writer.notice(
                 sink,
                 info.at(
@@ -136,22 +130,37 @@ public final class Session {
         flush(nowNs);
     }
 
+    /** Sets the position of a session that continues a subscription of another node. Without one, the subscriber gets a gap. */
+    void continueFrom(Optional<Position> stated) {
+        stated.or(() -> mailbox.position().map(start -> start.with(Position.Flag.INEXACT)))
+                .ifPresent(position -> {
+                    mailbox.moveTo(position);
+                    writer.resumePoint().confirm(position);
+                });
+    }
+
     /**
-     * Starts the stream of a resuming session, now that the router has searched its history. If logs have to be read, the first event follows
-     * when it is known whether messages are missing.
+     * Starts the stream of a resuming session. If logs have to be read, the first event follows when it is known whether messages are missing.
      *
      * @param isKnown whether the session existed on this node before
+     * @param retained the retained messages on its topics
      */
-    public void start(ResumeOptions request, boolean isKnown, Optional<Position> stated, Replayed found, long nowNs) {
-        ResumeDecision.Start start = mailbox.decision(request, isKnown, missed(), writer.lastMessageId())
-                .decide(stated, found, nowNs);
-        if (start instanceof ResumeDecision.FromHistory history) {
-            start(history.info(), nowNs);
-        } else if (start instanceof ResumeDecision.FromLogs logs) {
-            state = new SessionState.Recovering(sink(), logs.replay());
-            mailbox.replayFrom(logs.replay(), logs.position(), nowNs);
-            flush(nowNs);
+    void start(ResumeOptions request, boolean isKnown, List<Envelope> retained, long nowNs) {
+        ResumePoint point = writer.resumePoint();
+        Optional<Position> reached = request.position().or(point::confirmed);
+        if (reached.isEmpty() || mailbox.position().isEmpty()) {
+            // The messages of a group went to its other members meanwhile. Only jobs have waited.
+            long missed = options().isWorker() ? 0 : Notice.SubscriptionInfo.UNKNOWN;
+            start(new Notice.SubscriptionInfo(id(), options().filters(), missed != 0, missed, false), nowNs);
+            return;
         }
+        Position position = reached.get();
+        boolean wantsRetained = request.retained() || position.is(Position.Flag.LACKS_RETAINED);
+        ResumeReplay replay = new ResumeReplay(
+                options().filters(), retained, wantsRetained, isKnown ? OptionalLong.of(nowNs) : OptionalLong.empty());
+        state = new SessionState.Recovering(sink(), replay);
+        mailbox.replayFrom(replay, position, point, nowNs);
+        flush(nowNs);
     }
 
     /** Writes the position for the last time. A member of a group has none. */
@@ -168,7 +177,11 @@ public final class Session {
      * @return messages for other members of the group
      */
     public List<Redelivery> pause(long untilNs) {
-        return detach(new SessionState.Paused(missedSoFar(), untilNs));
+        if (state instanceof SessionState.Streaming) {
+            // The stream ends after all that was written.
+            writer.position().ifPresent(writer.resumePoint()::confirm);
+        }
+        return detach(new SessionState.Paused(untilNs));
     }
 
     /**
@@ -178,49 +191,31 @@ public final class Session {
      * @return messages for other members of the group
      */
     List<Redelivery> linger(boolean left, long untilNs) {
-        return detach(new SessionState.Lingering(missedSoFar(), left, untilNs));
+        return detach(new SessionState.Lingering(left, untilNs));
     }
 
     private List<Redelivery> detach(SessionState.Detached detached) {
         state = detached;
         // Until the session is resumed, the application may still acknowledge what it has.
-        return mailbox.keepsMessages()
-                ? List.of()
-                : mailbox.restart(detached.missed(), detached.outcome(), System.nanoTime());
+        return mailbox.keepsMessages() ? List.of() : mailbox.restart(detached.outcome(), System.nanoTime());
     }
 
     /**
-     * Ends the session. Its queued and missed messages are counted as dropped.
+     * Ends the session. Its queued messages are counted as dropped.
      *
      * @param reason the reason for that count
      * @return messages for other members of the group
      */
     List<Redelivery> end(Meters.Dropped reason) {
-        missedSoFar().drop(reason, meters);
         state = new SessionState.Inactive();
         List<Redelivery> shared = mailbox.close(reason);
         outlet.writes().remove(onRoom);
         return shared;
     }
 
-    /** Counts messages as missed if the session has no queue for them at present; returns whether that is so. */
-    boolean misses(QueuedMessage... messages) {
-        if (state instanceof SessionState.Detached detached && !mailbox.keepsMessages()) {
-            if (outlet.memory().isCrowded(detached.missed().bytes(), 0)) {
-                detached.missed().freeze();
-            }
-            detached.missed().note(messages);
-            return true;
-        }
-        return false;
-    }
-
-    /** Queues a message, or counts it as missed; {@link #flush} writes it. */
+    /** Queues a message; {@link #flush} writes it. */
     public BoundedQueue.Offered offer(
             QueuedMessage message, Settings.Delivery rules, BoundedQueue.WaitingProducer producer, long nowNs) {
-        if (misses(message)) {
-            return BoundedQueue.Offered.QUEUED;
-        }
         // A detached session does not empty its queue, so a producer would wait in vain.
         return mailbox.offer(message, rules, isAway() ? null : producer, nowNs);
     }
@@ -265,11 +260,6 @@ public final class Session {
         onBusy = handler;
     }
 
-    /** Whether a resume may depend on the history. With a position that is so only while it is detached, which can outlast the origin logs. */
-    boolean needsHistory() {
-        return !options().isShared() && (!options().positions() || (sink() == null && !mailbox.keepsMessages()));
-    }
-
     /** Whether it streams, and had no message left at its last flush. Its periodic work is then not urgent. */
     boolean isIdle() {
         return isIdle && state instanceof SessionState.Streaming;
@@ -277,7 +267,7 @@ public final class Session {
 
     /** Charges what the session holds at present. */
     public void charge() {
-        mailbox.charge((missed() == null ? 0 : missed().bytes()) + (cursor == null ? 0 : cursor.bytes()));
+        mailbox.charge();
     }
 
     /** Whether the application is away, or has taken nothing for some time although messages wait. */
@@ -341,15 +331,6 @@ public final class Session {
         return subscriber.caller();
     }
 
-    /** The numbers of its messages; null if no sink has sent them. */
-    public EventCursor cursor() {
-        return cursor;
-    }
-
-    void setCursor(EventCursor newCursor) {
-        cursor = newCursor;
-    }
-
     /** The number of the subscription in the router. */
     public long handle() {
         return subscriber.handle();
@@ -366,34 +347,6 @@ public final class Session {
     /** The present sink, null while there is none. */
     public SubscriberSink sink() {
         return state instanceof SessionState.Attached attached ? attached.sink() : null;
-    }
-
-    /** The missed messages whose outcome is not known yet; empty while the session is attached. */
-    private MissedMessages missedSoFar() {
-        MissedMessages missed = missed();
-        return missed == null ? new MissedMessages() : missed;
-    }
-
-    /** The missed messages; null while the session is attached. */
-    public MissedMessages missed() {
-        if (state instanceof SessionState.Detached detached) {
-            return detached.missed();
-        }
-        return state instanceof SessionState.Resuming resuming ? resuming.missed() : null;
-    }
-
-    private long missedCount() {
-        return missed() == null ? 0 : missed().count();
-    }
-
-    /** The id of the last message that was written to one of its sinks, empty before the first. */
-    String lastWrittenId() {
-        return writer.lastMessageId();
-    }
-
-    /** The position of an application that has received no message yet. */
-    StartPosition startPosition() {
-        return writer.start();
     }
 
     /** The subscription as operators see it. */
@@ -417,7 +370,7 @@ public final class Session {
                 .setDelivered(writer.delivered())
                 .setDropped(counts.dropped())
                 .setExpired(counts.expired())
-                .setMissed(missedCount())
+                .setMissed(sink() == null && !mailbox.keepsMessages() ? mailbox.queued() : 0)
                 .setBatches(options.batches())
                 .setRetained(options.retained())
                 .setInFlight(mailbox.inFlight())

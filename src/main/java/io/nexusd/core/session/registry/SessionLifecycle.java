@@ -5,7 +5,6 @@ import io.nexusd.bus.Interests;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.EndReason;
-import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SessionException.Reason;
@@ -112,11 +111,6 @@ public final class SessionLifecycle {
                 if (isCurrent(session, sink)) {
                     linger(session, sink.hasLeft());
                 }
-            }
-
-            @Override
-            public EventCursor cursor() {
-                return registry.cursor(session);
             }
         });
     }

@@ -11,7 +11,6 @@ import io.nexusd.bus.Routing.Delivery;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.RetainedFound;
 import io.nexusd.core.flow.BackpressureMonitor;
-import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.FlushListener;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.QueuedMessage.Kind;
@@ -58,12 +57,6 @@ public final class SessionRegistry {
     /** The largest number of ended subscriptions that are remembered. */
     private static final int MAX_ENDED = 1_000;
 
-    /** The limits of {@link EventCursor}: for one, and for all together. A run has some 50 bytes. */
-    private static final int MIN_RUNS = 50;
-
-    private static final int MAX_RUNS = 5_000;
-    private static final int RUNS_OF_ALL = 500_000;
-
     private final Vertx vertx;
     private final Bus bus;
     private final Meters meters;
@@ -92,7 +85,6 @@ public final class SessionRegistry {
     private final Set<Session> held = new HashSet<>();
 
     private final Set<Session> attached = new HashSet<>();
-    private final Set<Session> historyUsers = new HashSet<>();
     /** The sessions that have received messages since the last flush, each once. */
     private final List<Session> unflushed = new ArrayList<>();
 
@@ -175,22 +167,6 @@ public final class SessionRegistry {
     private void tickOften() {
         wasBusy = true;
         ticks.every(TICK_MS);
-    }
-
-    /** The numbers of the messages of a session, which begin when they are first needed. */
-    EventCursor cursor(Session session) {
-        if (session.cursor() == null) {
-            String distinct = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
-            session.setCursor(new EventCursor(distinct, this::maxRuns));
-        }
-        return session.cursor();
-    }
-
-    /** All cursors together have a limit, so each of many remembers less. */
-    private int maxRuns() {
-        return memory.isTight()
-                ? MIN_RUNS
-                : Math.max(MIN_RUNS, Math.min(MAX_RUNS, RUNS_OF_ALL / Math.max(1, byId.size())));
     }
 
     public boolean isRouted(Session session) {
@@ -300,10 +276,6 @@ public final class SessionRegistry {
         }
         gauges.setStreaming(attached.size());
         tickOften();
-        boolean needsHistory = has(session) && !isHeld(session) && session.needsHistory();
-        if (needsHistory ? historyUsers.add(session) : historyUsers.remove(session)) {
-            bus.publish(Interests.HISTORY_USE, new Interests.HistoryUse(session.handle(), needsHistory));
-        }
         if (has(session)) {
             quotas.put(session);
         } else {
@@ -387,7 +359,6 @@ public final class SessionRegistry {
                     delivery.envelope(),
                     pick.sharedFilter(),
                     pick.hops(),
-                    delivery.sequence(),
                     pick.deliveries(),
                     pick.handle(),
                     delivery.receipt());

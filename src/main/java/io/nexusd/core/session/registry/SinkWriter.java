@@ -9,7 +9,7 @@ import io.nexusd.core.session.queue.Backlog;
 import io.nexusd.core.session.queue.DeliveryQueue;
 import io.nexusd.core.session.queue.SessionOutlet;
 import io.nexusd.core.session.resume.CatchUp;
-import io.nexusd.core.session.resume.StartPosition;
+import io.nexusd.core.session.resume.ResumePoint;
 import io.nexusd.model.Position;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
@@ -37,8 +37,7 @@ final class SinkWriter {
     private final Runnable onRoom;
     private final BooleanSupplier isNextLarge = this::isNextLarge;
 
-    private final StartPosition start = new StartPosition();
-    private String lastMessageId = "";
+    private final ResumePoint resumePoint = new ResumePoint();
     private long lastWrittenNs;
     private long delivered;
     private long writes;
@@ -149,7 +148,6 @@ final class SinkWriter {
                 }
                 sink.writeBacklog(events);
                 onWritten(sink, events, nowNs);
-                lastMessageId = backlog.lastMessageId().isEmpty() ? lastMessageId : backlog.lastMessageId();
             }
         }
         for (; room > 0 && backlog.isEmpty() && catchUp.holdsLive(); room = room(sink)) {
@@ -194,6 +192,7 @@ final class SinkWriter {
     private void onWritten(SubscriberSink sink, List<? extends SubscriberEvent> events, long nowNs) {
         lastWrittenNs = nowNs;
         writes++;
+        resumePoint.onWritten(events, catchUp.floor());
         List<QueuedMessage> awaited = new ArrayList<>(0);
         for (int i = 0; acknowledged == null && i < events.size(); i++) {
             if (events.get(i) instanceof QueuedMessage message && message.receipt() != 0) {
@@ -231,7 +230,6 @@ final class SinkWriter {
         List<QueuedMessage> live = new ArrayList<>(events.size());
         for (SubscriberEvent event : events) {
             if (event instanceof QueuedMessage message) {
-                lastMessageId = message.envelope().messageId();
                 if (message.kind() == QueuedMessage.Kind.LIVE) {
                     live.add(message);
                 }
@@ -249,7 +247,6 @@ final class SinkWriter {
         meters.delivered(message.deliveryType(), 1);
         if (message.kind() == QueuedMessage.Kind.LIVE) {
             delivered++;
-            start.onWritten(message);
         }
         if (message.span() != null) {
             message.span().end();
@@ -291,13 +288,8 @@ final class SinkWriter {
         return acknowledged == null || (acknowledged.inFlight() == 0 && checkpointAcknowledged == delivered());
     }
 
-    /** The id of the last message that was written, empty before the first. */
-    String lastMessageId() {
-        return lastMessageId;
-    }
-
-    StartPosition start() {
-        return start;
+    ResumePoint resumePoint() {
+        return resumePoint;
     }
 
     /** The number of live messages that were delivered: written, or acknowledged where the application acknowledges. */
@@ -320,8 +312,6 @@ final class SinkWriter {
             }
         }
         delivered += written.size();
-        start.onWritten(written.get(0));
-        lastMessageId = written.get(written.size() - 1).envelope().messageId();
         // The first message has waited longest. One sample for each write keeps the cost off the single message.
         QueuedMessage oldest = written.get(0);
         meters.latency(oldest.fromPeer(), oldest.envelope().ageNs(System.nanoTime()));

@@ -84,9 +84,7 @@ public final class StoredDeliveries {
                     .filter(handle -> !registry.journal(handle).keeps(message))
                     .toList();
             registry.refuse(one, one.subscriptions().size() - others.size());
-            deliveries.set(
-                    index,
-                    new Delivery(one.envelope(), one.sequence(), others, one.assignments(), false, one.receipt()));
+            deliveries.set(index, new Delivery(one.envelope(), others, one.assignments(), false, one.receipt()));
         }
         return new Deliver(deliveries, deliver.elsewhere(), true);
     }

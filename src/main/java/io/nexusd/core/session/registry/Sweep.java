@@ -46,13 +46,11 @@ final class Sweep {
             if (passesWithoutIdle > 0 && session.isIdle()) {
                 continue;
             }
-            if (session.state() instanceof SessionState.Detached detached) {
-                if (detached.isOver(nowNs)) {
-                    onOver.accept(session, detached.outcome());
-                    continue;
-                }
-                queued += detached.missed().count();
+            if (session.state() instanceof SessionState.Detached detached && detached.isOver(nowNs)) {
+                onOver.accept(session, detached.outcome());
+                continue;
             }
+
             session.tick(nowNs);
             deepest = Math.max(deepest, session.mailbox().queued());
             queued += session.mailbox().queued();

@@ -43,9 +43,6 @@ public final class CatchUp {
     /** A member that is new to a resumed subscription may route by an interest without it, if they met within this time. */
     private static final long YOUNG_NS = 10_000_000_000L;
 
-    /** The longest time in which this node writes to a stream that its subscriber has abandoned. */
-    private static final long ABANDONED_NS = 40_000_000_000L;
-
     private static final int ID_BYTES = 128;
 
     private static final Comparator<QueuedMessage> BY_NUMBER = Comparator.<QueuedMessage>comparingLong(
@@ -60,7 +57,7 @@ public final class CatchUp {
         SURVEY_DUE,
         /** A replay waits for the origins that may have messages after its position. */
         SURVEYING,
-        /** A replay merges the history, the logs and the queue. */
+        /** A replay merges the logs and the queue. */
         REPLAYING;
 
         boolean lacksSurvey() {
@@ -73,10 +70,6 @@ public final class CatchUp {
 
         State withSurveyDue() {
             return isReplay() ? SURVEYING : SURVEY_DUE;
-        }
-
-        State withoutSurvey() {
-            return isReplay() ? REPLAYING : LIVE;
         }
     }
 
@@ -119,7 +112,6 @@ public final class CatchUp {
     /** The floor of the position when the last gap was written. */
     private long floorAtGap = -1;
 
-    private long mergedThrough;
     private long anticipatedThrough;
     private long expired;
     private int readyMessages;
@@ -168,10 +160,25 @@ public final class CatchUp {
         }
     }
 
-    /** Begins the replay of a resumed subscription. */
-    public void resume(ResumeReplay begun, Position position, long nowNs) {
+    /**
+     * Begins the replay of a resumed subscription. It reads all logs, unless the queue has every message that the subscriber lacks.
+     *
+     * @param reached what the subscriber is known to have
+     */
+    public void resume(ResumeReplay begun, Position reached, ResumePoint point, long nowNs) {
+        // The last gap may have been in transit too, and only the logs can tell it again.
+        boolean lacksWritten =
+                !point.hasAll(reached, position()) || reached.floor() < start() || reached.floor() <= floorAtGap;
+        // The floor of a quiet subscription may have moved far since, and must not return to a time that no log covers.
+        Position from = lacksWritten ? reached : reached.joined(cursor.position(node));
+        point.confirm(from);
+        moveTo(from, lacksWritten);
+        resume(begun, from, nowNs);
+    }
+
+    private void resume(ResumeReplay begun, Position position, long nowNs) {
         replay = begun;
-        begun.history().forEach(journal::add);
+
         resumedNs = OptionalLong.of(nowNs);
         state = state.lacksSurvey() ? State.SURVEYING : State.REPLAYING;
         if (state == State.SURVEYING) {
@@ -198,7 +205,7 @@ public final class CatchUp {
     /** Begins a replay that was due when the last stream broke, for a session that keeps its messages. */
     public void surveyIfDue(long nowNs) {
         if (state == State.SURVEY_DUE) {
-            resume(new ResumeReplay(options.filters(), List.of(), List.of(), false, 0, true), position(), nowNs);
+            resume(new ResumeReplay(options.filters(), List.of(), false, OptionalLong.empty()), position(), nowNs);
         }
     }
 
@@ -314,10 +321,6 @@ public final class CatchUp {
             // The floor may replace so low a number. An origin whose clock has skipped it would replay its log.
             lanes.markSkipping(origin);
         }
-        if (precedesFloor) {
-            // The history lacks these messages, although the floor has passed them.
-            mergedThrough = Math.max(mergedThrough, found.through());
-        }
         if (journal.isOn() && found.progress() == Progress.SEALED) {
             completed = completed == null ? new HashSet<>() : completed;
             completed.add(origin);
@@ -358,14 +361,10 @@ public final class CatchUp {
         if (found.isEmpty() && !isLast) {
             return;
         }
-        // The copies of this node come first and win, because they have its sequence numbers and receipts.
-        List<QueuedMessage> all = replay == null ? new ArrayList<>() : replay.takeThrough(frontier);
+        // The copies of this node come first and win, because they have its receipts.
+        List<QueuedMessage> all = new ArrayList<>(queue.takeThrough(frontier));
         long replayedThrough = -1;
-        for (QueuedMessage message : all) {
-            journal.remove(message.envelope());
-            replayedThrough = Math.max(replayedThrough, message.envelope().number());
-        }
-        all.addAll(queue.takeThrough(frontier));
+
         Set<String> present = new HashSet<>();
         all.forEach(message -> present.add(message.envelope().messageId()));
         int recovered = 0;
@@ -378,21 +377,12 @@ public final class CatchUp {
             }
         }
         meters.recovered(recovered);
-        if (recovered > 0
-                || all.stream()
-                                .map(message -> message.envelope().source())
-                                .distinct()
-                                .count()
-                        > 1) {
-            // The history lacks these messages, or may have them in another order.
-            mergedThrough = Math.max(mergedThrough, replayedThrough);
-        }
         all.sort(BY_NUMBER);
         all.removeIf(message -> awaitsLog(message.envelope()) && supersede(message));
         all.forEach(message -> retained.onMerged(message.envelope()));
         readyMessages += all.size();
         all.forEach(this::onReady);
-        ready.addAll(replay == null ? all : replay.label(all, isLast ? replayedThrough : frontier, recovered, isLast));
+        ready.addAll(replay == null ? all : replay.label(all, isLast ? replayedThrough : frontier));
         if (isLast) {
             finish(nowNs);
         }
@@ -647,7 +637,7 @@ public final class CatchUp {
     public List<QueuedMessage> waiting() {
         List<QueuedMessage> messages = new ArrayList<>();
         ready.stream().filter(QueuedMessage.class::isInstance).forEach(event -> messages.add((QueuedMessage) event));
-        messages.addAll(replay == null ? List.of() : replay.history());
+
         return messages;
     }
 
@@ -664,14 +654,6 @@ public final class CatchUp {
         readyBytes = 0;
         ends.clear();
         lanes.restart();
-    }
-
-    /** Gives up what is missing, for a subscriber that wants no replay. Returns whether there may have been something. */
-    boolean skip() {
-        boolean wasBehind = state.lacksSurvey() || !lanes.isEmpty();
-        state = state.withoutSurvey();
-        lanes.clear();
-        return wasBehind;
     }
 
     /** Reads no further pages, because the node drains. */
@@ -693,21 +675,6 @@ public final class CatchUp {
         return cursor == null ? 0 : cursor.floor();
     }
 
-    /** Whether the history of this node does not reflect what the subscription has received or lacks. */
-    boolean hasLeftHistory() {
-        return state.lacksSurvey() || (cursor != null && mergedThrough > cursor.floor());
-    }
-
-    /** Whether a subscriber that states this position may not have got the last gap. Only the logs can tell it again. */
-    boolean mayPrecedeGap(Position position) {
-        return position.floor() <= floorAtGap;
-    }
-
-    /** The same for a subscriber that states none. */
-    boolean hasRecentGap() {
-        return floorAtGap >= 0 && floor() - floorAtGap < ABANDONED_NS;
-    }
-
     /** Whether logs may have messages that the subscription lacks. */
     public boolean isBehind() {
         return isStopped || state != State.LIVE || !lanes.isEmpty() || !ready.isEmpty();
@@ -716,10 +683,6 @@ public final class CatchUp {
     /** Whether logs may have messages that precede those in the queue. */
     public boolean isIncomplete() {
         return state.lacksSurvey() || lanes.hasUnread();
-    }
-
-    boolean isInterrupted() {
-        return !lanes.isEmpty();
     }
 
     /** The position after everything that was written. */
@@ -756,6 +719,6 @@ public final class CatchUp {
 
     /** The number of messages that wait here. */
     public int size() {
-        return readyMessages + (replay == null ? 0 : replay.size());
+        return readyMessages;
     }
 }

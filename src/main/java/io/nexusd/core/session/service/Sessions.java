@@ -9,7 +9,6 @@ import io.nexusd.bus.Routing;
 import io.nexusd.core.session.Acknowledgement;
 import io.nexusd.core.session.AcknowledgementRules;
 import io.nexusd.core.session.EndReason;
-import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.FlushListener;
 import io.nexusd.core.session.ResumeOptions;
 import io.nexusd.core.session.SessionException;
@@ -47,7 +46,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -196,18 +194,7 @@ public final class Sessions {
             lifecycle.open(session, sink);
         } else {
             resumptions.resumeCreated(
-                    session,
-                    new ResumeOptions(
-                            id,
-                            ResumeOptions.GapRecovery.REPLAY,
-                            "",
-                            Map.of(),
-                            false,
-                            List.of(),
-                            options,
-                            moved.position(),
-                            0),
-                    sink);
+                    session, new ResumeOptions(id, false, List.of(), options, moved.position()), sink);
         }
         return held;
     }
@@ -324,11 +311,6 @@ public final class Sessions {
         if (before != null) {
             before.end(EndReason.RESUMED_ELSEWHERE);
         }
-    }
-
-    /** Returns the numbers of the messages of a subscription; empty if the caller has none with this id, or no sink has sent them. */
-    public Optional<EventCursor> cursor(Caller caller, String id) {
-        return Optional.ofNullable(registry.get(caller, id)).map(Session::cursor);
     }
 
     /**

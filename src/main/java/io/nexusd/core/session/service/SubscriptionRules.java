@@ -11,7 +11,6 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.telemetry.SafeText;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,12 +23,6 @@ final class SubscriptionRules {
 
     /** The largest length of a subscription id, in characters. */
     static final int MAX_SUBSCRIPTION_ID_LENGTH = ResumeOptions.MAX_ID_LENGTH;
-
-    /**
-     * The largest number of positions in a request to resume. Clients state one for each topic on which they have received a message, and
-     * the history has numbers for as many topics.
-     */
-    static final int MAX_POSITIONS = 100_000;
 
     private SubscriptionRules() {}
 
@@ -55,18 +48,6 @@ final class SubscriptionRules {
             checkOptions(resume.options(), limits);
         } catch (SessionException e) {
             throw new SessionException(e.reason(), "options: " + e.getMessage());
-        }
-        if (resume.lastSequences().size() > MAX_POSITIONS) {
-            throw new SessionException(
-                    Reason.LIMIT,
-                    "last_sequence_per_topic has " + resume.lastSequences().size() + " topics; at most " + MAX_POSITIONS
-                            + " are allowed");
-        }
-        for (Map.Entry<String, Long> last : resume.lastSequences().entrySet()) {
-            if (last.getValue() < 0) {
-                throw invalid("last_sequence_per_topic of '" + SafeText.excerpt(last.getKey()) + "' is "
-                        + last.getValue() + "; it must be 0 (nothing received) or more");
-            }
         }
     }
 

@@ -67,10 +67,7 @@ public final class ObjectDetails {
                 .add("topic", topic)
                 .add("subscriptions", explanation.getSubscriptionsCount())
                 .add("peers", explanation.getPeersCount())
-                .add("groups", explanation.getGroupsCount())
-                .add("last_sequence", holdings.lastSequence())
-                .add("history_messages", holdings.historyMessages())
-                .add("history_bytes", holdings.historyBytes());
+                .add("groups", explanation.getGroupsCount());
         holdings.retained().ifPresent(envelope -> addRetained(fields, envelope));
         return fields.as("topic");
     }

@@ -29,7 +29,6 @@ import io.nexusd.core.jobs.store.Admission;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayLimits;
 import io.nexusd.core.replay.ReplayNode;
-import io.nexusd.core.store.History;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Copies;
@@ -168,7 +167,6 @@ class JobServiceTest {
                     router.meters,
                     router.peers,
                     routes,
-                    new History(store, 10, 1 << 20),
                     replay,
                     (receipt, node, isDelivered) -> receipts.add(isDelivered),
                     arrived::add);

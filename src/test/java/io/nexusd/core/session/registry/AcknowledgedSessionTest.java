@@ -7,7 +7,6 @@ import io.nexusd.bus.MessageCounts;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.Acknowledgement;
 import io.nexusd.core.session.AcknowledgementRules;
-import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.MemorySink;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
@@ -200,7 +199,7 @@ class AcknowledgedSessionTest {
         void publish(long expiresNs) {
             Envelope envelope = Envelopes.expiring("m" + ids++, "t", expiresNs);
             meters.targets(1);
-            offer(new Redelivery(envelope, SHARED, 0, ids));
+            offer(new Redelivery(envelope, SHARED, 0));
         }
 
         private void offer(Redelivery message) {
@@ -296,10 +295,6 @@ class AcknowledgedSessionTest {
         private void connect() {
             MemorySink current = sink;
             current.open(session.options(), new SubscriberSink.Listener() {
-                @Override
-                public EventCursor cursor() {
-                    return new EventCursor("s", () -> 1);
-                }
 
                 @Override
                 public void onWritable() {

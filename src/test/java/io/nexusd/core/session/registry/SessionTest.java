@@ -3,17 +3,12 @@ package io.nexusd.core.session.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.nexusd.bus.Interests.Numbered;
-import io.nexusd.bus.Interests.Replayed;
-import io.nexusd.bus.Interests.TopicReplay;
 import io.nexusd.bus.MessageCounts;
 import io.nexusd.bus.Routing.Redelivery;
-import io.nexusd.core.session.EventCursor;
 import io.nexusd.core.session.MemorySink;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.QueuedMessage.Kind;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.queue.NoOutlet;
@@ -26,15 +21,12 @@ import io.nexusd.telemetry.Meters;
 import io.nexusd.testkit.Rounds;
 import io.nexusd.testkit.TestSettings;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** In any order of events, a message for a subscription is delivered, dropped, missed or still queued. */
+/** In any order of events, a message for a subscription is delivered, dropped or still queued. */
 class SessionTest {
     private static final int SEEDS = Rounds.of(1_000);
     private static final int STEPS = 80;
@@ -58,7 +50,7 @@ class SessionTest {
                 .isEqualTo(2);
         life.publish("a", Envelope.NEVER);
         life.arriveAll();
-        assertThat(life.session.missed().count()).isEqualTo(1);
+        assertThat(life.session.mailbox().queued()).isEqualTo(1);
         assertThat(life.unaccounted()).isZero();
     }
 
@@ -87,9 +79,6 @@ class SessionTest {
         final SimpleMeterRegistry registry = new SimpleMeterRegistry();
         final Meters meters = new Meters(registry);
         final Queue<Runnable> onTheWay = new ArrayDeque<>();
-        final Map<String, List<Numbered>> history = new HashMap<>();
-        final Map<String, Long> lastByTopic = new HashMap<>();
-        final int kept;
         Session session;
         MemorySink sink;
         long nowNs = 1_000_000_000L;
@@ -102,7 +91,6 @@ class SessionTest {
         Life(Random random, boolean shared) {
             this.random = random;
             this.shared = shared;
-            kept = 1 + random.nextInt(8);
         }
 
         void step() {
@@ -166,17 +154,10 @@ class SessionTest {
 
         void publish(String topic, long expiresNs) {
             Envelope envelope = Envelopes.expiring("m" + ids++, topic, expiresNs);
-            long sequence = lastByTopic.merge(topic, 1L, Long::sum);
-            List<Numbered> log = history.computeIfAbsent(topic, t -> new ArrayList<>());
-            log.add(new Numbered(envelope, sequence));
-            if (log.size() > kept) {
-                log.remove(0);
-            }
             meters.targets(1);
             coming++;
-            QueuedMessage direct = new QueuedMessage(envelope, sequence, Kind.LIVE, random.nextBoolean(), nowNs);
-            QueuedMessage message =
-                    shared ? direct.assignedWith(new Redelivery(envelope, "share", 0, sequence)) : direct;
+            QueuedMessage direct = new QueuedMessage(envelope, 0, Kind.LIVE, random.nextBoolean(), nowNs);
+            QueuedMessage message = shared ? direct.assignedWith(new Redelivery(envelope, "share", 0)) : direct;
             Session receiver = session;
             onTheWay.add(() -> {
                 coming--;
@@ -229,10 +210,6 @@ class SessionTest {
             Session connected = session;
             MemorySink current = sink;
             current.open(connected.options(), new SubscriberSink.Listener() {
-                @Override
-                public EventCursor cursor() {
-                    return new EventCursor("s", () -> 1);
-                }
 
                 @Override
                 public void onWritable() {
@@ -262,41 +239,7 @@ class SessionTest {
             newSink();
             handedOver += session.resume(sink, CALLER, nowNs).size();
             connect();
-            if (shared) {
-                onTheWay.add(whenCurrent(this::start));
-            } else {
-                ask();
-            }
-        }
-
-        private void ask() {
-            GapRecovery recovery = GapRecovery.values()[random.nextInt(3)];
-            Map<String, Long> after = new HashMap<>(session.missed().lastByTopic());
-            lastByTopic.forEach((topic, last) -> {
-                if (random.nextInt(3) == 0) {
-                    after.put(topic, (long) random.nextInt(last.intValue() + 1));
-                }
-            });
-            boolean wanted = recovery == GapRecovery.REPLAY;
-            List<TopicReplay> topics = new ArrayList<>();
-            after.forEach((topic, last) -> {
-                List<Numbered> found = wanted ? newer(topic, last) : List.of();
-                long newest = lastByTopic.get(topic);
-                topics.add(new TopicReplay(topic, last, found, newest, newest - last - found.size()));
-            });
-            List<Envelope> retained = random.nextBoolean() ? List.of(Envelopes.of("r" + ids++, "t1")) : List.of();
-            Replayed answer = new Replayed(topics, retained, true);
-            onTheWay.add(whenCurrent(() -> {
-                session.mailbox().plan(session.missed(), recovery, answer).fillBacklog();
-                start();
-            }));
-        }
-
-        private List<Numbered> newer(String topic, long last) {
-            return history.get(topic).stream()
-                    .filter(numbered -> numbered.sequence() > last)
-                    .filter(numbered -> !numbered.envelope().expiredAt(nowNs))
-                    .toList();
+            onTheWay.add(whenCurrent(this::start));
         }
 
         private Runnable whenCurrent(Runnable action) {
@@ -313,16 +256,14 @@ class SessionTest {
             handedOver += session.end(Meters.Dropped.DISCONNECTED).size();
         }
 
-        /** The number of targets that are neither delivered, dropped, queued nor missed. */
+        /** The number of targets that are neither delivered, dropped nor queued. */
         long unaccounted() {
-            long missed = session.missed() == null ? 0 : session.missed().count();
             return MessageCounts.of(registry, "targets")
                     - MessageCounts.of(registry, "delivered")
                     - MessageCounts.of(registry, "dropped")
                     - handedOver
                     - coming
-                    - session.mailbox().queued()
-                    - missed;
+                    - session.mailbox().queued();
         }
     }
 }

@@ -20,7 +20,6 @@ import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.QueuedMessage.Kind;
 import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SessionRules;
 import io.nexusd.core.session.SubscribeOptions;
@@ -166,11 +165,8 @@ class SessionsTest {
                 case 10 -> {
                     if (id != null) {
                         SubscribeOptions options = options(List.of("#"), "g", 0);
-                        GapRecovery recovery = GapRecovery.values()[random.nextInt(3)];
                         sessions.resume(
-                                CALLER,
-                                new ResumeOptions(id, recovery, "", Map.of(), false, List.of(), options),
-                                newSink());
+                                CALLER, new ResumeOptions(id, false, List.of(), options, Optional.empty()), newSink());
                     }
                 }
                 case 11, 12 -> {
@@ -288,7 +284,7 @@ class SessionsTest {
                                 && message.kind() != Kind.RETAINED
                                 && message.deliveries() < 2) {
                             byTopic.computeIfAbsent(message.topic(), topic -> new ArrayList<>())
-                                    .add(message.sequence());
+                                    .add(message.envelope().number());
                         }
                     }
                     byTopic.values()

@@ -5,18 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.core.session.ResumeOptions;
-import io.nexusd.core.session.ResumeOptions.GapRecovery;
 import io.nexusd.core.session.SessionException;
 import io.nexusd.core.session.SessionException.Reason;
 import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.model.Settings;
 import io.nexusd.testkit.TestSettings;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,34 +80,19 @@ class SubscriptionRulesTest {
 
     @Test
     void shouldAcceptAResumptionOfAnyIdWithoutFilters() {
-        assertThatCode(() -> SubscriptionRules.check(resume("any id", Map.of("a", 0L), subscribe()), LIMITS))
+        assertThatCode(() -> SubscriptionRules.check(resume("any id", subscribe()), LIMITS))
                 .doesNotThrowAnyException();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a\tb"})
     void shouldRefuseAResumptionWithoutAnId(String id) {
-        assertRefused(resume(id, Map.of(), subscribe()), Reason.INVALID, "subscription_id", "1024");
+        assertRefused(resume(id, subscribe()), Reason.INVALID, "subscription_id", "1024");
     }
 
     @Test
     void shouldNameTheOptionsOfAResumptionAsSuch() {
-        assertRefused(resume("id", Map.of(), subscribe("a//b")), Reason.INVALID, "options: ", "empty level");
-    }
-
-    @Test
-    void shouldRefuseNumbersThatCannotBe() {
-        assertRefused(resume("id", Map.of("t", -1L), subscribe()), Reason.INVALID, "last_sequence_per_topic", "'t'");
-    }
-
-    /** Clients of other origin state a number for each topic on which they have ever received a message. */
-    @Test
-    void shouldAcceptNumbersForAsManyTopicsAsTheHistoryHas() {
-        Map<String, Long> many = new HashMap<>();
-        IntStream.range(0, 100_000).forEach(i -> many.put("t" + i, 1L));
-        SubscriptionRules.check(resume("id", many, subscribe()), LIMITS);
-        many.put("one more", 1L);
-        assertRefused(resume("id", many, subscribe()), Reason.LIMIT, "100001", "100000");
+        assertRefused(resume("id", subscribe("a//b")), Reason.INVALID, "options: ", "empty level");
     }
 
     private static void assertRefused(SubscribeOptions options, Reason reason, String... parts) {
@@ -137,7 +118,7 @@ class SubscriptionRulesTest {
         return new SubscribeOptions(clientId, filters, group, maxQueued, false, false);
     }
 
-    private static ResumeOptions resume(String id, Map<String, Long> lastSequences, SubscribeOptions options) {
-        return new ResumeOptions(id, GapRecovery.NONE, "", lastSequences, false, List.of(), options);
+    private static ResumeOptions resume(String id, SubscribeOptions options) {
+        return new ResumeOptions(id, false, List.of(), options, Optional.empty());
     }
 }
