@@ -14,7 +14,11 @@ import io.nexusd.testkit.PodDaemon;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.util.ArrayList;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -64,8 +68,19 @@ class LastReleaseIT {
                     .containsAll(
                             LiveFile.shown(mesh.node(0)).getJsonObject("keys").fieldNames());
             await().atMost(MixedMesh.LIMIT)
-                    .untilAsserted(() -> assertThat(metrics(mesh.node(1))).containsAll(metrics(mesh.node(0))));
+                    .untilAsserted(() -> assertThat(metrics(mesh.node(1))).containsAll(keptMetrics(mesh.node(0))));
         }
+    }
+
+    /** A metric may go with its feature, if the changelog tells operators so. */
+    private static List<String> keptMetrics(TestDaemon released) throws IOException {
+        String removals = Files.readAllLines(Path.of("CHANGELOG.md")).stream()
+                .takeWhile(line -> !line.matches("## \\d.*"))
+                .filter(line -> line.contains("removed"))
+                .collect(Collectors.joining());
+        return metrics(released).stream()
+                .filter(line -> !removals.contains("`" + line.split(" ", -1)[2] + "`"))
+                .toList();
     }
 
     private static List<String> metrics(TestDaemon node) {
