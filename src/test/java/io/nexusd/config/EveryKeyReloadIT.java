@@ -200,7 +200,7 @@ class EveryKeyReloadIT {
         fitting.put("node.advertise", "localhost");
         fitting.put("mesh.bind", "0.0.0.0");
         fitting.put("app.bind", "0.0.0.0");
-        fitting.put("mqtt.bind", "127.0.0.1");
+        fitting.put("mqtt.bind", "127.0.0.3");
         fitting.put("admin.bind", "127.0.0.2");
         for (String key : List.of("mesh.port", "app.port", "admin.port", "mqtt.port")) {
             fitting.put(key, String.valueOf(FreePort.tcp()));
