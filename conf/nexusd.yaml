@@ -161,6 +161,10 @@ mqtt:
   # Longest time for which the session of a disconnected MQTT client is kept, and that of version 3.1.1.
   # Value: an integer from 0 to 2147483647 or a time such as 30s, 10m or 2h, or never.
   max-session-expiry-s: # never
+  # Client ids whose absent sessions never end for lack of room, so that their publishers are refused instead; * stands for any
+  # text.
+  # Value: at most 512 characters; empty for none.
+  kept-sessions: # 
   # Handling of a denied, invalid or too large PUBLISH of version 3 or with QoS 0: disconnect the client, or acknowledge, drop and
   # count the message.
   # Value: one of disconnect, drop.
@@ -374,6 +378,10 @@ delivery:
   # delays the publisher.
   # Value: one of drop-oldest, drop-newest, block.
   backpressure-policy: # drop-oldest
+  # Handling of a message for a full durable subscription or stored MQTT session. With refuse, it keeps all messages and its
+  # publishers are refused. With drop, it has the limits and the policy of a plain subscription.
+  # Value: one of refuse, drop.
+  stored-when-full: # refuse
   # Maximum time that a publish waits for a slow receiver; with the policy block, the oldest message is dropped then. Only the
   # policy block also waits for a receiver that makes no progress. With 0, publishes never wait.
   # Value: an integer from 0 to 3600000 or a time such as 30s, 10m or 2h.

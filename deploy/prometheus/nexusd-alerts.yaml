@@ -170,6 +170,14 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} is slow"
           description: "A sync takes half a second or more, and delays the publishes that need this disk. Check the volume and its limits."
+      - alert: NexusdSessionsHalfFull
+        expr: nexusd_sessions_fill_ratio >= 0.5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Stored sessions take {{ $value | humanizePercentage }} of the room of one session on {{ $labels.instance }}"
+          description: "The publishers of a full session are refused. nexusd-cli DURABLES and nexusd-cli MQTT show which subscriber is slow or unused."
       - alert: NexusdRetainedHalfFull
         expr: nexusd_retained_fill_ratio >= 0.5
         for: 5m

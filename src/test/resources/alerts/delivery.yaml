@@ -58,6 +58,7 @@ tests:
       - {series: 'nexusd_data_bytes', values: 38x8}
       - {series: 'nexusd_data_stalled', values: 0x7 1}
       - {series: 'nexusd_data_slow', values: 0x7 1}
+      - {series: 'nexusd_sessions_fill_ratio', values: 0.5x8}
       - {series: 'nexusd_retained_fill_ratio', values: 0.5x8}
       - {series: 'nexusd_retained_missing', values: 0x7 1}
       - {series: 'nexusd_durable_oldest_age_seconds', values: 301x8}
@@ -78,6 +79,7 @@ tests:
           - {labels: '{alertname="NexusdDataNearLimit"}', value: 1}
           - {labels: '{alertname="NexusdDiskStalled"}', value: 1}
           - {labels: '{alertname="NexusdDiskSlow"}', value: 1}
+          - {labels: '{alertname="NexusdSessionsHalfFull"}', value: 1}
           - {labels: '{alertname="NexusdRetainedHalfFull"}', value: 1}
           - {labels: '{alertname="NexusdRetainedMissing"}', value: 1}
           - {labels: '{alertname="NexusdDurableBehind"}', value: 1}

@@ -9,6 +9,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
+import io.nexusd.proto.notes.Wire.FullSessions;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
 import io.nexusd.proto.notes.Wire.Testament;
@@ -107,6 +108,10 @@ public final class Roaming {
     /** The node that stores the sessions of this one has changed in whether it has a place for them. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<KeeperPlace> KEEPER_PLACE = new Address<>("roaming.keeper-place");
+
+    /** All filters of the sessions of this node that are full. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<FullSessions> FULL = new Address<>("roaming.full");
 
     /** Changes the rows of the sessions at that node. The reply follows its commit, or when no such node is available. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)

@@ -64,6 +64,8 @@ public final class NoteRules {
             case STORE_RETAINED ->
                 note.getStoreRetained().getVersions().getChangesList().forEach(change -> topic(change.getTopic()));
             case SESSION_CHANGES -> sessionChanges(note.getSessionChanges());
+            case FULL_SESSIONS ->
+                note.getFullSessions().getFullList().forEach(full -> filters(List.of(full.getFilter())));
             case SEEK -> nodes(note.getSeek().getSilentHoldersList());
             case CONTACTS -> nodes(note.getContacts().getNodesList());
             case UNREACHABLE -> unreachable(note.getUnreachable());

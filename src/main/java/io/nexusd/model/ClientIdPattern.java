@@ -26,6 +26,11 @@ public final class ClientIdPattern {
         parts.add(part.toString());
     }
 
+    /** The pattern that selects exactly this id. */
+    public static String literal(String id) {
+        return id.replace("\\", "\\\\").replace("*", "\\*");
+    }
+
     /** The rule that a pattern breaks, with the remedy. */
     public static Optional<String> problemWith(String pattern) {
         return problemWith(pattern, "a client id");

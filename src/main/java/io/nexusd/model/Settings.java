@@ -335,6 +335,7 @@ public record Settings(
             int subscriberQueueLimit,
             long subscriberQueueBytes,
             BackpressurePolicy backpressurePolicy,
+            WhenFull storedWhenFull,
             int blockTimeoutMs,
             int slowSubscriberShare,
             long defaultMessageTtlMs,
@@ -389,7 +390,14 @@ public record Settings(
             int maxKeepAliveS,
             int maxSessions,
             int maxSessionExpiryS,
+            String keptSessions,
             RefusedPublish onRefusedPublish) {}
+
+    /** What a full durable subscription or stored MQTT session does with a further message. */
+    public enum WhenFull {
+        REFUSE,
+        DROP
+    }
 
     /** What happens to an MQTT message that is refused, where the protocol has no answer that says so. */
     public enum RefusedPublish {

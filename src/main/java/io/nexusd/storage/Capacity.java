@@ -2,6 +2,7 @@ package io.nexusd.storage;
 
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.core.memory.Shares;
 import io.nexusd.model.SharedFilter;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,10 +18,8 @@ final class Capacity {
     private static final long RESERVE_BYTES = 32L * 1024 * 1024;
 
     private static final int RESERVE_DIVISOR = 4;
-    /** The last eighth of the room is for small holders. Each of them may have an eighth of what is free. */
+    /** The last eighth of the room is for small holders. */
     private static final int SMALL_DIVISOR = 8;
-    /** A large holder may have this multiple of the other free room, which makes three quarters for a single one. */
-    private static final int LARGE_FACTOR = 6;
     /** The least share of all sessions, and of all retained messages. */
     private static final int GUARANTEED_DIVISOR = 16;
 
@@ -82,7 +81,7 @@ final class Capacity {
             return refusing("the data directory of this node is full: " + maxBytes
                     + " bytes are allowed (data.max-bytes); try again later, start more workers, or raise the limit");
         }
-        long allowed = Math.max(LARGE_FACTOR * (free - capacity / SMALL_DIVISOR), free / SMALL_DIVISOR);
+        long allowed = Shares.ofOneHolder(capacity, free);
         Map<Storage.Share, String> full = new HashMap<>();
         usage.shares().forEach((share, bytes) -> {
             if (bytes * scale

@@ -196,6 +196,10 @@ public enum MeterId {
             "Memory that the requests of all connections hold, and answers that were not read"),
     MQTT_CONNECTIONS("nexusd.mqtt.connections", Kind.GAUGE, "Connected MQTT clients"),
     MQTT_SESSIONS("nexusd.mqtt.sessions", Kind.GAUGE, "MQTT sessions on this node, connected or not"),
+    SESSIONS_FILL_RATIO(
+            "nexusd.sessions.fill.ratio",
+            Kind.GAUGE,
+            "Used part of the room of one stored session; publishers may be refused from 1"),
     MQTT_SESSIONS_EVICTED(
             "nexusd.mqtt.sessions.evicted", Kind.COUNTER, "Absent MQTT sessions that were ended for lack of room"),
     MQTT_CONNECTS("nexusd.mqtt.connects", Kind.COUNTER, "CONNECT packets of MQTT clients, by result", "result"),

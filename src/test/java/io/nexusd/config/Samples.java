@@ -62,6 +62,8 @@ final class Samples {
             Map.entry("auth.required", new String[] {"true", "true"}),
             Map.entry("auth.tokens", SampleFiles.of("tokens.yaml")),
             Map.entry("auth.passwords", SampleFiles.of("passwords")),
+            Map.entry("mqtt.kept-sessions", new String[] {"valve-*", "*"}),
+            Map.entry("delivery.stored-when-full", new String[] {"drop", "drop"}),
             Map.entry("mqtt.on-refused-publish", new String[] {"drop", "drop"}),
             Map.entry("auth.tokens-in-clear", new String[] {"never", "always"}),
             Map.entry("auth.jwt.keys", SampleFiles.of("jwks.json")),

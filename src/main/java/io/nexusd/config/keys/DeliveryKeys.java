@@ -12,6 +12,7 @@ import static io.nexusd.config.schema.ValueTypes.longInteger;
 import static io.nexusd.config.schema.ValueTypes.oneOf;
 
 import io.nexusd.config.schema.Key;
+import io.nexusd.config.schema.ValueTypes;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BackpressurePolicy;
 
@@ -42,6 +43,15 @@ public final class DeliveryKeys {
             .defaultsTo("drop-oldest")
             .flag("--backpressure-policy")
             .explained("drop-oldest makes room, drop-newest drops this message, block delays the publisher.");
+
+    static final Key<Settings.WhenFull> STORED_WHEN_FULL = Key.of(
+                    "delivery.stored-when-full",
+                    oneOf(Settings.WhenFull.class, ValueTypes::lowerCase),
+                    "frontend.grpc",
+                    "Handling of a message for a full durable subscription or stored MQTT session.")
+            .defaultsTo("refuse")
+            .explained(
+                    "With refuse, it keeps all messages and its publishers are refused. With drop, it has the limits and the policy of a plain subscription.");
 
     static final Key<Integer> BLOCK_TIMEOUT_MS = Key.of(
                     "delivery.block-timeout-ms",

@@ -75,6 +75,13 @@ public final class MqttKeys {
             .in("s")
             .defaultsToNever(Integer.MAX_VALUE);
 
+    static final Key<String> KEPT_SESSIONS = Key.of(
+                    "mqtt.kept-sessions",
+                    ValueTypes.optionalText(512),
+                    "frontend.grpc",
+                    "Client ids whose absent sessions never end for lack of room, so that their publishers are refused instead; * stands for any text.")
+            .defaultsTo("");
+
     static final Key<RefusedPublish> ON_REFUSED_PUBLISH = Key.of(
                     "mqtt.on-refused-publish",
                     oneOf(RefusedPublish.class, ValueTypes::lowerCase),

@@ -148,6 +148,14 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
         return addByEviction(element) ? Offered.DROPPED : Offered.QUEUED;
     }
 
+    /** Adds an element whatever the limits are. Its owner bounds such elements in another way. */
+    public void addBeyondLimits(E element) {
+        while (!waiting.isEmpty()) {
+            admitByEviction();
+        }
+        add(element);
+    }
+
     /** Adds an element if it need not wait; returns whether it was added. */
     public boolean offerIfRoom(E element) {
         boolean isAccepted = accepts(element);

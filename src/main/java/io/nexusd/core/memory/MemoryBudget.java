@@ -88,9 +88,9 @@ public final class MemoryBudget {
         return Collections.unmodifiableMap(all);
     }
 
-    /** The memory of the firm holders. */
+    /** The memory of the firm holders, and of the stored messages in the queues. */
     public long firm() {
-        return firmBytes.get();
+        return firmBytes.get() + protectedBytes();
     }
 
     /** The memory of the firm holders from which this one gets no more. */
@@ -130,7 +130,7 @@ public final class MemoryBudget {
     public long allowance(Holder elastic) {
         long limit = limitBytes;
         long stored = protectedBytes();
-        long shared = elasticBytes() - stored;
+        long shared = elasticBytes();
         long left = shared - Math.min(percent(limit, HEADROOM_PERCENT), MAX_HEADROOM_BYTES);
         for (Holder other : HOLDERS) {
             if (other.ordinal() < elastic.ordinal()) {
@@ -153,9 +153,9 @@ public final class MemoryBudget {
         storedBytes = bytes;
     }
 
-    /** The memory of stored messages to which all other elastic memory gives way: up to two thirds of that. */
+    /** The memory of stored messages that counts as firm: up to two thirds of the limit. Refusals keep them below that. */
     public long protectedBytes() {
-        return storedBytes == 0 ? 0 : Math.min(storedBytes, elasticBytes() / 3 * 2);
+        return Math.min(storedBytes, limitBytes / 3 * 2);
     }
 
     /** Whether there are stored messages, and all are protected. */

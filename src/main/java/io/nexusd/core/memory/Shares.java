@@ -18,6 +18,19 @@ public final class Shares {
         return limitBytes / 3;
     }
 
+    /** For the messages of all MQTT sessions and durable subscriptions. */
+    public static long storedSessions(long limitBytes) {
+        return limitBytes / 2;
+    }
+
+    /**
+     * What one of several holders of a room may have. That shrinks with the free room: a single holder gets three quarters, and the last eighth is
+     * for small holders, of which each may have an eighth of what is free.
+     */
+    public static long ofOneHolder(long capacityBytes, long freeBytes) {
+        return Math.max(6 * (freeBytes - capacityBytes / 8), freeBytes / 8);
+    }
+
     /** Unless {@code connections.max-request-bytes} is set. */
     public static long requests(long limitBytes) {
         return limitBytes / 3;

@@ -16,7 +16,6 @@ import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.RemovalReason;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.SessionChanges;
 import io.nexusd.proto.notes.Wire.Testament;
@@ -249,13 +248,11 @@ final class KeptSessions {
         }
     }
 
-    void onDown(NodeId holder, RemovalReason reason) {
+    /** The sessions stay, also those of a dismissed holder: it may end at any time, and has no other copy. */
+    void onDown(NodeId holder) {
         open.remove(holder);
         following.remove(holder);
         awaitingDisk.remove(holder);
-        if (reason == RemovalReason.DISMISSED) {
-            release(holder);
-        }
         charge();
     }
 

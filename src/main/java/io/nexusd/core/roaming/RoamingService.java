@@ -14,6 +14,7 @@ import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
@@ -46,6 +47,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private final Placement placement;
     private final RemoteJournal journal;
     private final KeptSessions kept;
+    private final FullFilters full;
     private boolean isStarted;
     private boolean isDeclined;
     private boolean keeperLacksPlace;
@@ -66,6 +68,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         placement = notes.peers().placement();
         journal = new RemoteJournal(notes.peers());
         kept = new KeptSessions(notes.peers(), disk, bus.memory(), node, this);
+        full = new FullFilters(notes.peers());
         census = new ClientCensus(
                 notes.peers(),
                 (selection, reply) -> (ClientCensus.isOfNames(selection)
@@ -100,6 +103,10 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                 })));
         bus.on(Roaming.RESTORED, node::onRestored);
         bus.on(Roaming.ENDED, node::onEnded);
+        bus.on(Roaming.FULL, own -> {
+            full.setOwn(own.getFullList());
+            notes.wake();
+        });
         bus.on(Roaming.LOADED, loaded -> {
             hasDisk = true;
             node.onLoaded(loaded);
@@ -125,6 +132,11 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     private Future<GetMqttClientsResponse> count(RollCall selection) {
         return notes.ask(reply -> census.take(selection, reply));
+    }
+
+    /** Why a publish is refused; empty unless a full session of the mesh wants it. */
+    public Optional<String> refusal(Envelope message) {
+        return full.refusal(message);
     }
 
     /** Reads what the earlier processes have left. */
@@ -328,6 +340,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             case ROLL -> census.onRoll(from, note.getRoll());
             case SESSION_CHANGES -> kept.onChanges(from, note.getSessionChanges());
             case SESSIONS_STORED -> journal.onVerdict(from, note.getSessionsStored());
+            case FULL_SESSIONS -> full.onNote(from, note.getFullSessions());
             default -> node.onNote(from, note);
         }
     }
@@ -343,12 +356,14 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         node.onReset(peer);
         journal.standby().onReset(peer);
         kept.onReset(peer);
+        full.onReset(peer);
     }
 
     @Override
     public void onDown(Membership.PeerDown down) {
         node.onDown(down.id(), down.reason());
-        kept.onDown(down.id(), down.reason());
+        kept.onDown(down.id());
+        full.onDown(down.id());
     }
 
     @Override
@@ -359,7 +374,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         node.setHasKeeper(journal.standby().exists());
         isWaiting |= kept.advance();
         isWaiting |= node.advance();
-        memory.set(node.willBytes() + journal.heldBytes());
+        memory.set(node.willBytes() + journal.heldBytes() + full.heldBytes());
         return isWaiting || isCounting;
     }
 
@@ -367,6 +382,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     public void tick() {
         node.tick();
         kept.tick();
+        full.tick();
         journal.standby().reconsider();
         if (hasDisk
                 && !isStored
@@ -375,7 +391,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             // The disk may have recovered.
             whenStored(() -> {});
         }
-        memory.set(node.willBytes() + journal.heldBytes());
+        memory.set(node.willBytes() + journal.heldBytes() + full.heldBytes());
         if (node.uncopiedNames() > 2 * warnedUncopiedNames) {
             warnedUncopiedNames = node.uncopiedNames();
             LOG.warn(

@@ -23,6 +23,7 @@ import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -64,6 +65,8 @@ final class Dispatch {
     /** Why the other nodes refuse this one; empty unless they do. */
     private Optional<String> shutOut = Optional.empty();
 
+    private Function<Envelope, Optional<String>> fullSessions = message -> Optional.empty();
+
     Dispatch(
             RouteTable routes,
             Store store,
@@ -79,6 +82,11 @@ final class Dispatch {
         this.latecomers = latecomers;
         this.retained = retained;
         this.listener = listener;
+    }
+
+    /** Sets what gives the reason to refuse a publish that a full session wants. */
+    void setFullSessions(Function<Envelope, Optional<String>> refusal) {
+        fullSessions = refusal;
     }
 
     void onIsolation(Isolation isolation) {
@@ -183,6 +191,10 @@ final class Dispatch {
             Envelope accepted, JobPlan plan, JobOptions options, boolean refusesAll, int index) {
         if (shutOut.isPresent()) {
             return Optional.of(new Refused(index, shutOut.get(), Refused.Cause.SHUT_OUT));
+        }
+        Optional<String> full = fullSessions.apply(accepted);
+        if (full.isPresent()) {
+            return Optional.of(new Refused(index, full.get(), Refused.Cause.NO_ROOM));
         }
         boolean mayNeedGroup = (options.needsGroup() || options.isKeyed())
                 && !"false".equals(accepted.headers().get(JobHeaders.REQUIRE_JOB));

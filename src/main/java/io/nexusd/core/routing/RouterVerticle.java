@@ -167,6 +167,7 @@ public final class RouterVerticle extends VerticleBase {
         replay.listen(vertx);
         dispatch = new Dispatch(routes, store, new OriginLog(), jobs, startupReplay, retained, this::onRouted);
 
+        dispatch.setFullSessions(roaming::refusal);
         subscriptions.listen();
         new RoutingInspector(vertx, routes, subscriptions.interest(), store, retainedStore, jobs, unreachable)
                 .answerOn(bus, tap);

@@ -51,6 +51,11 @@ public interface SubscriberSink {
         return false;
     }
 
+    /** Only for the sink of a subscription that is stored. */
+    default BacklogOwner backlogOwner() {
+        return List::of;
+    }
+
     /** The sink that has sent the last write and sends the next: this one, unless it passes its events to changing streams. */
     default SubscriberSink carrier() {
         return this;

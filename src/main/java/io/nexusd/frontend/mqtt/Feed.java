@@ -1,6 +1,7 @@
 package io.nexusd.frontend.mqtt;
 
 import io.netty.channel.Channel;
+import io.nexusd.core.session.BacklogOwner;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
@@ -74,6 +75,11 @@ final class Feed implements SubscriberSink {
 
     @Override
     public void open(SubscribeOptions options, Listener listener) {}
+
+    @Override
+    public BacklogOwner backlogOwner() {
+        return new SessionBacklog(session, filters);
+    }
 
     @Override
     public boolean isAway() {

@@ -14,6 +14,7 @@ import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.AppliedOptions;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.MqttQos;
 import io.nexusd.model.Topic;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
 
 /** Translates between a PUBLISH and a message of the mesh. What the mesh has no field for travels in headers; docs/clients/mqtt.md lists them. */
 final class MessageMapping {
-    private static final String QOS = "mqtt-qos";
+    private static final String QOS = MqttQos.HEADER;
     private static final String UTF8 = "mqtt-utf8";
     private static final String SENDER = "mqtt-sender";
     /** The user properties in order, as JSON: the name of a header, or a name and a value that no header can hold. */

@@ -1,5 +1,6 @@
 package io.nexusd.frontend.mqtt;
 
+import io.nexusd.model.ClientIdPattern;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.stream.Stream;
@@ -39,13 +40,18 @@ final class SessionEviction {
     }
 
     private static Stream<ClientSession> absent(Collection<ClientSession> sessions) {
-        return sessions.stream().filter(session -> session.connection() == null && !session.hasEnded());
+        return sessions.stream().filter(session -> session.connection() == null && mayEnd(session));
     }
 
-    private void end(ClientSession session, String cause) {
-        session.warn(
-                "its absent session ends with " + session.filters().waiting() + " waiting messages, because " + cause);
-        node.meters().evictedSessions.increment();
+    /** False for a session that the operator has named, whose publishers are refused instead. */
+    static boolean mayEnd(ClientSession session) {
+        String kept = session.node().settings().mqtt().keptSessions();
+        return !session.hasEnded() && (kept.isEmpty() || !new ClientIdPattern(kept).matches(session.clientId()));
+    }
+
+    static void end(ClientSession session, String cause) {
+        session.warn("its session ends with " + session.filters().waiting() + " waiting messages, because " + cause);
+        session.node().meters().evictedSessions.increment();
         session.end(Reason.QUOTA_EXCEEDED, cause);
     }
 }

@@ -2,6 +2,7 @@ package io.nexusd.core.roaming;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.core.cluster.RouterFixture;
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.disk.Disk;
@@ -10,6 +11,7 @@ import io.nexusd.model.Rank;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.SessionChanges;
 import io.nexusd.sim.load.Simulated;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,5 +42,21 @@ class KeptSessionsTest {
                 .filteredOn(Note::hasSessionsStored)
                 .extracting(note -> note.getSessionsStored().getAccepted())
                 .containsExactly(accepts);
+    }
+
+    @Test
+    void shouldKeepTheSessionsOfAHolderThatIsNoMemberAnyMore() {
+        RouterFixture router = new RouterFixture();
+        NodeId holder = router.add("sidecar", Rank.SIDECAR);
+        Disk disk = router.disk(false);
+        KeptSessions kept = router.call(() -> new KeptSessions(router.peers, disk, router.bus.memory(), null, null));
+        SessionChanges.Builder snapshot =
+                SessionChanges.newBuilder().setSerial(1).setFirst(true).setLast(true);
+        snapshot.addPutsBuilder().setKey("valve").setNumber(SessionRowCodec.HEAD);
+        router.run(() -> kept.onChanges(holder, snapshot.build()));
+
+        router.run(() -> kept.onDown(holder));
+
+        assertThat(kept.holders()).isOne();
     }
 }

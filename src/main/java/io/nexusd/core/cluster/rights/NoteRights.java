@@ -77,6 +77,7 @@ final class NoteRights {
         rule(KindCase.ROLL, PASS, REFUSE);
         rule(KindCase.SESSION_CHANGES, SessionNotes::changesFrom, REFUSE);
         rule(KindCase.SESSIONS_STORED, REFUSE, PASS);
+        rule(KindCase.FULL_SESSIONS, SessionNotes::fullFrom, SessionNotes::fullTo);
         rule(KindCase.CALL, SessionNotes::call, SessionNotes::call);
         rule(KindCase.CALL_OUTCOME, SessionNotes::callOutcome, SessionNotes::callOutcome);
     }

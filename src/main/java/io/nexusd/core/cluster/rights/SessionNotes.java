@@ -99,6 +99,28 @@ final class SessionNotes {
         }
     }
 
+    /** A sidecar stops only the publishers of topics to which it could subscribe. */
+    static Optional<Note> fullFrom(Sidecar sidecar, Note note) {
+        Wire.FullSessions all = note.getFullSessions();
+        return Optional.of(Note.newBuilder()
+                .setFullSessions(all.toBuilder()
+                        .clearFull()
+                        .addAllFull(Sidecar.only(
+                                all.getFullList(), one -> sidecar.rights().mayRead(one.getFilter()))))
+                .build());
+    }
+
+    /** A sidecar learns only of the filters that concern its publishes, and not the names of other applications. */
+    static Optional<Note> fullTo(Sidecar sidecar, Note note) {
+        Wire.FullSessions all = note.getFullSessions();
+        Wire.FullSessions.Builder concerning = Wire.FullSessions.newBuilder()
+                .addAllFreed(Sidecar.only(all.getFreedList(), sidecar.rights()::mayPublishWithin));
+        all.getFullList().stream()
+                .filter(one -> sidecar.rights().mayPublishWithin(one.getFilter()))
+                .forEach(one -> concerning.addFull(one.toBuilder().clearName()));
+        return Optional.of(Note.newBuilder().setFullSessions(concerning).build());
+    }
+
     static Optional<Note> titlesFrom(Sidecar sidecar, Note note) {
         return Optional.of(
                 Note.newBuilder().setTitles(own(sidecar, note.getTitles())).build());

@@ -1,5 +1,6 @@
 package io.nexusd.core.session.durable;
 
+import io.nexusd.core.session.BacklogOwner;
 import io.nexusd.core.session.EndReason;
 import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
@@ -24,7 +25,7 @@ public final class NameSink implements SubscriberSink {
     private static final int MAX_GAPS = 16;
 
     /** The subscription. Its methods are called from within the session, so they must not call it. */
-    public interface Owner {
+    public interface Owner extends BacklogOwner {
         /** The session has its position, and delivers. */
         void onStarted();
 
@@ -57,6 +58,11 @@ public final class NameSink implements SubscriberSink {
     }
 
     /** The session, for the events of a stream. */
+    @Override
+    public BacklogOwner backlogOwner() {
+        return owner;
+    }
+
     Listener session() {
         return session;
     }

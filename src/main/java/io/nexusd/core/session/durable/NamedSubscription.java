@@ -21,6 +21,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.proto.notes.Wire.FullSessions;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
@@ -529,6 +530,16 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         storedDropped = sink.dropped();
         storedGaps = sink.gaps().size();
         return state(Optional.empty(), List.of());
+    }
+
+    @Override
+    public List<FullSessions.Filter> fullFilters() {
+        return subscription.options().filters().stream()
+                .map(filter -> FullSessions.Filter.newBuilder()
+                        .setFilter(filter)
+                        .setName(name)
+                        .build())
+                .toList();
     }
 
     String name() {

@@ -79,6 +79,11 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
         });
     }
 
+    /** See {@link BoundedQueue#addBeyondLimits}. */
+    public void addBeyondLimits(QueuedMessage message) {
+        queue.addBeyondLimits(message);
+    }
+
     /** Queues a message if there is room for it; returns whether there was. */
     public boolean offerIfRoom(QueuedMessage message) {
         return queue.offerIfRoom(message);
@@ -187,9 +192,13 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
         queue.removeExpired(nowNs);
     }
 
-    /** Changes the limits, and drops the oldest messages that are above them. */
+    /** Changes the limits. The messages above them stay until {@link #dropExcess}. */
     public void setLimits(int messages, long bytes) {
         queue.setLimits(Math.min(ownLimit, messages), bytes);
+    }
+
+    /** Drops the oldest messages that are above the limits. */
+    public void dropExcess() {
         queue.dropExcess();
     }
 

@@ -23,6 +23,7 @@ final class DeliveryRound {
     private final Settings.Delivery rules;
     private final BackpressureMonitor backpressure;
     private final LinkReceivers linkReceivers;
+    private final StoredBacklogs backlogs;
     private final long nowNs;
     private final PendingReply<Delivered> reply = new PendingReply<>(Delivered::new);
     /** Null while every subscriber keeps up, which is the usual case. */
@@ -32,7 +33,13 @@ final class DeliveryRound {
 
     private boolean fromPeer;
 
-    DeliveryRound(Settings.Delivery rules, BackpressureMonitor backpressure, LinkReceivers linkReceivers, long nowNs) {
+    DeliveryRound(
+            Settings.Delivery rules,
+            BackpressureMonitor backpressure,
+            LinkReceivers linkReceivers,
+            StoredBacklogs backlogs,
+            long nowNs) {
+        this.backlogs = backlogs;
         this.rules = rules;
         this.backpressure = backpressure;
         this.linkReceivers = linkReceivers;
@@ -52,11 +59,14 @@ final class DeliveryRound {
         for (int i = 0; i < messages.length; i++) {
             offer(messages[i], first + i, session);
         }
+        // A stored session slows its publishers only to spare them a refusal.
+        boolean isPressing = !session.mailbox().journal().isOn() || backlogs.onGrown(session);
         if (session.isAway()) {
             if (!fromPeer) {
                 reply.detached(first, first + messages.length);
             }
-        } else if (session.mailbox().isFilling()) {
+        } else if (session.mailbox().isFilling()
+                && (isPressing || !session.mailbox().mustKeep(messages[messages.length - 1]))) {
             behind = behind == null ? new LinkedHashSet<>() : behind;
             behind.add(session);
         } else {
@@ -65,6 +75,12 @@ final class DeliveryRound {
     }
 
     private void offer(QueuedMessage message, int index, Session session) {
+        if (session.mailbox().mustKeep(message)) {
+            if (!session.mailbox().keep(message)) {
+                reply.dropped(index);
+            }
+            return;
+        }
         if (session.mailbox().offerIfRoom(message)) {
             return;
         }

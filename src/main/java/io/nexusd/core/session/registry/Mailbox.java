@@ -26,6 +26,7 @@ import io.nexusd.core.session.resume.ResumeReplay;
 import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
+import io.nexusd.model.MqttQos;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
@@ -57,6 +58,8 @@ public final class Mailbox {
 
     private final SessionMemory memory;
     private Journal journal = Journal.NONE;
+    private Settings.WhenFull whenFull;
+    private boolean isFull;
 
     /**
      * An empty mailbox.
@@ -76,6 +79,7 @@ public final class Mailbox {
         this.subscriber = subscriber;
         this.meters = meters;
         this.outlet = outlet;
+        whenFull = limits.storedWhenFull();
         SubscribeOptions options = subscriber.options();
         backlog = new Backlog(meters, outlet.memory(), options.acknowledgement().isPresent());
         queue = new DeliveryQueue(
@@ -130,6 +134,39 @@ public final class Mailbox {
         return journal;
     }
 
+    /** Whether it is stored, and nobody has chosen that it drops messages. {@link StoredBacklogs} then bounds them, and not its queue. */
+    boolean isLossless() {
+        return journal.isOn()
+                && whenFull == Settings.WhenFull.REFUSE
+                && subscriber.options().maxQueued() == 0
+                && subscriber.options().backpressure().isEmpty();
+    }
+
+    /** Whether a message is queued whatever the limits of the queue are. */
+    boolean mustKeep(QueuedMessage message) {
+        return isLossless() && journal.keeps(message);
+    }
+
+    /** Whether its publishers are refused. */
+    boolean isFull() {
+        return isFull;
+    }
+
+    void setFull(boolean full) {
+        isFull = full;
+    }
+
+    /** Queues a message that it {@link #mustKeep}; false if it is dropped, because it has QoS 0 and so could not be refused. */
+    boolean keep(QueuedMessage message) {
+        if (isFull && MqttQos.isZero(message.envelope())) {
+            queue.countLost(message.topic());
+            onLost(message);
+            return false;
+        }
+        queue.addBeyondLimits(message);
+        return true;
+    }
+
     /** Adds a message that the position has passed, without a copy. It is delivered before all others that are added later. */
     public void addPassed(QueuedMessage message) {
         meters.targets(1);
@@ -147,7 +184,8 @@ public final class Mailbox {
     /** Reads the logs that may have earlier messages than these of another copy, provided that all of them can wait in the queue. */
     public void prepareMerge(List<Envelope> messages) {
         long bytes = messages.stream().mapToLong(Envelope::memoryBytes).sum();
-        if (queue.size() + messages.size() <= queue.limit() && queue.weight() + bytes <= queue.byteLimit()) {
+        if (isLossless()
+                || (queue.size() + messages.size() <= queue.limit() && queue.weight() + bytes <= queue.byteLimit())) {
             messages.forEach(catchUp::readUpTo);
         }
     }
@@ -158,12 +196,20 @@ public final class Mailbox {
      * @param awaitsLog whether it does so even if that log is out of reach
      */
     public void addMerged(QueuedMessage message, boolean awaitsLog) {
-        if (catchUp.willMerge(message.envelope()) && queue.offerIfRoom(message)) {
+        if (catchUp.willMerge(message.envelope()) && addIfRoom(message)) {
             catchUp.onStored(message.envelope(), awaitsLog);
             meters.targets(1);
         } else {
             addEarly(message);
         }
+    }
+
+    private boolean addIfRoom(QueuedMessage message) {
+        if (!isLossless()) {
+            return queue.offerIfRoom(message);
+        }
+        queue.addBeyondLimits(message);
+        return true;
     }
 
     /** Skips a message if it comes from a log or a link, because the subscription has it already. */
@@ -178,6 +224,9 @@ public final class Mailbox {
 
     /** The number of the first of these messages without which the others fit into the empty queue. */
     public int excess(List<QueuedMessage> messages) {
+        if (isLossless()) {
+            return 0;
+        }
         long room = queue.byteLimit();
         int first = messages.size();
         while (first > 0
@@ -192,7 +241,11 @@ public final class Mailbox {
     public void addAhead(QueuedMessage message, Position position, long nowNs) {
         catchUp.onStored(message.envelope(), position.mayLackEarlier(message.envelope()));
         meters.targets(1);
-        queue.offer(message, Settings.BackpressurePolicy.DROP_OLDEST, 0, null, nowNs);
+        if (isLossless()) {
+            queue.addBeyondLimits(message);
+        } else {
+            queue.offer(message, Settings.BackpressurePolicy.DROP_OLDEST, 0, null, nowNs);
+        }
     }
 
     /** Whether logs may have messages that the subscription lacks. */
@@ -251,8 +304,15 @@ public final class Mailbox {
         monitor.watch(queue);
     }
 
+    public void setWhenFull(Settings.WhenFull changed) {
+        whenFull = changed;
+    }
+
     public void setLimits(int messages, long bytes) {
         queue.setLimits(messages, bytes);
+        if (!isLossless()) {
+            queue.dropExcess();
+        }
     }
 
     /** Sets the messages that are dropped before all others. */

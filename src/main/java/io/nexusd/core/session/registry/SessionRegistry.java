@@ -22,6 +22,7 @@ import io.nexusd.core.session.queue.SessionOutlet;
 import io.nexusd.core.session.queue.Settlements;
 import io.nexusd.core.session.queue.UnsentWrites;
 import io.nexusd.core.session.storage.Journal;
+import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.Settings;
@@ -69,6 +70,7 @@ public final class SessionRegistry {
     private final BackpressureMonitor backpressure;
     private final QueueMemory memory = new QueueMemory();
     private final Shedding shedding;
+    private final StoredBacklogs backlogs;
     private final SubscriptionMemory subscriptionMemory;
     private final LinkReceivers linkReceivers = new LinkReceivers();
     private final Map<Long, Session> byHandle = new HashMap<>();
@@ -111,6 +113,7 @@ public final class SessionRegistry {
             Bus bus,
             Meters meters,
             SessionRules rules,
+            SessionStore store,
             FlushListener flushListener,
             DeadLetters deadLetters) {
         this.settlements = new Settlements(vertx, bus);
@@ -134,11 +137,16 @@ public final class SessionRegistry {
         outlet = new SessionOutlet(
                 bus, byId::size, new LeaseReports(vertx, bus), settlements, deadLetters, memory, writes);
         subscriptionMemory = new SubscriptionMemory(bus.memory(), meters);
+        backlogs = new StoredBacklogs(vertx, bus, meters, store, settings);
     }
 
     /** The outlet of these sessions. */
     public SessionOutlet outlet() {
         return outlet;
+    }
+
+    public StoredBacklogs backlogs() {
+        return backlogs;
     }
 
     public SubscriptionMemory subscriptionMemory() {
@@ -191,6 +199,7 @@ public final class SessionRegistry {
         ended.put(session.handle(), reason);
         byId.remove(Key.of(session));
         held.remove(session);
+        backlogs.remove(session);
         principalsByIssuedId.remove(session.id(), session.caller().principal());
         reassign(session.end(reason));
         subscriptionMemory.remove(session);
@@ -290,7 +299,7 @@ public final class SessionRegistry {
     /** Queues messages of the router. For messages of a peer, the reply waits until the streams have accepted as much as they can now. */
     public Future<Delivered> deliver(Deliver deliver) {
         DeliveryRound round =
-                new DeliveryRound(settings.get().delivery(), backpressure, linkReceivers, System.nanoTime());
+                new DeliveryRound(settings.get().delivery(), backpressure, linkReceivers, backlogs, System.nanoTime());
         List<Delivery> deliveries = deliver.deliveries();
         boolean fromPeer = false;
         for (int first = 0; first < deliveries.size(); ) {
@@ -451,6 +460,7 @@ public final class SessionRegistry {
             // Otherwise messages would count that are about to be written.
             quotas.tick(System.nanoTime());
         }
+        backlogs.review();
         shedding.tick(System.nanoTime());
         stopTicksIfIdle();
     }

@@ -129,6 +129,12 @@ final class Shedding {
                     target,
                     false,
                     nowNs);
+            for (Session session : holders) {
+                dropped += memory.bytes() > target && session.mailbox().isLossless()
+                        ? session.mailbox().discard()
+                        : 0;
+            }
+            holders.removeIf(session -> session.mailbox().isLossless());
         }
         dropped += level(holders, largest, target, false, nowNs);
         if (memory.bytes() > memory.allowance()) {

@@ -96,13 +96,14 @@ public final class Sessions {
         this.rules = rules;
         this.settings = rules.settings();
         ids = new SubscriptionIds(random);
+        store = new SessionStore(bus);
         registry = new SessionRegistry(
-                vertx, bus, meters, rules, flushListener, new DeadLetters(vertx, bus, self, meters, rules));
+                vertx, bus, meters, rules, store, flushListener, new DeadLetters(vertx, bus, self, meters, rules));
         lifecycle = new SessionLifecycle(bus, meters, settings, registry, registry.outlet());
         this.self = self;
         resumptions = new Resumptions(bus, registry, lifecycle);
         keys = new SessionKeys(registry);
-        store = new SessionStore(bus);
+
         names = new NamedSubscriptions(
                 new NamedSubscription.Services(vertx, bus, self, store, this::hold), registry, settings, meters);
     }
@@ -186,6 +187,7 @@ public final class Sessions {
         HeldSubscription held = new HeldSubscription(session, moved.position(), registry, bus);
         if (journal.isOn()) {
             held.keepIn(journal, sink, moved.messages());
+            registry.backlogs().add(session, sink.backlogOwner());
         } else {
             session.mailbox().notePassedIn(journal);
             held.keepInMemory(sink, moved.messages());
@@ -405,9 +407,10 @@ public final class Sessions {
     /** Applies changed limits to every subscription. */
     public void applyLimits() {
         Settings.Delivery delivery = settings.get().delivery();
-        registry.all()
-                .forEach(session ->
-                        session.mailbox().setLimits(delivery.subscriberQueueLimit(), delivery.subscriberQueueBytes()));
+        registry.all().forEach(session -> {
+            session.mailbox().setWhenFull(delivery.storedWhenFull());
+            session.mailbox().setLimits(delivery.subscriberQueueLimit(), delivery.subscriberQueueBytes());
+        });
     }
 
     /**

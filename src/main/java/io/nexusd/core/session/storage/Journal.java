@@ -75,6 +75,7 @@ public final class Journal {
     private Optional<Loaded> loaded = Optional.empty();
     private Predicate<QueuedMessage> isKept = message -> false;
     private Supplier<Optional<Progress>> progress = Optional::empty;
+    private long bytes;
     private boolean isHeadChanged;
     private boolean hasMoved;
     private boolean wasBehind;
@@ -194,6 +195,11 @@ public final class Journal {
         return holds(message) || (notesPassed && passed.contains(message.source(), message.number()));
     }
 
+    /** The memory of its messages if no other session had them. */
+    public long bytes() {
+        return bytes;
+    }
+
     /** Whether a message waits in the session. */
     public boolean holds(Envelope message) {
         Stored known = isOn ? messages.find(message) : null;
@@ -247,6 +253,7 @@ public final class Journal {
         if (isHere || wasHere || isKept.test(message)) {
             Stored held = messages.hold(known, message.envelope());
             references.add(held);
+            bytes += StoredMessages.queuedBytes(held.envelope);
             if (!isHere && !wasHere) {
                 change(
                         held,
@@ -262,6 +269,7 @@ public final class Journal {
         Stored known = isFollowing ? messages.find(message) : null;
         if (known != null && references.remove(known)) {
             messages.release(known);
+            bytes -= StoredMessages.queuedBytes(known.envelope);
             if (!references.contains(known) && (changedMessages == null || changedMessages.remove(known) == null)) {
                 onRow(known);
             }
@@ -326,6 +334,7 @@ public final class Journal {
         isFollowing = false;
         changedMessages = null;
         references.drain(messages::release);
+        bytes = 0;
     }
 
     /** Writes what has changed, given the time for which all processes of the directory have run. */

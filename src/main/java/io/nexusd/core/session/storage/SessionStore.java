@@ -243,6 +243,14 @@ public final class SessionStore {
         return disk == null ? Optional.empty() : disk.refusal(Table.SESSIONS, "");
     }
 
+    /** Charges the budget with the messages of the sessions, and returns their room. Only while sessions are stored. */
+    public BacklogRoom room() {
+        if (load == null) {
+            bus.memory().setStored(messages.queuedBytes());
+        }
+        return BacklogRoom.of(bus.memory(), messages.queuedBytes());
+    }
+
     /** Whether sessions have used up their share of a disk that works and has other room. */
     public boolean isShareFull() {
         return refusal().isPresent() && disk.refusal().isEmpty();

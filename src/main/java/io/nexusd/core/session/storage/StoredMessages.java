@@ -129,8 +129,11 @@ final class StoredMessages {
         return (long) MESSAGE_BYTES * byId.size() + REFERENCE_BYTES * references;
     }
 
-    private static long queuedBytes(Envelope message) {
-        return Heap.ofArray(message.memoryBytes()) + QUEUED_BYTES;
+    /** The memory of a message in a queue. */
+    static long queuedBytes(Envelope message) {
+        // The encoding of a large message from a log copies it.
+        int copies = QueuedMessage.isLarge(message) && message.encoded().isEmpty() ? 2 : 1;
+        return copies * (Heap.ofArray(message.memoryBytes()) + QUEUED_BYTES);
     }
 
     /** The memory that the messages take in the queues of their sessions. */

@@ -211,11 +211,17 @@ final class NodeVerdict {
                     "its backlog takes " + percent
                             + "% of the room of one group, and publishes are refused at 100%; `nexusd-cli GROUPS` shows which group needs workers or is unused");
         }
+        if (summary.getSessionsPercent() >= 50) {
+            add(
+                    summary.getSessionsPercent() >= 100 ? Level.BAD : Level.WATCH,
+                    "its stored sessions hold " + summary.getSessionsPercent()
+                            + "% of the room of one session, whose publishers are refused at 100%; `nexusd-cli DURABLES` and `nexusd-cli MQTT` show which subscriber is slow or unused");
+        }
         if (summary.getEvictedSessions() > 0) {
             add(
                     Level.WATCH,
                     count(summary.getEvictedSessions(), "absent MQTT session")
-                            + " ended for lack of room; raise mqtt.max-sessions or data.max-bytes");
+                            + " ended for lack of room; raise mqtt.max-sessions, data.max-bytes or the memory");
         }
         if (summary.getLacksPlace()) {
             add(

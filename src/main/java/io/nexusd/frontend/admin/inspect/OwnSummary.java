@@ -105,6 +105,7 @@ public final class OwnSummary {
                         .setJobsPercent(jobsPercent())
                         .setEvictedSessions(MeterSums.of(meters.registry(), MeterId.MQTT_SESSIONS_EVICTED))
                         .setLacksPlace(self.lacksPlace())
+                        .setSessionsPercent(MeterSums.percent(meters.registry(), MeterId.SESSIONS_FILL_RATIO))
                         .setRetainedPercent(MeterSums.percent(meters.registry(), MeterId.RETAINED_FILL_RATIO))
                         .setRetainedMissing(MeterSums.of(meters.registry(), MeterId.RETAINED_MISSING))
                         .setRetainedUnstored(meters.recentUnstored().sum(MonotonicClock.nowMs()))

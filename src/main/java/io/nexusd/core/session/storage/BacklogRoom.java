@@ -1,0 +1,67 @@
+package io.nexusd.core.session.storage;
+
+import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.core.memory.Shares;
+
+/**
+ * The memory for the messages of the stored sessions of a node, at one moment.
+ *
+ * @param usedBytes counts a message once, however many sessions have it
+ */
+public record BacklogRoom(long capacityBytes, long usedBytes) {
+    /** Sessions get this part of the memory limit whatever jobs and retained messages hold. */
+    private static final int GUARANTEED_DIVISOR = 16;
+
+    /** Returns the room that a budget leaves, in which the used bytes are charged already. */
+    static BacklogRoom of(MemoryBudget budget, long usedBytes) {
+        long available = Math.max(budget.limit() / GUARANTEED_DIVISOR, usedBytes + budget.room(Holder.RETAINED));
+        return new BacklogRoom(Math.min(Shares.storedSessions(budget.limit()), available), usedBytes);
+    }
+
+    /** What one session may hold at present. */
+    public long shareBytes() {
+        return Shares.ofOneHolder(capacityBytes, capacityBytes - usedBytes);
+    }
+
+    /** Whether a session that holds this much takes no further messages. */
+    public boolean isFull(long sessionBytes) {
+        return isOverrun() || (sessionBytes > 0 && sessionBytes >= shareBytes());
+    }
+
+    /** Whether a session that was full stays so. The margin keeps a session at its limit from changing its state with each message. */
+    public boolean staysFull(long sessionBytes) {
+        return isFull(sessionBytes + sessionBytes / 8);
+    }
+
+    /**
+     * Whether a session that can end or drop messages has to do so: it has filled its share, or hardly any room is left. A small session is
+     * spared while other sessions hold the room.
+     *
+     * @param keptBytes the sum of the sessions that never give way
+     */
+    public boolean mustGiveWay(long sessionBytes, long keptBytes) {
+        boolean isShort = capacityBytes - usedBytes < smallBytes();
+        return sessionBytes >= Math.max(shareBytes(), smallBytes() / 8)
+                || (sessionBytes > 0 && isShort && usedBytes - keptBytes >= smallBytes());
+    }
+
+    /** Whether a session is a cause of an overrun, which refusals have not prevented. */
+    public boolean isOverrunBy(long sessionBytes) {
+        return isOverrun() && sessionBytes >= smallBytes();
+    }
+
+    private long smallBytes() {
+        return capacityBytes / 16;
+    }
+
+    /** Whether messages in transit have taken a quarter more than the capacity. */
+    private boolean isOverrun() {
+        return usedBytes > capacityBytes + capacityBytes / 4;
+    }
+
+    /** The used part of what a single session may hold. No session is full below 1. */
+    public double fill() {
+        return usedBytes / (0.75 * capacityBytes);
+    }
+}

@@ -1,0 +1,278 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.GrpcClient.numbers;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.sim.load.Simulated;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Durable subscriptions and MQTT sessions keep every confirmed message, and what does not fit is refused. */
+@Simulated
+class FullSessionsSimulationTest {
+    private static final long MEMORY_BYTES = 32L << 20;
+    private static final String PADDING = " ".repeat(20_000);
+    /** Their payloads alone are more than the memory for stored sessions. */
+    private static final int TOO_MANY = 900;
+
+    private static Simulation mesh(int size) {
+        return new Simulation(1, size)
+                .set("data.dir", "data")
+                .set("mqtt.port", 1883)
+                .set("memory.limit-bytes", MEMORY_BYTES)
+                .set("delivery.subscriber-queue-limit", 20)
+                .set("delivery.subscriber-queue-bytes", 100_000);
+    }
+
+    private static SubscribeRequest.Builder durable(String name, String filter) {
+        return GrpcClient.awaiting(filter).setDurable(name).setAcceptPositions(true);
+    }
+
+    private static void leaveDurable(Simulation sim, int node, SubscribeRequest.Builder request) {
+        GrpcClient client = sim.grpc(sim.node(node));
+        client.subscribe(request);
+        client.kill();
+        sim.run(ofSeconds(2));
+    }
+
+    private static void leaveSession(Simulation sim, int node, String id, String filter) {
+        MqttDevice device = sim.mqtt(node);
+        device.connect(id);
+        device.subscribe(filter);
+        device.disconnect();
+        sim.run(ofSeconds(2));
+    }
+
+    /** Publishes until the first refusal, and returns the number of confirmed messages. */
+    private static int fill(GrpcClient publisher, String topic) {
+        int confirmed = 0;
+        while (confirmed < TOO_MANY
+                && refusal(publisher, topic, confirmed + PADDING).isEmpty()) {
+            confirmed++;
+        }
+        return confirmed;
+    }
+
+    /** Publishes a message; the result is empty if it was confirmed. */
+    private static String refusal(GrpcClient publisher, String topic, String payload) {
+        try {
+            assertThat(publisher.publish(topic, payload).getSuccess()).isTrue();
+            return "";
+        } catch (StatusRuntimeException e) {
+            assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+            return e.getMessage();
+        }
+    }
+
+    private static List<String> trimmed(List<String> payloads) {
+        return payloads.stream().map(String::trim).toList();
+    }
+
+    private static void assertGets(Simulation sim, int node, SubscribeRequest.Builder request, int count) {
+        GrpcSubscription successor = sim.grpc(sim.node(node)).subscribe(request).awaitMessages(count);
+        sim.run(ofSeconds(1));
+        assertThat(trimmed(successor.payloads())).isEqualTo(numbers(0, count));
+        assertThat(successor.info().getMissedMessageCount()).isLessThanOrEqualTo(0);
+    }
+
+    @ParameterizedTest(name = "publisher on node {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldRefuseThePublishersOfAFullSubscriptionUntilItHasCaughtUp(int node) {
+        Simulation sim = mesh(2).up();
+        leaveDurable(sim, 0, durable("my *index", "t/#"));
+        GrpcClient publisher = sim.node(node).client();
+
+        int confirmed = fill(publisher, "t/a");
+        sim.run(ofSeconds(60));
+
+        assertThat(confirmed).isBetween(300, TOO_MANY - 1);
+        for (SimNode any : sim.nodes()) {
+            assertThat(refusal(any.client(), "t/b", "m"))
+                    .contains("'my *index'", "`nexusd-cli DURABLES DELETE 'my \\*index'`");
+        }
+        assertThat(sim.node(0).metric("nexusd_sessions_fill_ratio")).isGreaterThanOrEqualTo(1);
+        assertThat(sim.node(0).view("/api/v1/health").encode()).contains("whose publishers are refused");
+        assertGets(sim, node, durable("my *index", "t/#"), confirmed);
+        sim.await("room", () -> refusal(publisher, "t/a", "m").isEmpty());
+    }
+
+    @Test
+    void shouldKeepAFullSubscriptionThroughAPowerLossAndARollout() {
+        Simulation sim = mesh(2).up();
+        leaveDurable(sim, 0, durable("index", "t"));
+        int confirmed = fill(sim.node(0).client(), "t");
+
+        sim.nodes().forEach(SimNode::vanish);
+        sim.up();
+        for (int node = 0; node < 2; node++) {
+            sim.node(node).stop();
+            sim.up(node);
+        }
+        sim.run(ofSeconds(2));
+
+        assertThat(refusal(sim.node(1).client(), "t", "m")).contains("'index'");
+        assertGets(sim, 1, durable("index", "t"), confirmed);
+    }
+
+    @Test
+    void shouldKeepWhatASlowHandlerHasNotTaken() {
+        Simulation sim = mesh(1).up();
+        GrpcClient slow = sim.grpc(sim.node(0));
+        slow.subscribe(durable("index", "t").setAckMode(AckMode.ACK_EXPLICIT).setAckTimeoutMs(0));
+
+        int confirmed = fill(sim.node(0).client(), "t");
+        slow.kill();
+
+        assertThat(confirmed).isBetween(300, TOO_MANY - 1);
+        assertGets(sim, 0, durable("index", "t"), confirmed);
+    }
+
+    @Test
+    void shouldLeaveRoomForTheSubscriptionsOfOtherTopics() {
+        Simulation sim = mesh(1).up();
+        leaveDurable(sim, 0, durable("forgotten", "t"));
+        leaveDurable(sim, 0, durable("other", "u"));
+        fill(sim.node(0).client(), "t");
+
+        int confirmed = fill(sim.node(0).client(), "u");
+
+        assertThat(confirmed).isGreaterThan(30);
+        assertGets(sim, 0, durable("other", "u"), confirmed);
+    }
+
+    @Test
+    void shouldRefuseForTheSubscriptionOfASidecar() {
+        Simulation sim = mesh(2);
+        sim.node(1).set("node.role", "sidecar").set("data.dir", "memory");
+        leaveDurable(sim.up(), 1, durable("index", "t"));
+
+        int confirmed = fill(sim.node(0).client(), "t");
+
+        assertThat(confirmed).isBetween(300, TOO_MANY - 1);
+        assertGets(sim, 1, durable("index", "t"), confirmed);
+    }
+
+    @Test
+    void shouldServeTheTopicAgainWhenTheNodeOfAFullSubscriptionIsGone() {
+        Simulation sim = mesh(2).up();
+        leaveDurable(sim, 0, durable("index", "t"));
+        fill(sim.node(1).client(), "t");
+
+        sim.node(0).vanish();
+
+        sim.await(
+                "a confirmation", () -> refusal(sim.node(1).client(), "t", "m").isEmpty());
+    }
+
+    @Test
+    void shouldDeliverQosZeroToOthersBesideAFullSubscription() {
+        Simulation sim = mesh(1).up();
+        leaveDurable(sim, 0, durable("index", "t"));
+        fill(sim.node(0).client(), "t");
+        GrpcSubscription live = sim.node(0).client().subscribe("t");
+        MqttDevice sensor = sim.mqtt(0);
+        sensor.connect("sensor");
+
+        sensor.send(MqttDevice.message("t", "reading", 0, 0).build());
+
+        assertThat(live.awaitMessages(1).payloads()).containsExactly("reading");
+        assertThat(sensor.isOpen()).isTrue();
+    }
+
+    @Test
+    void shouldDropInsteadIfTheOperatorOrTheSubscriberHasChosenThat() {
+        Simulation sim = mesh(2);
+        sim.node(0).set("delivery.stored-when-full", "drop");
+        leaveDurable(sim.up(), 0, durable("by operator", "t"));
+        leaveDurable(sim, 1, durable("by subscriber", "t").setMaxBufferSize(5));
+
+        assertThat(fill(sim.node(0).client(), "t")).isEqualTo(TOO_MANY);
+
+        for (SimNode node : sim.nodes()) {
+            assertThat(node.metric("nexusd_messages_dropped_total", "reason", "queue_full"))
+                    .isPositive();
+        }
+    }
+
+    @Test
+    void shouldKeepMoreMessagesForADeviceThanAQueueHolds() {
+        Simulation sim = mesh(1).set("delivery.subscriber-queue-bytes", 1024).up();
+        leaveSession(sim, 0, "valve", "t");
+        sim.node(0).client().publishNumbers("t", 0, 300);
+
+        MqttDevice valve = sim.mqtt(0);
+        assertThat(valve.connect("valve").isSessionPresent()).isTrue();
+
+        sim.await("all messages", () -> valve.packets(MqttMessageType.PUBLISH).size() >= 300);
+        assertThat(valve.texts()).isEqualTo(numbers(0, 300));
+    }
+
+    @Test
+    void shouldEndAForgottenMqttSessionAndStopNobody() {
+        Simulation sim = mesh(1).up();
+        leaveSession(sim, 0, "forgotten", "#");
+        leaveSession(sim, 0, "valve", "u");
+        sim.node(0).client().publish("u", "close");
+
+        assertThat(fill(sim.node(0).client(), "t")).isEqualTo(TOO_MANY);
+
+        assertThat(sim.node(0).view("/api/v1/health").encode()).contains("1 absent MQTT session ended");
+        assertThat(sim.mqtt(0).connect("forgotten").isSessionPresent()).isFalse();
+        MqttDevice valve = sim.mqtt(0);
+        valve.connect("valve");
+        sim.await("its message", () -> valve.texts().equals(List.of("close")));
+    }
+
+    @Test
+    void shouldLetAFleetWithRandomIdsStopNobody() {
+        Simulation sim = mesh(1).up();
+        for (int i = 0; i < 40; i++) {
+            leaveSession(sim, 0, "random-" + i, "t/" + i);
+        }
+        leaveDurable(sim, 0, durable("index", "u"));
+
+        for (int i = 0; i < TOO_MANY; i++) {
+            assertThat(sim.node(0).client().publish("t/" + i % 40, PADDING).getSuccess())
+                    .isTrue();
+        }
+
+        assertThat(sim.node(0).client().publish("u", "0" + PADDING).getSuccess())
+                .isTrue();
+        assertThat(sim.node(0).metric("nexusd_mqtt_sessions_evicted_total")).isBetween(1.0, 39.0);
+        assertGets(sim, 0, durable("index", "u"), 1);
+    }
+
+    @Test
+    void shouldRefuseForAnMqttSessionThatTheOperatorHasNamed() {
+        Simulation sim = mesh(1).set("mqtt.kept-sessions", "valve-*").up();
+        leaveSession(sim, 0, "valve-1", "t");
+
+        int confirmed = fill(sim.node(0).client(), "t");
+
+        assertThat(refusal(sim.node(0).client(), "t", "m")).contains("`nexusd-cli MQTT END valve-1`");
+        MqttDevice valve = sim.mqtt(0);
+        valve.connect("valve-1");
+        sim.await("all messages", () -> valve.texts().size() >= confirmed);
+        assertThat(trimmed(valve.texts())).isEqualTo(numbers(0, confirmed));
+    }
+
+    @Test
+    void shouldEndTheLongestAbsentSessionForANewClient() {
+        Simulation sim = mesh(1).set("mqtt.max-sessions", 2).up();
+        leaveSession(sim, 0, "first", "t");
+        leaveSession(sim, 0, "second", "t");
+
+        leaveSession(sim, 0, "third", "t");
+
+        assertThat(sim.mqtt(0).connect("second").isSessionPresent()).isTrue();
+        assertThat(sim.mqtt(0).connect("first").isSessionPresent()).isFalse();
+    }
+}
