@@ -65,6 +65,7 @@ class EveryKeyReloadIT {
         String cluster = "every-key-" + ProcessHandle.current().pid() + "-" + app;
         file.set("peers.static", "127.0.0.1:" + peerMesh)
                 .set("node.name", "edited")
+                .set("data.dir", "memory")
                 .set("cluster.id", cluster)
                 .set("discovery.multicast.enabled", true)
                 .set("discovery.multicast.interface", "lo")
