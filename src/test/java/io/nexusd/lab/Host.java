@@ -1,6 +1,8 @@
 package io.nexusd.lab;
 
 import io.nexusd.model.Endpoint;
+import io.nexusd.testkit.Baseline;
+import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShellCommand;
 import io.nexusd.testkit.TestDaemon;
 import java.util.ArrayList;
@@ -76,6 +78,21 @@ public final class Host {
     /** Starts a daemon like {@link #startByDefault}, but without a cluster id. */
     public TestDaemon startUnnamed(String... arguments) {
         return remember(unnamed(arguments).start());
+    }
+
+    /** Starts the last release like {@link #startUnnamed}. */
+    public TestDaemon startReleased() {
+        return remember(unnamed()
+                .command(Program.java("-jar", Baseline.jar().toString()))
+                .start());
+    }
+
+    /** Starts a second daemon without a cluster id on this host. */
+    public TestDaemon startUnnamedBeside() {
+        return remember(unnamed("--app-port", "6672", "--admin-port", "9190", "--mesh-port", "6671")
+                .environment("NEXUSD_NODE_NAME", name() + "-beside")
+                .reachedAt(managementAddress, 6672, 9190)
+                .start());
     }
 
     private TestDaemon.Builder unnamed(String... arguments) {

@@ -110,6 +110,21 @@ class MulticastLabIT {
     }
 
     @Test
+    void shouldJoinPrivateNodesOfOneHostAndNoNeighbour() {
+        try (Lab lab = Lab.withHosts(2)) {
+            TestDaemon neighbour = lab.host(1).startUnnamed().awaitReady();
+            List<TestDaemon> laptop =
+                    List.of(lab.host(0).startUnnamed(), lab.host(0).startUnnamedBeside());
+            laptop.forEach(TestDaemon::awaitReady);
+
+            MeshState.awaitFull(SOON, laptop);
+            MeshState.assertMessagesCross(laptop);
+            assertThat(neighbour.metric(HEARD, "accepted")).isZero();
+            assertThat(MeshState.alive(neighbour)).isEmpty();
+        }
+    }
+
+    @Test
     void shouldKeepTwoClustersOnOneLanSeparate() {
         try (Lab lab = Lab.withHosts(4)) {
             List<TestDaemon> red =

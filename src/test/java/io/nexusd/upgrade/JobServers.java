@@ -58,6 +58,12 @@ final class JobServers implements AutoCloseable {
         return this;
     }
 
+    /** Sets variables for the later starts of a server. */
+    JobServers change(int index, Map<String, String> environment) {
+        builders.get(index).environment(environment);
+        return this;
+    }
+
     private static TestDaemon start(TestDaemon.Builder builder, Path jar) {
         // The class archive fits the current jar only.
         return builder.command(jar.equals(TestDaemon.jar()) ? List.of() : Program.java("-jar", jar.toString()))
@@ -105,7 +111,7 @@ final class JobServers implements AutoCloseable {
     }
 
     static NexusdClient connect(TestDaemon node) {
-        return NexusdClient.connect("127.0.0.1:" + node.appPort());
+        return NexusdClient.connect(node.address() + ":" + node.appPort());
     }
 
     /** Publishes messages of more than 256 bytes, and returns their texts once all are confirmed. */
