@@ -21,6 +21,8 @@ public final class BridgeHeaders {
     public static final String KEY = "nexusd-key";
     /** The way of the message, see {@link Via}. */
     public static final String VIA = "nexusd-via";
+    /** The topic on which a source has published a message. On another topic, {@link #VIA} is a copy that an application has made. */
+    public static final String VIA_TOPIC = "nexusd-via-topic";
     /** The record that a message comes from: name, partition and offset, divided by spaces. */
     public static final String RECORD = "nexusd-record";
     /** The media type of the payload. */

@@ -63,7 +63,9 @@ public final class SinkMapper {
 
     /** Decides about a message. */
     public Decision<OutboundRecord> map(MeshMessage message) {
-        Via via = Via.of(message.headers().get(BridgeHeaders.VIA));
+        boolean isCopy =
+                !message.topic().equals(message.headers().getOrDefault(BridgeHeaders.VIA_TOPIC, message.topic()));
+        Via via = isCopy ? Via.NONE : Via.of(message.headers().get(BridgeHeaders.VIA));
         boolean isOwnDeadLetter = message.topic().equals(route.deadLetter())
                 && routeName.equals(message.headers().get(BridgeHeaders.DEAD_LETTER_ROUTE));
         // Retained messages have versions, by which a repetition ends.
@@ -108,6 +110,7 @@ public final class SinkMapper {
 
     private Map<String, String> headers(MeshMessage message, Via via) {
         Map<String, String> headers = new LinkedHashMap<>(message.headers());
+        headers.remove(BridgeHeaders.VIA_TOPIC);
         put(headers, BridgeHeaders.CONTENT_TYPE, message.contentType());
         put(headers, BridgeHeaders.CORRELATION_ID, message.correlationId());
         headers.put(BridgeHeaders.ID, message.id());

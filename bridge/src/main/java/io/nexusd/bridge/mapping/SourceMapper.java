@@ -64,6 +64,7 @@ public final class SourceMapper {
         String contentType = RecordHeaders.take(headers, BridgeHeaders.CONTENT_TYPE);
         String correlationId = RecordHeaders.take(headers, BridgeHeaders.CORRELATION_ID);
         headers.put(BridgeHeaders.VIA, via.readBy(bridge.name()).toString());
+        headers.put(BridgeHeaders.VIA_TOPIC, topic);
         headers.put(BridgeHeaders.RECORD, BridgeHeaders.record(record));
         headers.putIfAbsent(BridgeHeaders.TIME, String.valueOf(record.timestampMs()));
         RecordOptions.prepare(headers, record.timestampMs());

@@ -106,4 +106,21 @@ class LoopTest {
         assertThat(mapper.map(new MeshMessage("2", "orders", new byte[0], "", "", headers, 0, "node")))
                 .isInstanceOf(Decision.Forward.class);
     }
+
+    @Test
+    void shouldForwardWhatAHandlerPublishesWithTheHeadersOfABridgedMessage() {
+        Identity bridge = new Identity("b", "A", 0);
+        Decision<Message> read = new SourceMapper(bridge, Routes.source(">", "{topic}", 1))
+                .map(new InboundRecord("orders", "0", 1, "", new byte[0], Map.of(), 0));
+        Map<String, String> headers = ((Decision.Forward<Message>) read).value().headers();
+        SinkMapper sink = new SinkMapper(bridge, Routes.sink("#", "{topic}", 1));
+
+        assertThat(sink.map(new MeshMessage("1", "orders", new byte[0], "", "", headers, 0, "node")))
+                .isEqualTo(new Decision.Skip<>(Skipped.LOOP));
+        Decision<OutboundRecord> written =
+                sink.map(new MeshMessage("2", "invoices", new byte[0], "", "", headers, 0, "node"));
+        assertThat(((Decision.Forward<OutboundRecord>) written).value().headers())
+                .containsEntry(BridgeHeaders.VIA, "A/b")
+                .doesNotContainKey(BridgeHeaders.VIA_TOPIC);
+    }
 }
