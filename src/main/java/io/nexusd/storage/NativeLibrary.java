@@ -1,25 +1,18 @@
 package io.nexusd.storage;
 
-import java.io.IOException;
-import java.io.InputStream;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
-import org.sqlite.SQLiteConfig;
+import java.util.stream.Stream;
 import org.sqlite.SQLiteJDBCLoader;
-import org.sqlite.core.NativeDB;
-import org.sqlite.util.LibraryLoaderUtil;
 
-/**
- * Loads SQLite's library from the jar. The driver would unpack it into the temporary directory, which may be read-only or mounted with
- * {@code noexec}, and leave it there after a kill.
- */
+/** Has the driver load SQLite's library. By itself it would use only the temporary directory, which may be read-only or mounted with {@code noexec}. */
 final class NativeLibrary {
     private static final String PATH_PROPERTY = "org.sqlite.lib.path";
+
+    private static boolean isLoaded;
 
     private NativeLibrary() {}
 
@@ -38,53 +31,36 @@ final class NativeLibrary {
     }
 
     static synchronized void load(List<Path> directories) throws StorageException {
-        if (System.getProperty(PATH_PROPERTY) != null || isLoaded()) {
+        if (System.getProperty(PATH_PROPERTY) != null || isLoaded) {
             return;
         }
         List<String> problems = new ArrayList<>();
         for (Path directory : directories) {
             try {
                 loadFrom(directory.toAbsolutePath());
+                isLoaded = true;
                 return;
-            } catch (Exception | UnsatisfiedLinkError e) {
+            } catch (Exception e) {
                 problems.add(e.toString());
             }
         }
         throw new StorageException("SQLite's library cannot be loaded (" + String.join("; ", problems)
                 + "); the data directory or the temporary one must be writable and not mounted with noexec,"
-                + " or -D" + PATH_PROPERTY + " must name a directory with " + LibraryLoaderUtil.getNativeLibName());
-    }
-
-    /**
-     * Whether an application in this process has used the driver already. The JVM would bind some native methods to each of two copies of the
-     * library, and crash when a connection passes from one to the other.
-     */
-    private static boolean isLoaded() {
-        try {
-            return !new NativeDB("", "", new SQLiteConfig()).libversion().isEmpty();
-        } catch (SQLException | UnsatisfiedLinkError e) {
-            return false;
-        }
+                + " or -D" + PATH_PROPERTY + " must name a directory with " + System.mapLibraryName("sqlitejdbc"));
     }
 
     private static void loadFrom(Path directory) throws Exception {
-        String resource = LibraryLoaderUtil.getNativeLibResourcePath() + "/" + LibraryLoaderUtil.getNativeLibName();
-        Path file = directory.resolve(UUID.randomUUID() + "-" + LibraryLoaderUtil.getNativeLibName());
-        try (InputStream library = SQLiteJDBCLoader.class.getResourceAsStream(resource)) {
-            if (library == null) {
-                throw new IOException("the jar has no " + resource);
-            }
-            Files.copy(library, file, StandardCopyOption.REPLACE_EXISTING);
-            System.load(file.toString());
-            System.setProperty(PATH_PROPERTY, directory.toString());
-            System.setProperty("org.sqlite.lib.name", file.getFileName().toString());
-            System.setProperty("org.sqlite.tmpdir", directory.toString());
+        File unpacked = Files.createTempDirectory(directory, "sqlite").toFile();
+        // Windows keeps a loaded library until then.
+        unpacked.deleteOnExit();
+        try {
+            System.setProperty("org.sqlite.tmpdir", unpacked.getPath());
             SQLiteJDBCLoader.initialize();
         } finally {
-            // Windows keeps a loaded library.
-            if (!file.toFile().delete() && Files.exists(file)) {
-                file.toFile().deleteOnExit();
-            }
+            // The driver would leave a copy at each kill.
+            System.clearProperty("org.sqlite.tmpdir");
+            Stream.of(unpacked.listFiles()).forEach(File::delete);
+            unpacked.delete();
         }
     }
 }
