@@ -1,9 +1,9 @@
 package io.nexusd.security;
 
+import io.nexusd.model.TextFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -53,20 +53,16 @@ public final class CredentialFiles {
     }
 
     /**
-     * Decodes UTF-8 with or without a byte order mark, and UTF-16 with one, which Windows PowerShell writes.
+     * Decodes the text of a file, or PEM in any encoding.
      *
      * @throws IOException with a text that completes the sentence "the file ..."
      */
     public static String decode(byte[] bytes) throws IOException {
-        String latin1 = new String(bytes, StandardCharsets.ISO_8859_1);
-        boolean isUtf16 = latin1.startsWith("\u00ff\u00fe") || latin1.startsWith("\u00fe\u00ff");
+
         try {
-            String text = (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+            return TextFiles.decode(bytes);
         } catch (CharacterCodingException e) {
+            String latin1 = new String(bytes, StandardCharsets.ISO_8859_1);
             if (latin1.contains("-----BEGIN ")) {
                 // The descriptions between the blocks of PEM have any encoding.
                 return latin1;

@@ -23,7 +23,7 @@ class ClientBoundaryTest {
             "codec",
                     "ElementCount GrpcStatusException HeaderDecoder MessageSlice ProtoFieldReader ProtoFieldWriter RefusalCode Utf8StringCache",
             "model",
-                    "AppliedOptions Backoff BoundedMap CacheSlots DaemonAddress Endpoint FilterHint IpAddress JobHeaders JobTimes MonotonicClock TlsEngine TlsVersion",
+                    "AppliedOptions Backoff BoundedMap CacheSlots DaemonAddress Endpoint FilterHint IpAddress JobHeaders JobTimes MonotonicClock TextFiles TlsEngine TlsVersion",
             "security", "CertificateChains CredentialFiles Identity KeyKinds Pem Secrets",
             "transport", "EventLoops FileAccess NettyBuffers NettyChannels TurnLoop",
             "transport.connect", "ClientOptions ConnectionActivity Connector HttpClients",

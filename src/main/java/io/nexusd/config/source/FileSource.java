@@ -3,14 +3,13 @@ package io.nexusd.config.source;
 import io.nexusd.config.keys.Keys;
 import io.nexusd.config.schema.KeyTable;
 import io.nexusd.config.source.Snapshot.TextFile;
+import io.nexusd.model.TextFiles;
 import io.nexusd.security.CredentialFiles;
 import io.nexusd.security.FilePermissions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -181,12 +180,7 @@ public record FileSource(KeyTable keys, String named, String namedBy, List<Path>
     private static TextFile text(Path path) throws Unreadable {
         byte[] bytes = bytes(path);
         try {
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-            String withoutMark = text.startsWith("\uFEFF") ? text.substring(1) : text;
-            return new TextFile(path.toString(), path.getFileName().toString(), withoutMark);
+            return new TextFile(path.toString(), path.getFileName().toString(), TextFiles.decode(bytes));
         } catch (CharacterCodingException e) {
             throw new Unreadable(path, "is not UTF-8 text");
         }
