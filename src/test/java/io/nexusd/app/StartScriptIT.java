@@ -64,14 +64,6 @@ class StartScriptIT {
     }
 
     private static String start(String variable) {
-        // nproc reports the number of threads as that of the processors.
-        return ShellCommand.run(
-                "env",
-                "OMP_NUM_THREADS=2",
-                "NEXUSD_JAR=" + TestDaemon.jar(),
-                variable,
-                "sh",
-                "bin/nexusd",
-                "--version");
+        return ShellCommand.run("env", "NEXUSD_JAR=" + TestDaemon.jar(), variable, "sh", "bin/nexusd", "--version");
     }
 }
