@@ -12,6 +12,7 @@ import io.nexusd.testkit.CliRun;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Program;
 import io.nexusd.testkit.ShowLogs;
+import io.nexusd.testkit.SteppedClock;
 import io.nexusd.testkit.TestDaemon;
 import java.io.File;
 import java.io.IOException;
@@ -50,8 +51,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class JobMigrationIT {
     private static final int JOBS = 300;
     private static final int FAILED_JOBS = 5;
-    /** The pauses, delays and deduplication ids in the archives last at least until then. */
-    private static final Instant ARCHIVED_TIMES_END = Instant.parse("2028-01-01T00:00:00Z");
+    /** A day after the archives were written. Their pauses, delays and deduplication ids last for a year. */
+    private static final Instant AFTER_ARCHIVING = Instant.parse("2027-01-07T00:00:00Z");
 
     private static final String MIGRATED = "jobs migrated from format 1";
     private static final String TEN_YEARS_MS = "315360000000";
@@ -69,6 +70,14 @@ class JobMigrationIT {
 
     private JobServers servers(int count) {
         return new JobServers(count, SETTINGS).withDisks(parent);
+    }
+
+    /** Servers for the directories of an archive. Their clock is that of the day after it was written. */
+    private JobServers serversOfArchive(int count, Map<String, String> settings) {
+        SteppedClock clock = new SteppedClock();
+        clock.setTo(
+                Math.toIntExact(Duration.between(Instant.now(), AFTER_ARCHIVING).toSeconds()));
+        return new JobServers(count, settings).withDisks(parent).withClock(clock);
     }
 
     private static Subscribe worker(String group, String topic) {
@@ -126,9 +135,6 @@ class JobMigrationIT {
         JobServers.awaitFigure(node, "later", "backlog", JOBS);
         JobServers.awaitFigure(node, "failing", "failed", FAILED_JOBS);
         assertThat(node.body("/api/v1/jobs?group=failing&state=failed")).contains("out of paper", "\"attempts\":1,");
-        if (!release.equals(Baseline.version()) && Instant.now().isAfter(ARCHIVED_TIMES_END)) {
-            return;
-        }
         JobServers.awaitFigure(node, "later", "delayed", JOBS);
         try (NexusdClient client = JobServers.connect(node)) {
             assertThat(client.publish(ordered(0)).isDuplicate()).isTrue();
@@ -160,7 +166,7 @@ class JobMigrationIT {
     @ParameterizedTest
     @CsvSource({"0.3, killed", "0.4, killed", "0.4, stopped", "0.5, killed", "0.5, stopped"})
     void shouldKeepAllAfterTheServersHaveEndedTogether(String release, String end) throws IOException {
-        try (JobServers servers = servers(unpack(release + "-" + end, parent))) {
+        try (JobServers servers = serversOfArchive(unpack(release + "-" + end, parent), SETTINGS)) {
             servers.startAll(TestDaemon.jar());
 
             assertAllIsKept(release, servers.get(0));
@@ -172,7 +178,7 @@ class JobMigrationIT {
     @ParameterizedTest
     @ValueSource(strings = {"0.3", "0.4", "0.5"})
     void shouldKeepAllOfABackup(String release, @TempDir Path backups) throws IOException {
-        try (JobServers servers = servers(unpack(release + "-backup", backups))) {
+        try (JobServers servers = serversOfArchive(unpack(release + "-backup", backups), SETTINGS)) {
             restore(backups, servers);
 
             assertAllIsKept(release, servers.get(0));
@@ -212,7 +218,7 @@ class JobMigrationIT {
     @ParameterizedTest
     @ValueSource(strings = {"0.3", "0.4"})
     void shouldSurviveTheLossOfAnUpgradedDirectory(String release) throws IOException {
-        try (JobServers servers = servers(unpack(release + "-killed", parent))) {
+        try (JobServers servers = serversOfArchive(unpack(release + "-killed", parent), SETTINGS)) {
             servers.startAll(TestDaemon.jar());
             JobServers.awaitFigure(servers.get(0), "w", "backlog", open.size());
             JobServers.awaitFigure(servers.get(0), "w", "single_copy", 0);
@@ -236,7 +242,7 @@ class JobMigrationIT {
 
     @Test
     void shouldTakeTheJobsOfALostDirectoryFromTheirReplicas() throws IOException {
-        try (JobServers servers = servers(unpack("0.5-pair", parent))) {
+        try (JobServers servers = serversOfArchive(unpack("0.5-pair", parent), SETTINGS)) {
             loseDirectory(0);
 
             servers.startAll(TestDaemon.jar());
@@ -248,7 +254,7 @@ class JobMigrationIT {
     @Test
     void shouldNotRepeatWhatAnotherServerHasRunFromItsReplicas() throws IOException {
         // The first server was killed. The second has run its jobs, has taken new ones, and was killed too.
-        try (JobServers servers = servers(unpack("0.5-diverged", parent))) {
+        try (JobServers servers = serversOfArchive(unpack("0.5-diverged", parent), SETTINGS)) {
 
             servers.startAll(TestDaemon.jar());
 
@@ -282,7 +288,7 @@ class JobMigrationIT {
     void shouldContinueAMigrationAfterAKill(@TempDir Path original) throws IOException, SQLException {
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.put("NEXUSD_JOBS_BACKLOG_BYTES", "4M");
-        try (JobServers servers = new JobServers(unpack("0.5-large", parent), settings).withDisks(parent)) {
+        try (JobServers servers = serversOfArchive(unpack("0.5-large", parent), settings)) {
             replaceFiles(parent.resolve("0"), original);
 
             // On a busy machine, the migration can end before the kill.

@@ -9,6 +9,7 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.MeshState;
 import io.nexusd.testkit.Program;
+import io.nexusd.testkit.SteppedClock;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -61,6 +62,11 @@ final class JobServers implements AutoCloseable {
     /** Sets variables for the later starts of a server. */
     JobServers change(int index, Map<String, String> environment) {
         builders.get(index).environment(environment);
+        return this;
+    }
+
+    JobServers withClock(SteppedClock clock) {
+        builders.forEach(clock::on);
         return this;
     }
 
