@@ -227,7 +227,7 @@ class YamlTest {
                     .as("seed %d", seed)
                     .doesNotThrowAnyException();
         }
-        Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 0, 1});
+        Files.write(file, new byte[] {'a', (byte) 0xfe, 0, 1});
         assertThat(report(dir, Map.of())).contains("is not UTF-8 text");
     }
 }
