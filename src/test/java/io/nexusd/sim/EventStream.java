@@ -20,8 +20,25 @@ final class EventStream {
     private final Host host;
 
     /** Subscribes, and waits for the first event. */
-    @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in the timeout.
     EventStream(Simulation sim, SimNode node, String filter, String lastEventId) {
+        this(
+                sim,
+                node,
+                new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/v1/subscribe?filter=" + filter),
+                lastEventId);
+    }
+
+    /** Watches retained messages, and waits for the first event. */
+    static EventStream watch(Simulation sim, SimNode node, String filter) {
+        return new EventStream(
+                sim,
+                node,
+                new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/v1/watch?filter=" + filter),
+                "");
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed write ends in the timeout.
+    private EventStream(Simulation sim, SimNode node, FullHttpRequest request, String lastEventId) {
         host = sim.newHost("sse");
         Channel channel = Dial.await(
                 sim,
@@ -35,8 +52,6 @@ final class EventStream {
                         text.append(part.content().toString(StandardCharsets.UTF_8));
                     }
                 });
-        FullHttpRequest request =
-                new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/v1/subscribe?filter=" + filter);
         request.headers().set(HttpHeaderNames.HOST, node.ip()).set("Last-Event-ID", lastEventId);
         channel.writeAndFlush(request);
         sim.await("the first event", () -> !values("data").isEmpty());

@@ -298,4 +298,17 @@ class PresenceSimulationTest {
 
         assertThat(watcher.news()).containsExactly("caught_up");
     }
+
+    @Test
+    void shouldLetAnHttpWatchWaitForRunningInstancesWhenTheOnlyNodeRestarts() {
+        Simulation sim = new Simulation(22, 1).up();
+        Application instance = sim.application(0);
+        announce(instance, "s/a", "a");
+        Fault late = instance.pause();
+        sim.node(0).kill();
+        sim.up().after(ofSeconds(1), late::end);
+
+        assertThat(EventStream.watch(sim, sim.node(0), "s/%23").values("data").get(0))
+                .contains("current", "s/a");
+    }
 }

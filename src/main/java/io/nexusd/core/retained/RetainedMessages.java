@@ -21,7 +21,6 @@ import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.PresentValues;
-import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Audit;
 import io.nexusd.telemetry.FetchLog;
@@ -32,11 +31,10 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -91,6 +89,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     private final Function<String, List<Long>> subscriptionsOfTopic;
     private final Supplier<Collection<NodeId>> neighbours;
     private final RetainedStore store;
+    private final RetainedScans scans;
     private final RetainedSync sync;
     private final RetainedRelay relay;
     private final RetainedCommits commits;
@@ -108,6 +107,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     private final RetainedGauges gauges;
 
+    private Runnable onCutOff = () -> {};
     private long hash;
     private long hashDurationMs;
     private boolean isHashScheduled;
@@ -156,6 +156,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         this.subscriptionsOfTopic = subscriptionsOfTopic;
         this.neighbours = neighbours;
         this.store = store;
+        scans = new RetainedScans(store, action -> vertx.setTimer(1, timer -> action.run()));
         this.sync = new RetainedSync(bus, store, new FetchLog(meters), this::onFetched);
         relay = new RetainedRelay(
                 vertx,
@@ -178,7 +179,10 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 Retention.DIGEST,
                 wanted -> Future.succeededFuture(
                         store.digest(wanted.bucketHashes(), wanted.fromBucket(), wanted.maxVersions())));
-        bus.answer(Inspection.RETAINED, wanted -> Future.succeededFuture(new RetainedView(store).find(wanted)));
+        bus.answer(
+                Inspection.RETAINED,
+                wanted -> matching(List.of(wanted.getFilter()), () -> true)
+                        .map(found -> RetainedView.page(wanted, found)));
         bus.answer(Retention.RESTORE, stored -> Future.succeededFuture(restore(stored.envelopes())));
         bus.answer(
                 Retention.MESSAGES,
@@ -478,7 +482,11 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     }
 
     private void dropHosts() {
-        for (String host : hosts.takeDue(System.nanoTime())) {
+        List<String> due = hosts.takeDue(System.nanoTime());
+        if (!due.isEmpty() && notes.peers().placement().lacksServer()) {
+            onCutOff.run();
+        }
+        for (String host : due) {
             for (Retention.Version dropped : store.dropHost(host)) {
                 deliver(RetainedSync.clearing(dropped), false);
                 changed();
@@ -492,10 +500,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         return commits.advance() || keeper.isWaiting();
     }
 
-    /** Adds a subscription that gets retained messages; returns the present ones. */
-    public List<Envelope> onSubscribe(long handle, List<String> filters) {
+    /** Adds a subscription that gets the retained messages which are fetched from now on. */
+    public void onSubscribe(long handle) {
         wanting.add(handle);
-        return matching(filters);
     }
 
     public void onUnsubscribe(long handle) {
@@ -516,20 +523,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         sync.forget(id);
     }
 
-    /** The retained messages on matching topics, each once. */
-    public List<Envelope> matching(List<String> filters) {
-        long nowNs = System.nanoTime();
-        Map<String, Envelope> found = new LinkedHashMap<>();
-        List<String> wide = new ArrayList<>();
-        for (String filter : filters) {
-            if (Topic.hasWildcard(filter)) {
-                wide.add(filter);
-            } else {
-                Optional.ofNullable(store.get(filter, nowNs)).ifPresent(envelope -> found.put(filter, envelope));
-            }
-        }
-        store.matching(wide, nowNs).forEach(envelope -> found.put(envelope.topic(), envelope));
-        return List.copyOf(found.values());
+    /** See {@link RetainedScans#matching}. */
+    public Future<List<Envelope>> matching(List<String> filters, BooleanSupplier isWanted) {
+        return scans.matching(filters, isWanted);
     }
 
     /** Removes expired messages, and notices room that has come back. */
@@ -587,6 +583,11 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         if (!checks.holdsBack(envelope)) {
             take(envelope);
         }
+    }
+
+    /** Sets what runs before a sidecar without a server drops present values, whose clients may well be running. */
+    void onCutOff(Runnable action) {
+        onCutOff = action;
     }
 
     PresenceChecks checks() {

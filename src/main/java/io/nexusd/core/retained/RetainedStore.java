@@ -10,18 +10,16 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.PresentValues;
 import io.nexusd.model.Sender;
 import io.nexusd.model.Topic;
-import io.nexusd.model.TopicTrie;
 import io.nexusd.model.Utf8Order;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -78,6 +76,7 @@ public final class RetainedStore {
     private final RetainedTombstones tombstones = new RetainedTombstones();
     private final MissingValues missing = new MissingValues();
     private Consumer<String> watcher = topic -> {};
+    private BiConsumer<String, Envelope> onHeld = (topic, message) -> {};
     private int maxMessages;
     private long maxBytes;
     private long capacityBytes;
@@ -92,6 +91,11 @@ public final class RetainedStore {
     void watch(Consumer<String> newWatcher) {
         watcher = newWatcher;
         tombstones.watch(newWatcher);
+    }
+
+    /** Sets the listener that gets each message that the store takes, and null for each topic whose message it drops. */
+    void onHeld(BiConsumer<String, Envelope> newListener) {
+        onHeld = newListener;
     }
 
     void onChange(Listener newListener) {
@@ -288,35 +292,9 @@ public final class RetainedStore {
         return envelope == null || envelope.expiredAt(nowNs) ? null : envelope;
     }
 
-    /** The retained messages on topics that match a filter with wildcards. */
-    public List<Envelope> matching(String filter, long nowNs) {
-        return matching(List.of(filter), nowNs);
-    }
-
-    /** The same for several filters. Each topic is visited at most once, however many filters there are. */
-    List<Envelope> matching(List<String> filters, long nowNs) {
-        TopicTrie<Boolean> trie = new TopicTrie<>();
-        filters.forEach(filter -> trie.add(filter, true));
-        List<Envelope> found = new ArrayList<>();
-        Set<Boolean> matched = new HashSet<>();
-        String visited = null;
-        for (String prefix : filters.stream().map(Topic::literalPrefix).sorted().toList()) {
-            if (visited != null && prefix.startsWith(visited)) {
-                continue;
-            }
-            visited = prefix;
-            for (Envelope envelope : held.tailMap(prefix, true).values()) {
-                if (!envelope.topic().startsWith(prefix)) {
-                    break;
-                }
-                trie.match(envelope.topic(), matched);
-                if (!matched.isEmpty() && !envelope.expiredAt(nowNs)) {
-                    found.add(envelope);
-                }
-                matched.clear();
-            }
-        }
-        return found;
+    /** The messages from a topic on, also expired ones. The view is valid until the store changes. */
+    Collection<Envelope> from(String topic, boolean includesIt) {
+        return held.tailMap(topic, includesIt).values();
     }
 
     /**
@@ -479,6 +457,7 @@ public final class RetainedStore {
 
     private void hold(Envelope envelope) {
         held.put(envelope.topic(), envelope);
+        onHeld.accept(envelope.topic(), envelope);
         bucketHashes[bucket(envelope.topic())] += hashOf(envelope);
         if (PresentValues.isValue(envelope)) {
             present.add(envelope);
@@ -493,6 +472,7 @@ public final class RetainedStore {
     private Envelope drop(String topic) {
         Envelope envelope = held.remove(topic);
         if (envelope != null) {
+            onHeld.accept(topic, null);
             bucketHashes[bucket(topic)] -= hashOf(envelope);
             if (PresentValues.isValue(envelope)) {
                 present.remove(envelope);

@@ -25,7 +25,7 @@ final class RetainedTombstones {
     static final int BYTES = 300;
 
     /** {@link PresenceChecks} stands in for those that are forgotten, so few are enough. */
-    static final int MAX_DEPARTURES = 4096;
+    private static final int MAX_DEPARTURES = 4096;
 
     private record Tombstone(Version version, long createdNs) {}
 

@@ -3,22 +3,17 @@ package io.nexusd.core.retained;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.PresentValues;
-import io.nexusd.model.Topic;
 import io.nexusd.proto.admin.GetRetainedRequest;
 import io.nexusd.proto.admin.GetRetainedResponse;
 import io.nexusd.proto.admin.RetainedInfo;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The retained messages as operators see them. Payloads are not copied. */
 public record RetainedView(RetainedStore store) {
-    /** Answers a request with a valid filter and limit. */
-    public GetRetainedResponse find(GetRetainedRequest request) {
+    /** Answers a request with a valid limit from the messages of its filter. */
+    static GetRetainedResponse page(GetRetainedRequest request, List<Envelope> found) {
         long nowNs = System.nanoTime();
-        List<Envelope> found = Topic.hasWildcard(request.getFilter())
-                ? store.matching(request.getFilter(), nowNs)
-                : Stream.ofNullable(store.get(request.getFilter(), nowNs)).toList();
         GetRetainedResponse.Builder page = GetRetainedResponse.newBuilder().setMore(found.size() > request.getLimit());
         found.stream().limit(request.getLimit()).forEach(message -> page.addMessages(info(message, request, nowNs)));
         return page.build();
@@ -26,10 +21,11 @@ public record RetainedView(RetainedStore store) {
 
     /** The message of a topic, with its headers and without its payload. */
     public Optional<RetainedInfo> of(String topic) {
-        GetRetainedRequest.Builder one =
-                GetRetainedRequest.newBuilder().setFilter(topic).setLimit(1);
-        return find(one.setMaxPayloadBytes(0).build()).getMessagesList().stream()
-                .findFirst();
+        long nowNs = System.nanoTime();
+        GetRetainedRequest request =
+                GetRetainedRequest.newBuilder().setMaxPayloadBytes(0).build();
+        return Optional.ofNullable(store.get(topic, nowNs))
+                .map(message -> info(message, request, nowNs).build());
     }
 
     private static RetainedInfo.Builder info(Envelope message, GetRetainedRequest request, long nowNs) {

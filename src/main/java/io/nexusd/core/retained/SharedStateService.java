@@ -67,6 +67,7 @@ public final class SharedStateService implements NoteExchange.Protocol {
         holders = new PresenceHolders(vertx, bus, notes, store, publishing);
         pages = new RetainedReads(store, action -> vertx.setTimer(1, timer -> action.run()));
         retained.checks().onOwnValue(holders::onStray);
+        retained.onCutOff(() -> retained.lag().ifPresent(watches::fallBehind));
         bus.on(Lifecycle.STARTED, () -> startedNs = System.nanoTime());
         store.onChange(new RetainedStore.Listener() {
             @Override

@@ -7,15 +7,17 @@ import io.nexusd.bus.Interests.Subscribed;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.retained.RetainedMessages;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -32,8 +34,8 @@ final class LocalSubscriptions {
     private final JobService jobs;
     private final Interest interest = new Interest();
     private final AnnouncementThrottle announcements = new AnnouncementThrottle();
-    /** The subscriptions that wait for their retained messages. */
-    private final Set<Long> starting = new HashSet<>();
+    /** For each subscription that waits for retained messages, its last request for them. */
+    private final Map<Long, Future<Void>> scanning = new HashMap<>();
 
     /** Read by metrics scrapes on other threads. */
     private final AtomicInteger filters = new AtomicInteger();
@@ -70,7 +72,7 @@ final class LocalSubscriptions {
         bus.on(Interests.UNSUBSCRIBE, unsubscribe -> onUnsubscribe(unsubscribe.handle()));
         bus.answer(
                 Interests.RETAINED,
-                wanted -> Future.succeededFuture(new Interests.Retained(retained.matching(wanted.filters()))));
+                wanted -> retained.matching(wanted.filters(), () -> true).map(Interests.Retained::new));
         bus.answer(Interests.TOPICS, () -> Future.succeededFuture(new Interests.Topics(interest.counts())));
         bus.answer(Interests.INTEREST_REVISION, () -> Future.succeededFuture(interest.revision()));
     }
@@ -98,13 +100,9 @@ final class LocalSubscriptions {
         if (!subscribe.wantsRetained() || isMember) {
             return Future.succeededFuture(new Subscribed(List.of(), position));
         }
-        starting.add(subscribe.handle());
-        return retained.checked()
-                .map(v -> new Subscribed(
-                        starting.remove(subscribe.handle())
-                                ? retained.onSubscribe(subscribe.handle(), subscribe.filters())
-                                : List.of(),
-                        position));
+
+        return retainedOf(subscribe.handle(), subscribe.filters(), () -> retained.onSubscribe(subscribe.handle()))
+                .map(messages -> new Subscribed(messages, position));
     }
 
     private Future<Subscribed> onRefilter(Interests.Refilter change) {
@@ -114,11 +112,34 @@ final class LocalSubscriptions {
         }
         changeInterest(change.filters(), before);
         Position position = start.get();
-        return retained.checked().map(v -> new Subscribed(retained.matching(change.retainedOf()), position));
+        return retainedOf(change.handle(), change.retainedOf(), () -> {})
+                .map(messages -> new Subscribed(messages, position));
+    }
+
+    /**
+     * Answers the requests of one subscription in their order.
+     *
+     * @param onFound runs in the turn whose state the messages show, unless the subscription has ended
+     */
+    private Future<List<Envelope>> retainedOf(long handle, List<String> wanted, Runnable onFound) {
+        Promise<Void> answered = Promise.promise();
+        Promise<List<Envelope>> reply = Promise.promise();
+        Future<Void> earlier = scanning.put(handle, answered.future());
+        (earlier == null ? retained.checked() : earlier)
+                .compose(v -> retained.matching(wanted, () -> scanning.containsKey(handle)))
+                .onComplete(found -> {
+                    if (scanning.containsKey(handle)) {
+                        onFound.run();
+                    }
+                    scanning.remove(handle, answered.future());
+                    reply.handle(found);
+                    answered.complete();
+                });
+        return reply.future();
     }
 
     private void onUnsubscribe(long handle) {
-        starting.remove(handle);
+        scanning.remove(handle);
         retained.onUnsubscribe(handle);
         jobs.onLeft(handle);
         changeInterest(List.of(), routes.removeSubscription(handle));

@@ -103,7 +103,8 @@ final class StateRoutes {
         state.watch(
                 exchange.caller(),
                 filter(parameters),
-                false,
+                // A request does not tell whether it continues a watch from before a restart.
+                true,
                 new StateEvents(exchange, admission, Requirement.SUBSCRIBE, encoder),
                 changes -> events(changes, form));
     }

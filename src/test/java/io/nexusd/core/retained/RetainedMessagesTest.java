@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Inspection;
+import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retention.Version;
 import io.nexusd.bus.Routing;
@@ -115,7 +116,7 @@ class RetainedMessagesTest {
     }
 
     private List<String> held() {
-        return router.call(() -> retained.matching(List.of("#"))).stream()
+        return router.call(() -> retained.matching(List.of("#"), () -> true).result()).stream()
                 .map(Envelope::messageId)
                 .toList();
     }
@@ -190,13 +191,13 @@ class RetainedMessagesTest {
         assertThat(router.metric(MeterId.RETAINED_MESSAGES)).isEqualTo(2);
         assertThat(router.metric(MeterId.RETAINED_BYTES)).isEqualTo(2.0 * SIZE);
         assertThat(memory(Holder.RETAINED)).isEqualTo(2L * (SIZE + 120));
-        assertThat(retained.matching(List.of("a", "c"))).hasSize(1);
+        assertThat(retained.matching(List.of("a", "c"), () -> true).result()).hasSize(1);
         assertThat(router.log("WARN")).isEmpty();
     }
 
     @Test
     void shouldDeliverAFetchedMessageOnceToThoseThatWantIt() {
-        retained.onSubscribe(1, List.of());
+        retained.onSubscribe(1);
         router.run(() -> Stream.of(
                         message("s", 1), message("s", 2), message("s", 1), message("s/never", 1, 0), message("a", 1))
                 .forEach(retained::onFetched));
@@ -475,5 +476,14 @@ class RetainedMessagesTest {
                 Note.newBuilder().setRetainedStored(RetainedStored.newBuilder().setSerial(1)));
         assertThat(committed.succeeded()).isTrue();
         assertThat(router.call(retained::advance)).isFalse();
+    }
+
+    @Test
+    void shouldRepeatItsHashForGossipWhichStartsLater() {
+        router.run(() -> retained.onPublish(message("a", 1)));
+        router.pass(60);
+        hashes.clear();
+        router.run(() -> router.bus.publish(Lifecycle.STARTED));
+        assertThat(hashes).containsExactly(store.hash());
     }
 }

@@ -78,18 +78,6 @@ class RetainedStoreTest {
         assertThat(small.missing().isEmpty()).isTrue();
     }
 
-    @Test
-    void shouldFindByFilter() {
-        for (String topic : List.of("a", "a/b", "a/b/c", "a-b", "ab", "b/b")) {
-            store.offer(retained(topic, topic, 1), 0);
-        }
-        assertThat(payloads(store.matching("#", 0))).hasSize(6);
-        assertThat(payloads(store.matching("a/#", 0))).containsExactly("a", "a/b", "a/b/c");
-        assertThat(payloads(store.matching("+/b", 0))).containsExactly("a/b", "b/b");
-        assertThat(payloads(store.matching("a/+", 0))).containsExactly("a/b");
-        assertThat(payloads(store.matching("a/b/#", 0))).containsExactly("a/b", "a/b/c");
-    }
-
     /**
      * Two nodes that receive the same messages, directly or by synchronization, in any order, converge to the same state. Messages that the
      * other node has are not sent.

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.tree.ClassNode;
 
-/** The constants of the daemon that a backlog of jobs can exceed. A simulation may scale them down together with its backlog. */
+/** The constants of the daemon that a backlog of jobs or many present values can exceed. A simulation may scale them down together with its load. */
 public final class Bounds {
     static final String CORE = "io/nexusd/core/";
 
@@ -37,7 +37,8 @@ public final class Bounds {
             "jobs/replication/SegmentSender.MERGE_BYTES",
             "jobs/segment/SegmentReader.SCAN_BYTES",
             "jobs/store/JobRetention.EVICTED_AT_ONCE",
-            "jobs/store/Room.MAX_PAGE_BYTES");
+            "jobs/store/Room.MAX_PAGE_BYTES",
+            "retained/RetainedTombstones.MAX_DEPARTURES");
 
     private Bounds() {}
 

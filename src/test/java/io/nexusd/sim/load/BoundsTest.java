@@ -30,7 +30,9 @@ class BoundsTest {
             "jobs/segment/SegmentRows.ROWS_OF_SEGMENT",
             "jobs/service/JobMeters.MAX_GROUPS",
             "jobs/store/ErrorTexts.MIN_LIMIT_BYTES",
-            "jobs/store/Job.NOTE_ERROR_CHARS");
+            "jobs/store/Job.NOTE_ERROR_CHARS",
+            "retained/RetainedTombstones.BYTES",
+            "retained/RetainedTombstones.MAX_TOMBSTONES");
 
     /** A random run exceeds a smaller constant as it is. */
     private static final long SMALL = 128;
@@ -83,7 +85,7 @@ class BoundsTest {
                                     // Random runs have no older nodes.
                                     .filter(name -> !name.startsWith("jobs/format1/"))
                                     .map(name -> name.substring(0, name.indexOf('.'))),
-                            Stream.of("cluster/Standby", "cluster/Transfer"))
+                            Stream.of("cluster/Standby", "cluster/Transfer", "retained/RetainedTombstones"))
                     .toList();
         }
     }
