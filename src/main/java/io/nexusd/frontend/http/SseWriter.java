@@ -26,6 +26,7 @@ final class SseWriter implements EventWriter, OpenCall {
     private final JsonMessages.Payload payload;
     private Runnable onClosed = () -> {};
     private Runnable onEnd = () -> {};
+    private Runnable stopProbes = () -> {};
     private String comment = "";
     private boolean isOver;
 
@@ -61,6 +62,7 @@ final class SseWriter implements EventWriter, OpenCall {
     private void closed() {
         if (!isOver) {
             isOver = true;
+            stopProbes.run();
             onEnd.run();
             GuardedConnections.setStreaming(exchange.request().connection(), false);
             onClosed.run();
@@ -136,7 +138,7 @@ final class SseWriter implements EventWriter, OpenCall {
 
     private void begin() {
         GuardedConnections.setStreaming(exchange.request().connection(), true);
-        ServerSentEvents.begin(exchange.request());
+        stopProbes = ServerSentEvents.begin(exchange.request());
     }
 
     private void append(StreamEvent event, Buffer bytes) {

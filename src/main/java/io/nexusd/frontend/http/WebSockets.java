@@ -64,9 +64,11 @@ final class WebSockets {
             admission.remember(exchange.caller(), Requirement.IDENTITY, session);
             Vertx vertx = Vertx.currentContext().owner();
             long pings = vertx.setPeriodic(PING_MS, timer -> session.keepAlive());
-            GuardedTransport.of(vertx).probeWhileWriting(NettyChannels.of(connection));
+            Runnable stopProbes =
+                    GuardedTransport.of(vertx).probeWhileWriting(NettyChannels.of(connection), session::keepAlive);
             session.onClosed(() -> {
                 vertx.cancelTimer(pings);
+                stopProbes.run();
                 open.remove(session);
                 admission.forget(session);
             });

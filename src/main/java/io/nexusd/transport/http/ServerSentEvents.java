@@ -5,6 +5,7 @@ import io.nexusd.transport.listen.GuardedTransport;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 
 /** Writes the headers and the events of a response that a browser's {@code EventSource} reads. */
@@ -19,20 +20,29 @@ public final class ServerSentEvents {
 
     private ServerSentEvents() {}
 
-    /** Sets the headers of the response, before its first event. */
-    public static void begin(HttpServerRequest request) {
-        if (request.version() != HttpVersion.HTTP_2) {
-            GuardedTransport.of(Vertx.currentContext().owner())
-                    .probeWhileWriting(NettyChannels.of(request.connection()));
-        }
-        request.response()
+    /**
+     * Sets the headers of the response, before its first event. A comment may be written between any two turns of the event loop.
+     *
+     * @return to be run when the response has ended or is closed
+     */
+    public static Runnable begin(HttpServerRequest request) {
+        HttpServerResponse response = request.response()
                 .putHeader("content-type", MEDIA_TYPE)
                 .putHeader("cache-control", "no-store")
                 // Some proxies collect responses otherwise.
                 .putHeader("x-accel-buffering", "no");
         if (request.version() != HttpVersion.HTTP_1_0) {
-            request.response().setChunked(true);
+            response.setChunked(true);
         }
+        if (request.version() == HttpVersion.HTTP_2) {
+            return () -> {};
+        }
+        return GuardedTransport.of(Vertx.currentContext().owner())
+                .probeWhileWriting(NettyChannels.of(request.connection()), () -> {
+                    if (!response.ended() && !response.closed() && !response.writeQueueFull()) {
+                        response.write(COMMENT);
+                    }
+                });
     }
 
     /**

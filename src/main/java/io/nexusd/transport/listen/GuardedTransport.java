@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -229,12 +230,22 @@ public final class GuardedTransport implements io.vertx.core.transport.Transport
         return new Guarded(other.implementation());
     }
 
-    /** Lets the kernel detect a lost host within the same time while an HTTP/1 stream writes to it. */
-    public void probeWhileWriting(Channel accepted) {
-        long timeoutMs = (limits.keepaliveIntervalNs() + limits.keepaliveTimeoutNs()) / 1_000_000;
-        if (accepted instanceof NioSocketChannel) {
-            UserTimeout.set(accepted, (int) Math.min(Integer.MAX_VALUE, timeoutMs));
+    /**
+     * Lets the kernel detect a lost host within the time of the keepalive while an HTTP/1 stream writes to it.
+     *
+     * @param probe writes something that the client ignores. The kernel counts from the first write without an answer, so it takes the place of a ping
+     * @return to be run when the stream ends
+     */
+    public Runnable probeWhileWriting(Channel accepted, Runnable probe) {
+        if (!(accepted instanceof NioSocketChannel)) {
+            return () -> {};
         }
+        UserTimeout.set(accepted, (int) TimeUnit.NANOSECONDS.toMillis(limits.keepaliveTimeoutNs()));
+        // The remaining quarter is for the first retransmission, and for the grace of a present value.
+        long periodNs = limits.keepaliveIntervalNs() / 4 * 3;
+        ScheduledFuture<?> probes =
+                accepted.eventLoop().scheduleWithFixedDelay(probe, periodNs, periodNs, TimeUnit.NANOSECONDS);
+        return () -> probes.cancel(false);
     }
 
     /** Lets the kernel detect a lost host on an idle HTTP/1 connection, where no ping can be sent. */

@@ -16,6 +16,7 @@ final class EventStream {
     private final HttpServerResponse response;
     private final List<Runnable> onClosed = new ArrayList<>();
     private boolean begun;
+    private Runnable stopProbes = () -> {};
     private boolean closed;
     /** The time of the first check since when the client has not read; empty events would be no sign of it. */
     private long stuckSinceMs;
@@ -82,7 +83,7 @@ final class EventStream {
         }
         if (!begun) {
             begun = true;
-            ServerSentEvents.begin(request);
+            stopProbes = ServerSentEvents.begin(request);
             response.closeHandler(v -> closed()).exceptionHandler(e -> closed());
         }
         response.write(bytes);
@@ -91,6 +92,7 @@ final class EventStream {
     private void closed() {
         if (!closed) {
             closed = true;
+            stopProbes.run();
             onClosed.forEach(Runnable::run);
         }
     }
