@@ -15,6 +15,9 @@ public final class ElementCount {
     /** The elements of all lists and maps of one request. Parsed, they take up to about 15 MB. */
     public static final int MAX_IN_REQUEST = 100_000;
 
+    /** The same for what another node sends, which may list the groups or jobs of many clients. */
+    public static final int MAX_FROM_NODE = 500_000;
+
     /** So many packed numbers take the memory of one message. */
     private static final int NUMBERS_PER_ELEMENT = 8;
 
@@ -23,38 +26,45 @@ public final class ElementCount {
 
     private ElementCount() {}
 
-    /** Refuses a message of a type if its lists and maps have more than {@link #MAX_IN_REQUEST} elements at all depths together. */
-    static void requireFew(MessageSlice message, Descriptor type) {
+    /** Refuses a message of a type if its lists and maps have more than {@code max} elements at all depths together. */
+    static void requireFew(MessageSlice message, Descriptor type, int max) {
         int elements;
         try {
-            elements = countAll(CodedInputStream.newInstance(message.array(), message.from(), message.size()), type, 0);
+            elements = countAll(
+                    CodedInputStream.newInstance(message.array(), message.from(), message.size()), type, 0, max);
         } catch (IOException e) {
             throw new GrpcStatusException(
                     GrpcStatus.INVALID_ARGUMENT, "the message is not valid protobuf of its type: " + e.getMessage());
         }
-        if (elements > MAX_IN_REQUEST) {
+        if (elements > max) {
             throw new GrpcStatusException(
                     GrpcStatus.RESOURCE_EXHAUSTED,
-                    "the lists and maps of this " + type.getName() + " have more than " + MAX_IN_REQUEST
+                    "the lists and maps of this " + type.getName() + " have more than " + max
                             + " elements, the maximum; divide it into several requests");
         }
     }
 
-    private static int countAll(CodedInputStream in, Descriptor type, int depth) throws IOException {
+    private static int countAll(CodedInputStream in, Descriptor type, int depth, int max) throws IOException {
         int elements = 0;
-        for (int tag = in.readTag(); tag != 0; tag = elements > MAX_IN_REQUEST ? 0 : in.readTag()) {
+        for (int tag = in.readTag(); tag != 0; tag = elements > max ? 0 : in.readTag()) {
+            int start = in.getTotalBytesRead();
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
             boolean hasLength = field != null && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
             if (hasLength && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && depth < MAX_DEPTH) {
                 int limit = in.pushLimit(in.readRawVarint32());
-                elements += 1 + countAll(in, field.getMessageType(), depth + 1);
+                elements += 1 + countAll(in, field.getMessageType(), depth + 1, max);
                 in.popLimit(limit);
             } else if (hasLength && field.isPackable()) {
                 int length = in.readRawVarint32();
                 in.skipRawBytes(length);
                 elements += 1 + length / NUMBERS_PER_ELEMENT;
             } else if (in.skipField(tag)) {
-                elements += field != null && field.isRepeated() ? 1 : 0;
+                // A parser may keep unknown fields, and a group can hold one in every two bytes.
+                boolean isGroup = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP;
+                boolean isSingle = field != null
+                        && !field.isRepeated()
+                        && WireFormat.getTagWireType(tag) == field.getLiteType().getWireType();
+                elements += isGroup ? 1 + (in.getTotalBytesRead() - start) / 2 : isSingle ? 0 : 1;
             } else {
                 break;
             }

@@ -34,7 +34,7 @@ public final class JsonElements {
         try (JsonParser parser = JSON.createParser(body.getBytes())) {
             if (areTooMany(parser)) {
                 throw new GrpcStatusException(
-                        GrpcStatus.RESOURCE_EXHAUSTED,
+                        GrpcStatus.INVALID_ARGUMENT,
                         "the JSON of this request has more than " + ElementCount.MAX_IN_REQUEST
                                 + " values, the maximum; divide it into several requests");
             }

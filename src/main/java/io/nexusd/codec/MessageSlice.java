@@ -46,9 +46,19 @@ public record MessageSlice(byte[] array, int from, int to) {
      * @throws GrpcStatusException RESOURCE_EXHAUSTED when it has more than {@link ElementCount#MAX_IN_REQUEST} elements
      */
     public <T extends Message> T parsedRequest(Parser<T> parser) {
-        if (size() > ElementCount.MAX_IN_REQUEST) {
-            ElementCount.requireFew(this, EMPTY.parsed(parser).getDescriptorForType());
-        }
+        requireFew(parser, ElementCount.MAX_IN_REQUEST);
         return parsed(parser);
+    }
+
+    /** The same for a frame or an answer of another node, with the limit {@link ElementCount#MAX_FROM_NODE}. */
+    public <T extends Message> T parsedFromNode(Parser<T> parser) {
+        requireFew(parser, ElementCount.MAX_FROM_NODE);
+        return parsed(parser);
+    }
+
+    void requireFew(Parser<? extends Message> parser, int maxElements) {
+        if (size() > maxElements) {
+            ElementCount.requireFew(this, EMPTY.parsed(parser).getDescriptorForType(), maxElements);
+        }
     }
 }

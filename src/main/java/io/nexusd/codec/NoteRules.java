@@ -34,10 +34,12 @@ public final class NoteRules {
     /** Returns a valid note; empty for one of a later version. */
     public static Optional<Note> parse(Bytes bytes) {
         try {
+            new MessageSlice(bytes.array(), bytes.offset(), bytes.offset() + bytes.size())
+                    .requireFew(Note.parser(), ElementCount.MAX_FROM_NODE);
             Note note = Note.parser().parseFrom(bytes.array(), bytes.offset(), bytes.size());
             check(note);
             return isKnown(note) ? Optional.of(note) : Optional.empty();
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+        } catch (InvalidProtocolBufferException | IllegalArgumentException | GrpcStatusException e) {
             throw new Invalid(String.valueOf(e.getMessage()));
         }
     }

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.UnknownFieldSet;
+import io.nexusd.model.Bytes;
 import io.nexusd.proto.admin.GetRetainedRequest;
+import io.nexusd.proto.notes.Wire;
+import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.RestoreRequest;
 import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -40,8 +45,9 @@ class RequestElementsTest {
         assertThat(lists).isNotEmpty();
         for (FieldDescriptor field : lists) {
             Descriptor type = field.getContainingType();
-            ElementCount.requireFew(filled(field, ElementCount.MAX_IN_REQUEST), type);
-            assertThatThrownBy(() -> ElementCount.requireFew(filled(field, ElementCount.MAX_IN_REQUEST + 1), type))
+            ElementCount.requireFew(filled(field, ElementCount.MAX_IN_REQUEST), type, ElementCount.MAX_IN_REQUEST);
+            assertThatThrownBy(() -> ElementCount.requireFew(
+                            filled(field, ElementCount.MAX_IN_REQUEST + 1), type, ElementCount.MAX_IN_REQUEST))
                     .hasMessageContaining(type.getName());
         }
     }
@@ -64,5 +70,37 @@ class RequestElementsTest {
         assertThat(JsonElements.areTooMany(largest)).isFalse();
         assertThatThrownBy(() -> JsonElements.checked(Buffer.buffer("[" + largest + "]")))
                 .hasMessageContaining("more than 100000");
+    }
+
+    @Test
+    void shouldBoundTheElementsOfANoteAlsoInsideAWave() {
+        Wire.Outcomes.Builder report = Wire.Outcomes.newBuilder()
+                .addAllOutcomes(Collections.nCopies(ElementCount.MAX_FROM_NODE - 1, Wire.Outcome.getDefaultInstance()));
+        Note largest = Note.newBuilder().setReport(report).build();
+        assertThat(NoteRules.parse(Bytes.wrap(largest.toByteArray()))).isPresent();
+
+        Note wave = Note.newBuilder()
+                .setWave(Wire.Wave.newBuilder().setAuthor("a").setContent(largest))
+                .build();
+        assertThatThrownBy(() -> NoteRules.parse(Bytes.wrap(wave.toByteArray())))
+                .isInstanceOf(NoteRules.Invalid.class)
+                .hasMessageContaining("more than 500000");
+    }
+
+    /** A note keeps its unknown fields, because a wave passes them on. */
+    @Test
+    void shouldCountTheUnknownFieldsOfANote() {
+        UnknownFieldSet.Field.Builder numbers = UnknownFieldSet.Field.newBuilder();
+        IntStream.rangeClosed(0, ElementCount.MAX_FROM_NODE).forEach(i -> numbers.addVarint(0));
+        UnknownFieldSet flat =
+                UnknownFieldSet.newBuilder().addField(9999, numbers.build()).build();
+        UnknownFieldSet grouped = UnknownFieldSet.newBuilder()
+                .addField(
+                        9999, UnknownFieldSet.Field.newBuilder().addGroup(flat).build())
+                .build();
+        for (UnknownFieldSet fields : List.of(flat, grouped)) {
+            assertThatThrownBy(() -> NoteRules.parse(Bytes.wrap(fields.toByteArray())))
+                    .hasMessageContaining("more than 500000");
+        }
     }
 }

@@ -122,7 +122,8 @@ final class PublishCall {
             if (ElementCount.of(message, PublishBatch.REQUESTS_FIELD_NUMBER) > MAX_BATCH_REQUESTS) {
                 throw tooManyRequests();
             }
-            for (PublishRequest one : message.parsed(PublishBatch.parser()).getRequestsList()) {
+            for (PublishRequest one :
+                    message.parsedRequest(PublishBatch.parser()).getRequestsList()) {
                 byte[] bytes = one.toByteArray();
                 accept(bytes, 0, bytes.length, burst);
             }

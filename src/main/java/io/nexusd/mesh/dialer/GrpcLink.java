@@ -357,7 +357,7 @@ final class GrpcLink implements Link {
         long throughSequence = -1;
         for (MessageSlice bytes : frames) {
             meters.meshBytesReceived(bytes.size());
-            LinkFrame frame = bytes.parsed(LinkFrame.parser());
+            LinkFrame frame = bytes.parsedFromNode(LinkFrame.parser());
             switch (frame.getKindCase()) {
                 case HELLO -> helloReceived.tryComplete(frame.getHello());
                 case ACK -> {

@@ -159,7 +159,7 @@ public final class MeshClient {
                 .setMaxVersions(Retention.VERSIONS_PER_PAGE)
                 .build();
         return unary("RetainedDigest", request).map(bytes -> {
-            RetainedDigestResponse response = bytes.parsed(RetainedDigestResponse.parser());
+            RetainedDigestResponse response = bytes.parsedFromNode(RetainedDigestResponse.parser());
             return new Retention.Digest(
                     response.getVersionsList().stream()
                             .filter(version ->
@@ -173,7 +173,7 @@ public final class MeshClient {
     /** Fetches the members and the seeds of a node that has no link yet. */
     Future<MeshViewResponse> surroundings() {
         return unary("MeshView", MeshViewRequest.newBuilder().setWithSeeds(true).build())
-                .map(bytes -> bytes.parsed(MeshViewResponse.parser()));
+                .map(bytes -> bytes.parsedFromNode(MeshViewResponse.parser()));
     }
 
     /** Fetches the membership table of the peer. */
@@ -182,7 +182,7 @@ public final class MeshClient {
             long nowMs = System.currentTimeMillis();
             return new Peers(
                     peer,
-                    bytes.parsed(MeshViewResponse.parser()).getMembersList().stream()
+                    bytes.parsedFromNode(MeshViewResponse.parser()).getMembersList().stream()
                             .map(member -> MeshProtoMapper.fromProto(member, nowMs))
                             .toList());
         });
@@ -191,7 +191,7 @@ public final class MeshClient {
     /** Fetches the values of the peer's configuration that should be the same on all nodes. */
     Future<Config> sharedConfig() {
         return unary("SharedConfig", SharedConfigRequest.getDefaultInstance())
-                .map(bytes -> bytes.parsed(Config.parser()));
+                .map(bytes -> bytes.parsedFromNode(Config.parser()));
     }
 
     /** Fetches the retained messages on these topics. */
@@ -200,11 +200,13 @@ public final class MeshClient {
                 RetainedMessagesRequest.newBuilder().addAllTopics(topics).build();
         return unary("RetainedMessages", request).map(bytes -> {
             long nowNs = System.nanoTime();
-            return new Retention.Messages(bytes.parsed(RetainedMessagesResponse.parser()).getEnvelopesList().stream()
-                    .filter(aged -> Topic.problemWithTopic(aged.getEnvelope().getTopic())
-                            .isEmpty())
-                    .map(aged -> MeshProtoMapper.fromProto(aged, nowNs))
-                    .toList());
+            return new Retention.Messages(
+                    bytes.parsedFromNode(RetainedMessagesResponse.parser()).getEnvelopesList().stream()
+                            .filter(aged -> Topic.problemWithTopic(
+                                            aged.getEnvelope().getTopic())
+                                    .isEmpty())
+                            .map(aged -> MeshProtoMapper.fromProto(aged, nowNs))
+                            .toList());
         });
     }
 

@@ -19,7 +19,7 @@ final class SurveyCall {
         return Optional.ofNullable(link)
                 .flatMap(Link::client)
                 .map(client -> client.unary("Survey", question)
-                        .map(bytes -> SurveyRules.checked(bytes.parsed(Answer.parser()))))
+                        .map(bytes -> SurveyRules.checked(bytes.parsedFromNode(Answer.parser()))))
                 .orElseGet(() -> Future.failedFuture("the link is down"));
     }
 }

@@ -97,7 +97,7 @@ final class BatchReader {
         if (ElementCount.of(frame, LinkFrame.BATCH_FIELD_NUMBER, EnvelopeBatch.ENVELOPES_FIELD_NUMBER) > MAX_MESSAGES) {
             throw tooMany();
         }
-        if (!read(MessageSlice.of(frame.parsed(KNOWN_FIELDS).toByteArray()))) {
+        if (!read(MessageSlice.of(frame.parsedFromNode(KNOWN_FIELDS).toByteArray()))) {
             throw new IllegalStateException("a batch that was written here cannot be read");
         }
     }
@@ -153,7 +153,8 @@ final class BatchReader {
                 if (groupTargets.size() == MAX_MESSAGES) {
                     throw tooMany();
                 }
-                GroupTarget target = new MessageSlice(array, fields.start(), fields.end()).parsed(GroupTarget.parser());
+                GroupTarget target =
+                        new MessageSlice(array, fields.start(), fields.end()).parsedFromNode(GroupTarget.parser());
                 groupTargets.put(target.getIndex(), target);
             } else {
                 return false;

@@ -235,7 +235,7 @@ final class InboundLink {
                     GrpcStatus.INVALID_ARGUMENT,
                     "a frame that is no batch has " + bytes.size() + " bytes; at most " + MAX_CONTROL_BYTES);
         }
-        return bytes.parsed(LinkFrame.parser());
+        return bytes.parsedFromNode(LinkFrame.parser());
     }
 
     private void onHello(LinkFrame frame) {
