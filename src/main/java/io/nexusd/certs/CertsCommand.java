@@ -1,6 +1,7 @@
 package io.nexusd.certs;
 
 import io.nexusd.codec.Amounts;
+import io.nexusd.model.ShellWord;
 import io.nexusd.security.Pem;
 import io.nexusd.security.Secrets;
 import io.nexusd.telemetry.SafeText;
@@ -277,8 +278,8 @@ public final class CertsCommand {
     private static CertificateAuthority readCa(Path directory) throws IOException {
         CertificateFiles files = new CertificateFiles(directory);
         if (!Files.exists(files.certificate(CertificateFiles.CA))) {
-            throw new IOException("there is no CA in " + directory + "; create one with 'nexusd certs init " + directory
-                    + "', or name its directory with --dir");
+            throw new IOException("there is no CA in " + directory + "; create one with `nexusd certs init "
+                    + ShellWord.first(directory.toString()) + "`, or name its directory with --dir");
         }
         String certificate = CertificateFiles.read(files.certificate(CertificateFiles.CA));
         String key = CertificateFiles.read(files.key(CertificateFiles.CA));

@@ -2,6 +2,7 @@ package io.nexusd.launch;
 
 import io.nexusd.model.IpAddress;
 import io.nexusd.model.Settings;
+import io.nexusd.model.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,7 @@ final class Reach {
                 : Optional.of("the data directory " + settings.data().dir() + " knows servers on other hosts ("
                         + String.join(", ", serversElsewhere)
                         + "), and a node whose mesh has no name does not look for them; to rejoin them, start with --cluster "
-                        + settings.cluster().id()
+                        + ShellWord.of(settings.cluster().id())
                         + " or set cluster.id; to stay on this host, set mesh.bind to 127.0.0.1");
     }
 }
