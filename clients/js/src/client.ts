@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { awaiters } from './awaiters.js';
 import * as checks from './checks.js';
-import { Connector } from './connector.js';
+import { Connector, defaultAddress } from './connector.js';
 import { Credentials, type TlsOptions } from './credentials.js';
 import { NexusdError } from './errors.js';
 import { filterHint } from './filter-hint.js';
@@ -119,7 +119,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
     super();
     const options: Partial<ClientOptions> = typeof target === 'string' ? { addresses: [target] } : target;
     checkOptions('the options of the client', options);
-    const listed = options.addresses ?? [process.env.NEXUSD_ADDRESS?.trim() || 'localhost:5672'];
+    const listed = options.addresses ?? [defaultAddress(process.env)];
     // The commas of a target such as ipv4:a,b belong to gRPC.
     const addresses = listed.flatMap((text) => (/^ipv[46]:/.test(text) ? text : text.split(','))).map((text) => text.trim());
     if (addresses.includes('')) {

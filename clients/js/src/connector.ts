@@ -159,3 +159,8 @@ export class Connector {
     }
   }
 }
+
+/** The address of a client whose options name none. */
+export function defaultAddress(environment: NodeJS.ProcessEnv): string {
+  return environment.NEXUSD_ADDRESS?.trim() || 'localhost:5672';
+}

@@ -159,9 +159,14 @@ export class Message {
     return unreadable.get(error as object) === this;
   }
 
-  /** The first report about the message; undefined before. A postponed message counts as rejected. */
+  /** The first report about the message; undefined before. A postponed message counts as rejected, and has {@link isPostponed}. */
   get outcome(): Outcome | undefined {
     return this.#outcome === 'postponed' ? 'rejected' : this.#outcome;
+  }
+
+  /** Whether the first report was {@link postpone}, which uses no attempt. */
+  get isPostponed(): boolean {
+    return this.#outcome === 'postponed';
   }
 
   /**

@@ -1,6 +1,7 @@
 'use strict';
 
 const assert = require('node:assert/strict');
+const { once } = require('node:events');
 const { after, before, test } = require('node:test');
 const { NexusdClient } = require('nexusd-client');
 const { Daemon, Relay, until } = require('./daemon.js');
@@ -172,4 +173,23 @@ test('should keep the job of a handler that blocks the event loop beyond its lea
     await worker.close();
     await strict.kill();
   }
+});
+
+test('should keep a job as failed after an hour by default', async (t) => {
+  const worker = new NexusdClient(daemon.address);
+  t.after(() => worker.close());
+  const letters = [];
+  await worker.subscribe('failed/hour', {}, (letter) => void letters.push(letter));
+  const now = performance.now.bind(performance);
+  const jobs = await worker.subscribe('hour', { group: 'g', acknowledge: { deadLetterTopic: 'failed/hour' } }, async (job) => {
+    const aborted = once(job.signal, 'abort');
+    const clock = t.mock.method(performance, 'now', () => now() + 3_600_000);
+    await aborted;
+    clock.mock.restore();
+  });
+  jobs.on('failure', () => {});
+  await worker.publish('hour', 'job');
+  await until('the dead letter', () => letters.length === 1);
+  assert.match(letters[0].headers['nexusd-dead-letter-error'], /default time limit of 3600000 ms.*timeLimitMs/);
+  assert.equal(letters[0].headers['nexusd-dead-letter-deliveries'], '1');
 });

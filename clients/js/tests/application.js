@@ -114,6 +114,14 @@ class Role {
     for (const [topic, value] of this.map) this.#print('entry', `${topic} ${value.text()}`);
   }
 
+  live() {
+    this.#print('live', this.map.isLive);
+  }
+
+  follow() {
+    (this.map ?? this.presence).on('failure', (error) => this.#print('ended', error.message));
+  }
+
   async announce() {
     this.presence = await this.client.announce(this.options.topic, 'first');
   }

@@ -175,6 +175,14 @@ test('should create a message for the test of a handler', () => {
   assert.deepEqual([message.json(), message.headers, message.outcome], [{ a: 1 }, { h: 'v' }, 'rejected']);
 });
 
+test('should tell a postponed message from a rejected one', () => {
+  const [postponed, rejected] = [createTestMessage('t', ''), createTestMessage('t', '')];
+  postponed.postpone(1000);
+  rejected.reject();
+  rejected.postpone(1000);
+  assert.deepEqual([postponed.isPostponed, rejected.isPostponed], [true, false]);
+});
+
 test('should tell an abandoned request by its deadline', () => {
   const isAbandoned = (text) => createTestMessage('t', '', { headers: { 'reply-deadline': text } }).isAbandoned;
   assert.deepEqual(['1000', '', 'soon', '-1', '99999999999999'].map(isAbandoned), [true, false, false, false, false]);

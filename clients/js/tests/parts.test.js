@@ -3,8 +3,13 @@
 const assert = require('node:assert/strict');
 const { test } = require('node:test');
 const { redialDelayMs } = require('nexusd-client/dist/backoff.js');
+const { defaultAddress } = require('nexusd-client/dist/connector.js');
 const { Fifo } = require('nexusd-client/dist/fifo.js');
 const { SeenMessages } = require('nexusd-client/dist/seen-messages.js');
+
+test('should take its address from the environment, or else localhost', () => {
+  assert.deepEqual([{ NEXUSD_ADDRESS: 'node-2:1' }, {}].map(defaultAddress), ['node-2:1', 'localhost:5672']);
+});
 
 test('should dial every address once before it waits, and then up to twice as long after each round', () => {
   const limits = { initialMs: 100, maxMs: 1000 };

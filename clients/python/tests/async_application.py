@@ -74,6 +74,15 @@ class Role(BaseRole):
     async def show(self) -> None:
         self.print_entries(self._map)
 
+    async def live(self) -> None:
+        self.print("live", str(self._map.is_live).lower())
+
+    async def follow(self) -> None:
+        try:
+            await (self._map if hasattr(self, "_map") else self._presence).wait()
+        except nexusd.NexusdError as error:
+            self.print("ended", error)
+
     async def announce(self) -> None:
         self._presence = await self._client.announce(self.topic, "first")
 

@@ -71,6 +71,15 @@ class Role(BaseRole):
     def show(self) -> None:
         self.print_entries(self._map)
 
+    def live(self) -> None:
+        self.print("live", str(self._map.is_live).lower())
+
+    def follow(self) -> None:
+        try:
+            (self._map if hasattr(self, "_map") else self._presence).wait()
+        except nexusd.NexusdError as error:
+            self.print("ended", error)
+
     def announce(self) -> None:
         self._presence = self._client.announce(self.topic, "first")
 

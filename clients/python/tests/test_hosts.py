@@ -59,6 +59,20 @@ class HostTest(unittest.TestCase):
     def test_publishes_in_the_child_of_a_connected_parent(self) -> None:
         self.assertEqual(self.run_program(_FORKING), "published\ngoes on\n")
 
+    def test_ends_a_child_whose_inherited_handler_drains_and_no_other_child(self) -> None:
+        output = self.run_program("""
+            import os, signal, sys, nexusd
+            client = nexusd.Client()
+            client.publish(sys.argv[1], "in use")
+            for handler in (lambda *_: client.drain(), lambda *_: None):
+                signal.signal(signal.SIGTERM, handler)
+                if os.fork() == 0:
+                    signal.raise_signal(signal.SIGTERM)
+                    os._exit(7)
+                print(os.waitstatus_to_exitcode(os.wait()[1]))
+        """)
+        self.assertEqual(output, "-15\n7\n")
+
     def test_publishes_in_a_child_if_grpc_was_imported_first(self) -> None:
         first = "\n    import os; os.environ.pop('GRPC_ENABLE_FORK_SUPPORT', None); import grpc"
         self.assertEqual(self.run_program(first + _FORKING), "published\ngoes on\n")

@@ -1,15 +1,18 @@
 """Publishing and subscribing with the blocking client."""
 
 import contextlib
+import os
 import subprocess
 import sys
 import time
 import unittest
 from typing import Any
+from unittest import mock
 
 from support import ADDRESS, FILES, LIMIT_S, Relay, new_topic, until
 
 import nexusd
+from nexusd._connector import parse_addresses
 
 
 class ClientTest(unittest.TestCase):
@@ -75,6 +78,11 @@ class MessagesTest(ClientTest):
         self.assertRaisesRegex(ValueError, "empty", client.subscribe, [])
         for address in ("http://localhost:5672", "localhost", "a:1,", "a:70000"):
             self.assertRaisesRegex(ValueError, "host:port", nexusd.Client, address)
+
+    def test_takes_its_address_from_the_environment_or_else_localhost(self) -> None:
+        for variable, address in (("node-2:1", "node-2:1"), ("", "localhost:5672")):
+            with mock.patch.dict(os.environ, NEXUSD_ADDRESS=variable):
+                self.assertEqual(parse_addresses(None), [address])
 
     def test_fails_only_what_the_daemon_refuses(self) -> None:
         payloads = [b"a", bytes(4_500_000), b"b", bytes(9_000_000), b"c"]

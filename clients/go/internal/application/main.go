@@ -120,6 +120,16 @@ func (r *role) runState(ctx context.Context, command, topic string) error {
 			r.print("entry", name+" "+string(value.Payload))
 		}
 		return nil
+	case "live":
+		r.print("live", strconv.FormatBool(r.values.Load().IsLive()))
+		return nil
+	case "follow":
+		if values := r.values.Load(); values != nil {
+			r.print("ended", fmt.Sprint(values.Wait(ctx)))
+		} else {
+			r.print("ended", fmt.Sprint(r.presence.Load().Wait(ctx)))
+		}
+		return nil
 	case "announce":
 		presence, err := r.client.Announce(ctx, nexusd.Message{Topic: topic, Payload: []byte("first")})
 		r.presence.Store(presence)

@@ -8,7 +8,7 @@ import threading
 from time import monotonic
 
 from . import _checks as checks
-from . import _host, _log, _tracing, _waiting
+from . import _host, _inherited_signal, _log, _tracing, _waiting
 from ._connector import Connector, parse_addresses
 from ._consumer import LAST_CALL_S, Consumer
 from ._credentials import Credentials
@@ -61,6 +61,7 @@ class Core:
         self._lock = new_lock()
         self._consumers: set[Consumer] = set()
         self._closing = Latch()
+        self.is_inherited = False
         self._closed = Latch()
         _open.add(self)
 
@@ -128,6 +129,8 @@ class Core:
 
     def close(self, timeout_s: float | None, always_waits: bool, drains: bool = False) -> Steps[None]:
         deadline = monotonic() + self.close_timeout_s(timeout_s)
+        if self.is_inherited:
+            _inherited_signal.on_closing()
         with self._lock:
             consumers = list(self._consumers)
             is_first = self._closing.set()
@@ -160,7 +163,7 @@ class Core:
             self.outbox.lock = threading.RLock()
             self.outbox.refusal = ClosedError("the client was in use before a fork; create one in each process")
             self.standing.after_fork(self.outbox.refusal)
-            self._closing.is_set = self._closed.is_set = True
+            self._closing.is_set = self._closed.is_set = self.is_inherited = True
             _open.discard(self)
 
     def _check_open(self) -> None:
@@ -213,8 +216,11 @@ def _after_fork() -> None:
     _host.after_fork()
     _log.after_fork()
     _waiting.after_fork()
-    for core in list(_open):
+    cores = list(_open)
+    for core in cores:
         core.after_fork()
+    if any(core.is_inherited for core in cores):
+        _inherited_signal.after_fork()
 
 
 if hasattr(os, "register_at_fork"):

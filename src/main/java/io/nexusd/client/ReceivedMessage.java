@@ -61,6 +61,8 @@ public final class ReceivedMessage {
     /** Null until there is an outcome; see {@link #REPORTED}. */
     private volatile Outcome reported;
 
+    private volatile boolean isPostponed;
+
     /** Null unless it is a job that was started. */
     private volatile Claims.Claim claim;
 
@@ -249,6 +251,7 @@ public final class ReceivedMessage {
 
     void postponeInTurn(long delayMs) {
         if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
+            isPostponed = true;
             report(Outcome.REJECTED, delivery -> delivery.acknowledger.release(delivery, delayMs));
         }
     }
@@ -289,6 +292,11 @@ public final class ReceivedMessage {
     /** The first report about this delivery. */
     public Outcome outcome() {
         return Objects.requireNonNullElse(reported, Outcome.UNREPORTED);
+    }
+
+    /** Whether the first report was {@link #release} or {@link #postpone}, which use no attempt. */
+    public boolean isPostponed() {
+        return isPostponed;
     }
 
     /** Restarts the lease, and gives a handler at least that time, or the stated {@link Subscribe#timeLimit}, from now. */

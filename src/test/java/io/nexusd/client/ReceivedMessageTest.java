@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.client.ReceivedMessage.Outcome;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,5 +57,17 @@ class ReceivedMessageTest {
         assertThat(List.of("{\"apples\": \"many\"}", "{\"apples\": 12345678901}", "[1]"))
                 .allMatch(json -> outcomeOf(json, Order.class) == Outcome.REJECTED);
         assertThat(outcomeOf("\"NEWER\"", Outcome.class)).isEqualTo(Outcome.REJECTED);
+    }
+
+    @Test
+    void shouldTellAPostponedMessageFromARejectedOne() {
+        ReceivedMessage postponed = ReceivedMessage.of(Message.of("t", ""));
+        ReceivedMessage rejected = ReceivedMessage.of(Message.of("t", ""));
+        postponed.postpone(Duration.ofSeconds(1));
+        rejected.reject();
+        rejected.release();
+
+        assertThat(postponed.isPostponed()).isTrue();
+        assertThat(rejected.isPostponed()).isFalse();
     }
 }

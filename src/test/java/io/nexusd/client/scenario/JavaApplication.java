@@ -104,6 +104,9 @@ final class JavaApplication {
                         .forEach(value -> print("listed", value.topic()));
             case "watch" -> map = client.watchRetained(options.get("topic"), this::onChange);
             case "show" -> map.forEach((topic, value) -> print("entry", topic + " " + value.text()));
+            case "live" -> print("live", map.isLive());
+            case "follow" ->
+                (map == null ? presence.ended() : map.ended()).whenComplete((none, failure) -> print("ended", failure));
             case "announce" -> presence = client.announce(options.get("topic"), "first");
             case "update" -> presence.update("second");
             case "withdraw" -> presence.close();

@@ -23,7 +23,9 @@ import io.vertx.core.parsetools.RecordParser;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -55,6 +57,8 @@ final class ScriptedDaemon implements AutoCloseable {
             .await()
             .actualPort();
 
+    private final BlockingQueue<OpenCall> openCalls = new LinkedBlockingQueue<>();
+
     /** The stream of the last subscription. */
     private HttpServerResponse subscriber;
 
@@ -77,6 +81,22 @@ final class ScriptedDaemon implements AutoCloseable {
     /** Refuses the next publishing call before it begins. */
     void refuseOnce(Refusal refusal) {
         nextRefusal.set(refusal);
+    }
+
+    /** A call of {@code WatchRetained} or {@code Announce}, which the test answers. */
+    record OpenCall(ByteString request, HttpServerResponse out) {
+        void write(MessageLite message) {
+            ScriptedDaemon.write(out, message);
+        }
+
+        void end(GrpcStatus status, String text) {
+            ScriptedDaemon.end(out, status.code, text);
+        }
+    }
+
+    OpenCall awaitCall() {
+        Application.waitFor("a watch or an announcement", () -> !openCalls.isEmpty());
+        return openCalls.remove();
     }
 
     int refusals() {
@@ -154,6 +174,7 @@ final class ScriptedDaemon implements AutoCloseable {
                                         .build());
                     }
                 }
+                case "WatchRetained", "Announce" -> openCalls.add(new OpenCall(ByteString.copyFrom(request), out));
                 case "AcknowledgeStream" -> {
                     AckRequest report = AckRequest.parseFrom(request);
                     if (report.getRejectedCount() > 0) {

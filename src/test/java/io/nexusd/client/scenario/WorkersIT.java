@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -82,6 +83,7 @@ class WorkersIT {
         inEachClient("a job that is postponed for long", this::delayedByItsHandler);
         inEachClient("a loop that passes over a job", this::passingLoop);
         inEachClient("a durable subscription whose handler fails", this::failingDurable);
+        inEachClient("a member without acknowledgements", this::carelessMember);
         inEachClient("a publish right after subscribing", this::newSubscriptions);
         inEachClient("a concurrency above the default window", this::concurrent);
         inEachClient("a connection breaks during a job", this::brokenConnection);
@@ -302,6 +304,19 @@ class WorkersIT {
         queue.publish(1, "fail 100");
         reader.awaitEvents("done", 1);
         assertThat(reader.events("started")).hasSizeGreaterThan(1);
+    }
+
+    private void carelessMember(JobQueue queue) {
+        queue.worker(mesh.at(1));
+        List<Role> members = Stream.of(0, 1)
+                .map(node -> queue.application()
+                        .start("listen group=workers topic=" + queue.topic() + " at=" + mesh.at(node)))
+                .toList();
+        queue.publish(30, "sleep 10");
+        queue.assertEachRanOnce();
+        members.forEach(Role::close);
+        assertThat(members)
+                .allSatisfy(member -> assertThat(member.events("got")).isEmpty());
     }
 
     private void newSubscriptions(JobQueue queue) {

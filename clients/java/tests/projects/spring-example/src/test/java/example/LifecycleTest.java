@@ -1,0 +1,103 @@
+package example;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nexusd.client.NexusdClient;
+import io.nexusd.junit.NexusdExtension;
+import io.nexusd.spring.NexusdAutoConfiguration;
+import io.nexusd.spring.NexusdListener;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.scheduling.annotation.Async;
+
+/** Each test has a context of its own, with one bean. */
+class LifecycleTest {
+    @RegisterExtension
+    static final NexusdExtension MESH = NexusdExtension.nodes(1);
+
+    static class AsyncWorker {
+        @Async
+        @NexusdListener(value = "jobs", acknowledged = true)
+        void work() {}
+    }
+
+    @Async
+    static class AsyncReader {
+        @NexusdListener(value = "orders", durable = "reader")
+        void read() {}
+    }
+
+    static class AsyncListener {
+        @Async
+        @NexusdListener("news")
+        void listen() {}
+    }
+
+    /** Stops in the first phase, before any web server does. */
+    static class Server implements SmartLifecycle {
+        final CompletableFuture<Boolean> left = new CompletableFuture<>();
+        volatile boolean hadLeft;
+
+        @Override
+        public void start() {}
+
+        @Override
+        public void stop() {
+            hadLeft = left.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
+        }
+
+        @Override
+        public boolean isRunning() {
+            return true;
+        }
+    }
+
+    private static AnnotationConfigApplicationContext start(Class<?> bean) {
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        context.getEnvironment()
+                .getPropertySources()
+                .addFirst(new MapPropertySource("test", Map.of("nexusd.address", MESH.address(0))));
+        context.register(bean, NexusdAutoConfiguration.class);
+        context.refresh();
+        return context;
+    }
+
+    @Test
+    void shouldRefuseAsyncOnlyWhereAMessageIsAcknowledged() {
+        for (Class<?> bean : new Class<?>[] {AsyncWorker.class, AsyncReader.class}) {
+            Throwable refusal = assertThrows(RuntimeException.class, () -> start(bean));
+            String reason = NestedExceptionUtils.getMostSpecificCause(refusal).getMessage();
+            assertTrue(reason.contains("is @Async") && reason.contains("set concurrency"), reason);
+        }
+        start(AsyncListener.class).close();
+    }
+
+    @Test
+    void shouldWithdrawItsPresentValuesBeforeItStopsServing() {
+        Server server;
+        try (AnnotationConfigApplicationContext context = start(Server.class)) {
+            server = context.getBean(Server.class);
+            context.getBean(NexusdClient.class).announce("services/shop", "up");
+            assertEquals(
+                    1,
+                    MESH.client(0)
+                            .watchRetained("services/#", change -> {
+                                if (change.previous().isPresent()
+                                        && change.value().isEmpty()) {
+                                    server.left.complete(true);
+                                }
+                            })
+                            .size());
+        }
+        assertTrue(server.hadLeft);
+    }
+}
