@@ -22,6 +22,8 @@ class BoundsTest {
             "jobs/groups/Pauses.MAX_ENTRIES",
             "jobs/groups/Rosters.MAX_NODES",
             "jobs/groups/Workers.WORKER_BYTES",
+            "jobs/operations/ErrorKinds.MAX_CODE_POINTS",
+            "jobs/operations/ErrorKinds.MAX_KINDS",
             "jobs/operations/GroupCensus.MAX_OPEN",
             "jobs/operations/TargetLookups.MAX_SEARCHES",
             "jobs/replication/IdStore.PAGE",
