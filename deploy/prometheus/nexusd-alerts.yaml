@@ -46,6 +46,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: an internal handler has thrown an exception"
           description: "This is a bug in the daemon. The log has the stack trace (bus handler failed)."
+      - alert: NexusdSubscriberQueueFull
+        # A queue of large messages is full long before it drops one message a second.
+        expr: nexusd_subscriber_queue_fill_ratio >= 0.95
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }}: the queue of a subscriber is full"
+          description: "nexusd-cli MESH HEALTH names the subscriber. The limit may be that of messages or that of bytes."
       - alert: NexusdSubscriberQueuesOverflow
         expr: sum by (instance) (rate(nexusd_messages_dropped_total{reason="queue_full"}[5m])) > 1
         for: 5m

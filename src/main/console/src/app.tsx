@@ -20,8 +20,9 @@ import { Topics } from "./screens/topics";
 import { type Level, lossAnswer, meshAnswer, speedAnswer } from "./state/answers";
 import { healthAnswer } from "./state/health";
 import { connection, losses, node, pausedAtMs, sample, togglePause } from "./state/live";
-import { config, health, mesh } from "./state/resources";
+import { config, deadServers, health, mesh } from "./state/resources";
 import { Mark } from "./ui/mark";
+import { DeadServers } from "./ui/missing";
 import { Shortcuts, showShortcuts } from "./ui/shortcuts";
 import { type Theme, theme } from "./ui/theme";
 
@@ -60,6 +61,7 @@ export function App() {
       <Navigation current={current.id} title={current.title} levels={levels} worst={worst} />
       <main id="main" ref={main} tabIndex={-1}>
         <Notice />
+        {connection.value.state !== "refused" && <DeadServers />}
         {connection.value.state === "refused" ? <Refused /> : <current.screen />}
       </main>
       <Shortcuts screens={SCREENS} />
@@ -71,7 +73,7 @@ export function App() {
 function useLevels(): Record<string, Level> {
   return useComputed(() => ({
     nodes: healthAnswer(health.value).level,
-    mesh: meshAnswer(mesh.value.data).level,
+    mesh: meshAnswer(mesh.value.data, deadServers.value).level,
     clients: speedAnswer(sample.value).level,
     ledger: lossAnswer(sample.value, losses.value).level,
     config: (config.value.data?.last_reload?.successful === false ? "bad" : (sample.value?.config_differs ?? 0) > 0 ? "watch" : "good") as Level,

@@ -36,6 +36,16 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 8m
         exp_samples: []
+  - name: a queue that is full of a few large messages
+    interval: 1m
+    input_series:
+      - {series: 'nexusd_subscriber_queue_fill_ratio{instance="full"}', values: 0.99x8}
+      - {series: 'nexusd_subscriber_queue_fill_ratio{instance="burst"}', values: 0x6 1 1}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="NexusdSubscriberQueueFull"}', value: 1}
   - name: a gap before the first scrape
     interval: 1m
     input_series:

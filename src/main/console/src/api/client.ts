@@ -18,6 +18,8 @@ export class ApiError extends Error {
   constructor(
     readonly status: number,
     message: string,
+    /** Set where the status leaves it open, if the request has certainly changed nothing. */
+    readonly hadNoEffect = false,
   ) {
     super(message);
   }
@@ -95,16 +97,16 @@ async function send(target: string, init: RequestInit): Promise<Response> {
     throw isCancelled ? e : new ApiError(0, "the node does not respond");
   }
   if (!response.ok) {
-    throw new ApiError(response.status, await problemOf(response));
+    throw await errorOf(response);
   }
   return response;
 }
 
-async function problemOf(response: Response): Promise<string> {
+async function errorOf(response: Response): Promise<ApiError> {
   try {
-    const problem = (await response.json()) as { detail?: string; title?: string };
-    return problem.detail ?? problem.title ?? response.statusText;
+    const problem = (await response.json()) as { detail?: string; title?: string; no_effect?: boolean };
+    return new ApiError(response.status, problem.detail ?? problem.title ?? response.statusText, problem.no_effect);
   } catch {
-    return response.statusText || `status ${response.status}`;
+    return new ApiError(response.status, response.statusText || `status ${response.status}`);
   }
 }

@@ -43,6 +43,8 @@ export interface Client {
   group?: string;
   queue_depth: number;
   queue_limit: number;
+  queue_bytes?: number;
+  queue_limit_bytes?: number;
   delivered: number;
   dropped: number;
   expired: number;
@@ -79,6 +81,7 @@ export interface ConfigDifferences {
   at_ms: number;
   nodes: string[];
   nodes_not_shown?: number;
+  sidecars?: string[];
   uncompared: UncomparedNode[];
   uncompared_not_shown?: number;
   differences: ConfigDifference[];
@@ -129,6 +132,11 @@ export interface Delivery {
   recovered: number;
   gaps: Record<string, number>;
   job_copies: number;
+}
+
+export interface DismissNodeResponse {
+  found: boolean;
+  silent_nodes: string[];
 }
 
 export interface DroppedTopic {
@@ -240,6 +248,12 @@ export interface GetMeshMemoryResponse {
   omitted: number;
 }
 
+export interface GetRejectedConfigsResponse {
+  nodes: RejectedConfig[];
+  silent_nodes: string[];
+  omitted: number;
+}
+
 export interface GroupLoad {
   work: number;
   waiting: number;
@@ -263,6 +277,7 @@ export interface Health {
   silent_nodes_not_shown?: number;
   nodes: NodeHealth[];
   nodes_not_shown?: number;
+  dead_servers?: string[];
 }
 
 export interface HistorySample {
@@ -411,6 +426,7 @@ export interface LivePeer {
   round_trip_us?: number;
   clock_ahead_ms?: number;
   tls?: boolean;
+  queue_percent?: number;
   name: string;
   queued: number;
   forwarded?: number;
@@ -455,11 +471,21 @@ export interface Mesh {
   problems_not_shown?: number;
 }
 
+export interface MeshDrops {
+  nodes: NodeDrops[];
+  silent_nodes: string[];
+}
+
 export interface MeshProblem {
   kind: "no_response" | "unknown" | "suspected" | "no_link" | "members_differ";
   from: string;
   to?: string;
   text: string;
+}
+
+export interface MeshSubscribers {
+  nodes: NodeSubscribers[];
+  silent_nodes: string[];
 }
 
 export interface MeshTraffic {
@@ -549,6 +575,19 @@ export interface MqttTotals {
   silent_nodes: string[];
 }
 
+export interface NearMatch {
+  filter: string;
+  reason: string;
+}
+
+export interface NodeDrops {
+  id: string;
+  name: string;
+  dropped: Record<string, number>;
+  topics: DroppedTopic[];
+  omitted_topics: number;
+}
+
 export interface NodeFigures {
   dropped: number;
   gaps: number;
@@ -601,6 +640,13 @@ export interface NodeInfo {
 export interface NodeMemory {
   name?: string;
   memory?: GetMemoryResponse;
+}
+
+export interface NodeSubscribers {
+  name: string;
+  clients: Client[];
+  omitted_clients: number;
+  near_matches: NearMatch[];
 }
 
 export interface NodeTraffic {
@@ -662,6 +708,7 @@ export interface PeerView {
   round_trip_us?: number;
   clock_ahead_ms?: number;
   tls?: boolean;
+  queue_percent?: number;
 }
 
 export interface Peerz {
@@ -724,6 +771,7 @@ export interface PublishResult {
   dropped: number;
   blocked: number;
   duplicate?: boolean;
+  job?: boolean;
   receipts?: Receipt[];
 }
 
@@ -773,6 +821,12 @@ export interface ReceivingSubscription {
   state: string;
   filters: string[];
   filters_not_shown?: number;
+}
+
+export interface RejectedConfig {
+  name?: string;
+  at_ms: number;
+  problems: string[];
 }
 
 export interface Reload {
@@ -838,6 +892,8 @@ export interface Subscription {
   group?: string;
   queue_depth: number;
   queue_limit: number;
+  queue_bytes?: number;
+  queue_limit_bytes?: number;
   delivered: number;
   dropped: number;
   expired: number;
@@ -861,6 +917,8 @@ export interface SubzSubscription {
   group?: string;
   queue_depth: number;
   queue_limit: number;
+  queue_bytes?: number;
+  queue_limit_bytes?: number;
   delivered: number;
   dropped: number;
   expired: number;
@@ -877,6 +935,7 @@ export interface TopicCounts {
   from_peers: number;
   bytes: number;
   topic: string;
+  present?: boolean;
 }
 
 export interface TopicTotals {
@@ -884,7 +943,9 @@ export interface TopicTotals {
   from_peers: number;
   bytes: number;
   topic: string;
+  present?: boolean;
   retained_bytes?: number;
+  holder?: string;
 }
 
 export interface Topics {

@@ -1,9 +1,12 @@
-import type { Config as Values, ConfigDifferences } from "../api/types";
+import type { Config as Values, ConfigDifferences, GetRejectedConfigsResponse } from "../api/types";
 import { moment, names } from "../format";
+import { comparedText } from "../state/answers";
 import { isChange } from "../state/changes";
+import { node } from "../state/live";
 import { config, useResource } from "../state/resources";
 import { Mark } from "../ui/mark";
-import { Loaded, Problems } from "../ui/notes";
+import { SilentNodes } from "../ui/missing";
+import { Failure, Loaded, Problems } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
 
 type Entry = Values["entries"][number];
@@ -17,6 +20,7 @@ const COLUMNS: Column<Entry>[] = [
 /** The effective configuration, the last reload, and what differs between the nodes. */
 export function Config() {
   const differences = useResource<ConfigDifferences>("config/differences", 10_000);
+  const rejected = useResource<GetRejectedConfigsResponse>("config/rejected", 10_000);
   return (
     <>
       <h1>Configuration</h1>
@@ -24,6 +28,7 @@ export function Config() {
         {(data) => (
           <>
             <Reload config={data} />
+            <Loaded resource={rejected.value}>{(found) => <Rejected found={found} />}</Loaded>
             <h2>Differences between nodes</h2>
             <Loaded resource={differences.value}>{(found) => <Differences found={found} />}</Loaded>
             <h2>Keys of this node</h2>
@@ -74,13 +79,32 @@ function Reload({ config: { file, watching, last_reload: reload } }: { config: V
   );
 }
 
+function Rejected({ found }: { found: GetRejectedConfigsResponse }) {
+  return (
+    <>
+      {found.nodes
+        .filter(({ name }) => name !== node.value?.name)
+        .map(({ name, at_ms: atMs, problems }) => (
+          <div key={name}>
+            <Failure>
+              {name} rejected its file at {moment(atMs, Date.now())}; its previous configuration stays in effect
+            </Failure>
+            <Problems lines={problems} most={5} />
+          </div>
+        ))}
+      <SilentNodes of={found.silent_nodes} effect="a rejected file there is not shown" />
+    </>
+  );
+}
+
 function Differences({ found }: { found: ConfigDifferences }) {
   return (
     <>
+      <p class="hint">{comparedText(found)} Names, zones, addresses and ports are not compared.</p>
       {found.differences.length === 0 ? (
         <p>
           <Mark level="good" />
-          {found.nodes.length === 1 ? "There is no other node to compare with." : `The ${found.nodes.length} compared nodes agree.`}
+          No difference within a role.
         </p>
       ) : (
         <div class="scroll">

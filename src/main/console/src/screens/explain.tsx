@@ -1,12 +1,14 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { Explanation } from "../api/types";
+import type { Explanation, MeshSubscribers } from "../api/types";
 import { path } from "../api/client";
 import { bytes, moment, names, plural } from "../format";
 import { link, route } from "../route";
-import { sample } from "../state/live";
-import { useResource } from "../state/resources";
+import { applicationOf, clientAnswer } from "../state/answers";
+import { node, sample } from "../state/live";
+import { type Resource, useResource } from "../state/resources";
 import { Mark } from "../ui/mark";
+import { SilentNodes } from "../ui/missing";
 import { Empty, Loaded } from "../ui/notes";
 
 /** The receivers that a message on a topic would have now, and why. */
@@ -15,6 +17,7 @@ export function Explain() {
   const [text, setText] = useState(topic);
   useEffect(() => setText(topic), [topic]);
   const answer = useResource<Explanation>(topic === "" ? undefined : path("explain", { topic }), 3000);
+  const subscribers = useResource<MeshSubscribers>(topic === "" ? undefined : path("subscribers", { topic }), 5000);
   return (
     <>
       <h1>Explain</h1>
@@ -36,32 +39,58 @@ export function Explain() {
       {topic === "" ? (
         <Empty>Enter a topic to see who would get a message on it now, and which filters match.</Empty>
       ) : (
-        <Loaded resource={answer.value}>{(data) => <Receivers found={data} />}</Loaded>
+        <Loaded resource={answer.value}>{(data) => <Receivers found={data} subscribers={subscribers.value} />}</Loaded>
       )}
     </>
   );
 }
 
-function Receivers({ found }: { found: Explanation }) {
+function Subscribers({ found }: { found: MeshSubscribers }) {
+  const nodes = [...found.nodes].sort((a, b) => a.name.localeCompare(b.name));
+  const omitted = nodes.reduce((total, one) => total + one.omitted_clients, 0);
+  const near = nodes.flatMap(({ name, near_matches }) => near_matches.map((each) => ({ ...each, name })));
+  return (
+    <>
+      <List title="Subscriptions on all nodes" none="None matches.">
+        {nodes.flatMap(({ name, clients }) =>
+          clients.map((client) => (
+            <li key={client.id}>
+              <Mark level={clientAnswer(client).level} />
+              <a href={link("rates", { by: "clients", key: client.id })}>{applicationOf(client, node.value?.cluster ?? "") ?? client.address ?? "A subscription"}</a> on <b>{name}</b>
+              {client.group !== undefined && `, in the group ${client.group},`} {clientAnswer(client).text}. <Filters filters={client.filters} />
+            </li>
+          )),
+        )}
+      </List>
+      {omitted > 0 && <p class="hint">{plural(omitted, "subscription")} with shorter queues are not listed.</p>}
+      <SilentNodes of={found.silent_nodes} effect="the subscriptions there are not shown" />
+      {near.length > 0 && (
+        <List title="Filters that nearly match" none="">
+          {near.map(({ name, filter, reason }) => (
+            <li key={`${name} ${filter}`}>
+              <span class="code">{filter}</span> on {name}: {reason}.
+            </li>
+          ))}
+        </List>
+      )}
+    </>
+  );
+}
+
+function Receivers({ found, subscribers }: { found: Explanation; subscribers: Resource<MeshSubscribers> }) {
+  const areWell = subscribers.data?.silent_nodes.length === 0 && subscribers.data.nodes.every(({ clients }) => clients.every((client) => clientAnswer(client).level === "good"));
   const receivers = found.subscriptions.length + found.peers.length + found.groups.length;
   return (
     <>
       <p class="verdict">
-        <Mark level={receivers === 0 ? "watch" : "good"} />
+        <Mark level={receivers > 0 && subscribers.data === undefined ? "unknown" : receivers > 0 && areWell ? "good" : "watch"} />
         <span>
           {receivers === 0 ? "Nobody would get a message on " : `${plural(receivers, "receiver")} for a message on `}
           <span class="code">{found.topic}</span>
         </span>
       </p>
-      <List title="Subscriptions of this node" none="None matches.">
-        {found.subscriptions.map((each) => (
-          <li key={each.id}>
-            <a href={link("rates", { by: "clients", key: each.id })}>{clientName(each.id)}</a>{" "}
-            is {each.state}. <Filters filters={each.filters} />
-          </li>
-        ))}
-      </List>
-      <List title="Other nodes" none="None has a matching subscription.">
+      <Loaded resource={subscribers}>{(data) => <Subscribers found={data} />}</Loaded>
+      <List title="Links from this node" none="No other node has a matching subscription.">
         {found.peers.map((each) => (
           <li key={each.id}>
             <Mark level={!each.unreachable && (each.linked || each.on_demand) ? "good" : "bad"} />

@@ -2,7 +2,7 @@ import type { JobGroup, JobGroups } from "../api/types";
 import { bytes, count, duration, NONE } from "../format";
 import { link, route } from "../route";
 import { groupsAnswer } from "../state/answers";
-import { useResource } from "../state/resources";
+import { deadServers, useResource } from "../state/resources";
 import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
 import { Loaded } from "../ui/notes";
@@ -54,7 +54,7 @@ export function Groups() {
 }
 
 function Figures({ data }: { data: JobGroups }) {
-  const answer = groupsAnswer(data);
+  const answer = groupsAnswer(data, deadServers.value);
   return (
     <>
       <p class="verdict">

@@ -1,11 +1,12 @@
-import type { DroppedTopic, FullLedger, Ledger as Values } from "../api/types";
+import type { DroppedTopic, Ledger as Values, MeshDrops, NodeDrops } from "../api/types";
 import { count, moment } from "../format";
 import { link } from "../route";
 import { sample } from "../state/live";
-import { lines, reasons, sum } from "../state/ledger";
+import { allDropped, lines, reasons, sum } from "../state/ledger";
 import { useResource } from "../state/resources";
 import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
+import { SilentNodes } from "../ui/missing";
 import { Empty, Loaded } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
 import { Recovery } from "./recovery";
@@ -23,34 +24,56 @@ const EXPLANATIONS: Record<string, string> = {
   queued: "for a slow receiver, a link, a worker or an acknowledgement",
 };
 
-/** The account of all messages since the start of the node. */
+/** The drops of all nodes, and the account of all messages since the start of this node. */
 export function Ledger() {
-  const full = useResource<FullLedger>("ledger", 3000);
+  const drops = useResource<MeshDrops>("drops", 5000);
   const ledger = sample.value?.ledger;
   return (
     <>
       <h1>Ledger</h1>
+      <h2>Dropped messages of all nodes</h2>
+      <Loaded resource={drops.value}>{(data) => <Drops found={data} />}</Loaded>
+      <h2>Account of this node</h2>
       {ledger === undefined ? <Empty>Waiting for values…</Empty> : <Account ledger={ledger} />}
       {sample.value !== undefined && <Recovery delivery={sample.value.delivery} />}
-      <h2>Dropped messages by topic</h2>
-      <Loaded resource={full.value}>
-        {(data) => (
-          <Table
-            caption="Topics with dropped messages"
-            columns={COLUMNS}
-            rows={data.dropped_topics}
-            keyOf={(row) => row.topic}
-            textOf={(row) => `${row.topic} ${reasons(row.dropped)}`}
-            sortBy="last"
-            empty="No message was dropped since this node started."
-          />
-        )}
-      </Loaded>
     </>
   );
 }
 
-const COLUMNS: Column<DroppedTopic>[] = [
+function Drops({ found }: { found: MeshDrops }) {
+  const losing = found.nodes.filter((node) => reasons(node.dropped) !== "");
+  const topics = found.nodes.flatMap(({ name, topics: own }) => own.map((topic) => ({ ...topic, node: name })));
+  const omitted = found.nodes.reduce((total, node) => total + node.omitted_topics, 0);
+  return (
+    <>
+      <p>
+        <Mark level={losing.length + found.silent_nodes.length === 0 ? "good" : "watch"} />
+        {losing.length === 0 ? "None on the nodes that answered" : reasons(allDropped(losing))}, counted since the start of each node.
+      </p>
+      <SilentNodes of={found.silent_nodes} effect="the drops there are not counted" />
+      {losing.length > 0 && <Table caption="Nodes with dropped messages" columns={NODE_COLUMNS} rows={losing} keyOf={(row) => row.id} sortBy="node" empty="" />}
+      {topics.length > 0 && (
+        <Table
+          caption="Topics with dropped messages"
+          columns={COLUMNS}
+          rows={topics}
+          keyOf={(row) => `${row.node} ${row.topic}`}
+          textOf={(row) => `${row.topic} ${row.node} ${reasons(row.dropped)}`}
+          sortBy="last"
+          empty=""
+        />
+      )}
+      {omitted > 0 && <p class="hint">{count(omitted)} topics with older drops are not listed.</p>}
+    </>
+  );
+}
+
+const NODE_COLUMNS: Column<NodeDrops>[] = [
+  { id: "node", title: "Node", value: (row) => row.name, cell: (row) => row.name },
+  { id: "reasons", title: "Dropped", cell: (row) => reasons(row.dropped) },
+];
+
+const COLUMNS: Column<DroppedTopic & { node: string }>[] = [
   {
     id: "topic",
     title: "Topic",
@@ -61,6 +84,7 @@ const COLUMNS: Column<DroppedTopic>[] = [
       </a>
     ),
   },
+  { id: "node", title: "Node", value: (row) => row.node, cell: (row) => row.node },
   { id: "dropped", title: "Dropped", number: true, value: (row) => sum(row.dropped), cell: (row) => count(sum(row.dropped)) },
   { id: "reasons", title: "Reasons", cell: (row) => reasons(row.dropped) },
   { id: "last", title: "Last", number: true, value: (row) => row.last_at_ms, cell: (row) => moment(row.last_at_ms, Date.now()) },

@@ -5,7 +5,7 @@ import { link, route } from "../route";
 import { meshAnswer } from "../state/answers";
 import { Pairs, summary } from "../state/mesh";
 import { sample } from "../state/live";
-import { mesh } from "../state/resources";
+import { deadServers, mesh } from "../state/resources";
 import { Mark } from "../ui/mark";
 import { Empty, Loaded, Problems, Tabs } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
@@ -26,7 +26,7 @@ function Whole({ mesh: data }: { mesh: MeshView }) {
   const { parameters } = route.value;
   const view = parameters.get("view") === "matrix" ? "matrix" : "graph";
   const from = data.nodes.find(({ id }) => id === parameters.get("from")) ?? data.nodes.find(({ id }) => id === data.self)!;
-  const answer = meshAnswer(data);
+  const answer = meshAnswer(data, deadServers.value);
   const open = (changed: Record<string, string>) => link("mesh", { ...Object.fromEntries(parameters), ...changed });
   const select = (id: string) => (location.hash = open({ from: id }));
   const isPartial = data.views?.find(({ id }) => id === from.id)?.partial === true;

@@ -8,7 +8,7 @@ import { healthAnswer } from "../state/health";
 import { reasons } from "../state/ledger";
 import { changes, losses, sample } from "../state/live";
 import { summary } from "../state/mesh";
-import { config, health, mesh, useResource } from "../state/resources";
+import { config, deadServers, health, mesh, useResource } from "../state/resources";
 import { Levels } from "../ui/levels";
 import { Mark } from "../ui/mark";
 import { Bar, Empty, Loaded, Problems } from "../ui/notes";
@@ -33,11 +33,11 @@ export function Overview() {
         <Loaded resource={health.value}>{(data) => <WorstNodes health={data} />}</Loaded>
       </Question>
       {jobs !== undefined && jobs.groups.length > 0 && (
-        <Question title="Jobs" screen="groups" answer={groupsAnswer(jobs)}>
+        <Question title="Jobs" screen="groups" answer={groupsAnswer(jobs, deadServers.value)}>
           <WorstGroups groups={jobs.groups} />
         </Question>
       )}
-      <Question title="Mesh" screen="mesh" answer={meshAnswer(mesh.value.data)}>
+      <Question title="Mesh" screen="mesh" answer={meshAnswer(mesh.value.data, deadServers.value)}>
         {mesh.value.data !== undefined && now !== undefined && <MeshEvidence mesh={mesh.value.data} sample={now} />}
       </Question>
       <Question title="Lost messages on this node" screen="ledger" answer={lossAnswer(now, losses.value)}>

@@ -57,6 +57,7 @@ export function Rates() {
         selected={chosen}
         empty={emptyText(by)}
       />
+      {by === "topics" && <p class="hint">Messages are counted while a console shows their traffic; drops since the start of each node.</p>}
       {by === "peers" && <p class="hint">These are the links of this node, whichever node is chosen.</p>}
       {by === "topics" && now.omittedTopics > 0 && <p class="hint">{count(now.omittedTopics)} less busy topics are not counted.</p>}
     </>
@@ -73,27 +74,27 @@ function emptyText(by: By): string {
   }[by];
 }
 
-function rowsOf(by: By, { topics, clients, topicRates, topicDrops, clientRates }: Traffic): Row[] {
+function rowsOf(by: By, { topics, clients, topicRates, clientRates }: Traffic): Row[] {
   const peers = sample.value?.peers ?? [];
   switch (by) {
     case "topics":
-      return topics.map(({ topic, messages }) => ({
+      return topics.map(({ topic, messages, dropped }) => ({
         key: topic,
         name: topic,
         messages: topicRates.recent(topic, "messages"),
         bytes: topicRates.recent(topic, "bytes"),
-        dropped: topicDrops.recent(topic, "dropped") || 0,
+        dropped,
         total: messages,
       }));
     case "peers":
       return peers.map(({ id, name, queued, forwarded }) => ({ key: id, name, messages: peerRates.recent(id, "messages"), queued, total: forwarded ?? Number.NaN }));
     case "clients":
-      return clients.map(({ id, filters, address, node, queue_depth, delivered }) => ({
+      return clients.map(({ id, filters, address, node, queue_depth, delivered, dropped }) => ({
         key: id,
         name: `${names(filters, 2)}${address === undefined ? "" : ` at ${address}`}${node === undefined ? "" : ` on ${node}`}`,
         messages: clientRates.recent(id, "messages"),
         queued: queue_depth,
-        dropped: clientRates.recent(id, "dropped"),
+        dropped,
         total: delivered,
       }));
   }
@@ -110,7 +111,7 @@ function columnsOf(by: By): Column<Row>[] {
     columns.push({ id: "queued", title: "Waiting", unit: "messages", number: true, value: (row) => row.queued!, cell: (row) => count(row.queued) });
   }
   if (by !== "peers") {
-    columns.push({ id: "dropped", title: "Dropped", unit: "/s", number: true, value: (row) => row.dropped!, cell: (row) => rate(row.dropped) });
+    columns.push({ id: "dropped", title: "Dropped", number: true, value: (row) => row.dropped!, cell: (row) => count(row.dropped) });
   }
   columns.push({ id: "total", title: "Messages in all", number: true, minor: true, value: (row) => row.total, cell: (row) => count(row.total) });
   return columns;

@@ -1,10 +1,11 @@
 import { useState } from "preact/hooks";
-import { request } from "../api/client";
+import { ApiError, request } from "../api/client";
 import type { PublishResult } from "../api/types";
-import { count, names, plural } from "../format";
+import { names, plural } from "../format";
 import { link, route } from "../route";
 import { caller } from "../state/live";
 import { useDecision } from "../state/rights";
+import { failureText, receiptAnswer, sentAnswer } from "../state/send";
 import { Mark } from "../ui/mark";
 import { Failure } from "../ui/notes";
 
@@ -27,9 +28,16 @@ export function Send() {
 
   const send = async (form: FormData) => {
     setBusy(true);
+    setSent(undefined);
+    setProblem(undefined);
     const text = (name: string) => String(form.get(name) ?? "");
     try {
-      const headers = headersOf(text("headers"));
+      const options = {
+        "nexusd-delay-ms": text("delay") && String(Math.round(Number(text("delay")) * 1000)),
+        "nexusd-dedup-id": text("dedup-id"),
+        "nexusd-order-key": text("order-key"),
+      };
+      const headers = { ...headersOf(text("headers")), ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== "")) };
       const result = await request<PublishResult>("messages", {
         method: "POST",
         body: {
@@ -38,15 +46,13 @@ export function Send() {
           content_type: text("content-type") || undefined,
           ttl_ms: text("ttl") === "" ? undefined : Math.round(Number(text("ttl")) * 1000),
           retain: form.has("retain"),
-          wait_ms: form.has("wait") ? WAIT_MS : undefined,
+          wait_ms: form.has("wait") && text("delay") === "" ? WAIT_MS : undefined,
           headers,
         },
       });
       setSent({ topic, result });
-      setProblem(undefined);
     } catch (e) {
-      setProblem((e as Error).message);
-      setSent(undefined);
+      setProblem(failureText(e as Error));
     } finally {
       setBusy(false);
     }
@@ -87,6 +93,20 @@ export function Send() {
               <input type="number" name="ttl" min="0.001" step="any" placeholder="never" />
             </label>
           </div>
+          <div class="fields">
+            <label>
+              Delay of a job, seconds
+              <input type="number" name="delay" min="0" step="any" placeholder="none" />
+            </label>
+            <label>
+              Deduplication id
+              <input type="text" name="dedup-id" class="code" />
+            </label>
+            <label>
+              Order key
+              <input type="text" name="order-key" class="code" />
+            </label>
+          </div>
           <label>
             Headers, one a line as name: value
             <textarea name="headers" class="code" rows={2} />
@@ -104,7 +124,7 @@ export function Send() {
           </button>
         </form>
       )}
-      {problem !== undefined && <Failure>Not sent: {problem}</Failure>}
+      {problem !== undefined && <Failure>{problem}</Failure>}
       {sent !== undefined && <Result sent={sent} />}
     </>
   );
@@ -118,7 +138,7 @@ function headersOf(text: string): Record<string, string> {
       .map((line) => {
         const colon = line.indexOf(":");
         if (colon < 1) {
-          throw new Error(`the header "${line}" has no colon; write name: value`);
+          throw new ApiError(0, `the header "${line}" has no colon; write name: value`, true);
         }
         return [line.slice(0, colon).trim(), line.slice(colon + 1).trim()];
       }),
@@ -126,26 +146,29 @@ function headersOf(text: string): Record<string, string> {
 }
 
 function Result({ sent: { topic, result } }: { sent: Sent }) {
+  const answer = sentAnswer(result);
   return (
     <section class="card" role="status">
       <p class="verdict">
-        <Mark level={result.receivers === 0 || result.dropped > 0 ? "watch" : "good"} />
-        {result.receivers === 0 ? "Sent. Nobody subscribes to this topic" : `Sent to ${plural(result.receivers, "receiver")}`}
+        <Mark level={answer.level} />
+        {answer.text}
       </p>
       <p>
         {result.waiting > 0 && `${plural(result.waiting, "subscription")} without a stream will get it later. `}
         {result.dropped > 0 && `Dropped for ${plural(result.dropped, "receiver")} with a full queue. `}
         Message <span class="code">{result.message_id}</span>
       </p>
-      {result.receipts !== undefined && (
+      {result.receipts !== undefined && !result.duplicate && (
         <ul class="receivers">
-          {result.receipts.map((receipt) => (
-            <li key={receipt.id}>
-              <Mark level={receipt.outcome === "delivered" ? "good" : "bad"} />
-              <b>{receipt.name}</b>: {receipt.outcome.replace("_", " ")}, {plural(receipt.subscribers, "subscriber")}
-              {receipt.dropped > 0 && `, dropped for ${count(receipt.dropped)}`}
-            </li>
-          ))}
+          {result.receipts.map((receipt) => {
+            const { level, text } = receiptAnswer(receipt, result.job === true);
+            return (
+              <li key={receipt.id}>
+                <Mark level={level} />
+                <b>{receipt.name}</b>: {text}
+              </li>
+            );
+          })}
         </ul>
       )}
       <p class="links">

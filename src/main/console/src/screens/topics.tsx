@@ -1,9 +1,11 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { path } from "../api/client";
 import type { FilterInterest, Topics as Values } from "../api/types";
 import { bytes, count, plural, rate } from "../format";
 import { link, route } from "../route";
 import { useResource } from "../state/resources";
 import { otherNodes, traffic } from "../state/traffic";
+import { useTyped } from "../state/typed";
 import { type Branch, openedAtFirst, tree, visible } from "../state/tree";
 import { Levels } from "../ui/levels";
 import { TrafficHeading } from "../ui/node-choice";
@@ -15,7 +17,14 @@ const ROWS_AT_FIRST = 40;
 const MOST_ROWS = 300;
 
 export function Topics() {
-  const topics = useResource<Values>("topics", 2000);
+  const [search, setSearch] = useState("");
+  const asked = useTyped(search);
+  const topics = useResource<Values>(path("topics", { search: asked || undefined }), 2000).value;
+  // The answer for the search before stays until the next has come, so that the field keeps the focus.
+  const latest = useRef<{ data?: Values; search: string }>({ search: "" });
+  if (topics.data !== undefined) {
+    latest.current = { data: topics.data, search: asked };
+  }
   const view = route.value.parameters.get("view") === "filters" ? "filters" : "tree";
   const chosen = route.value.parameters.get("topic") ?? undefined;
   return (
@@ -32,33 +41,38 @@ export function Topics() {
         />
       </div>
       {chosen !== undefined && view === "tree" && <Retained key={chosen} topic={chosen} />}
-      <Loaded resource={topics.value}>{(data) => (view === "tree" ? <Tree data={ofChosenNodes(data)} chosen={chosen} /> : <Filters data={data} />)}</Loaded>
+      <Loaded resource={{ ...topics, data: latest.current.data }}>
+        {(data) => (view === "tree" ? <Tree data={ofChosenNodes(data, latest.current.search)} chosen={chosen} search={search} isSearching={search !== latest.current.search} onSearch={setSearch} /> : <Filters data={data} />)}
+      </Loaded>
     </>
   );
 }
 
 /** The retained topics, which all nodes have, with the messages of the chosen nodes. */
-function ofChosenNodes(own: Values): Values {
+function ofChosenNodes(own: Values, search: string): Values {
   if (otherNodes.value === undefined) {
     return own;
   }
   const none = { published: 0, from_peers: 0, bytes: 0 };
   const rows = new Map(own.topics.filter((one) => one.retained_bytes !== undefined).map((one) => [one.topic, { ...one, ...none }]));
-  traffic.value?.topics.forEach(({ topic, messages }) => rows.set(topic, { ...rows.get(topic), ...none, topic, published: messages }));
-  return { ...own, topics: [...rows.values()].sort((a, b) => (a.topic < b.topic ? -1 : 1)), topics_not_shown: (own.topics_not_shown ?? 0) + (traffic.value?.omittedTopics ?? 0) };
+  // Beyond the end of a list that is cut, a topic would seem to have no retained message.
+  const last = own.topics_not_shown === undefined ? undefined : own.topics.at(-1)?.topic;
+  traffic.value?.topics
+    .filter(({ topic, present }) => rows.has(topic) || (!present && (last === undefined || topic <= last) && topic.toLowerCase().includes(search.toLowerCase())))
+    .forEach(({ topic, messages }) => rows.set(topic, { ...rows.get(topic), ...none, topic, published: messages }));
+  return { ...own, topics: [...rows.values()].sort((a, b) => (a.topic < b.topic ? -1 : 1)) };
 }
 
-function Tree({ data, chosen }: { data: Values; chosen?: string }) {
+function Tree({ data, chosen, search, isSearching, onSearch }: { data: Values; chosen?: string; search: string; isSearching: boolean; onSearch: (text: string) => void }) {
   const [open, setOpen] = useState<Set<string>>();
-  const [search, setSearch] = useState("");
-  const topics = search === "" ? data.topics : data.topics.filter(({ topic }) => topic.toLowerCase().includes(search.toLowerCase()));
+  const { topics } = data;
   const root = tree(topics, (topic) => traffic.value?.topicRates.recent(topic, "messages") ?? Number.NaN);
   useEffect(() => {
     if (open === undefined && data.topics.length > 0 && traffic.value !== undefined) {
       setOpen(openedAtFirst(root, ROWS_AT_FIRST));
     }
   });
-  if (data.topics.length === 0) {
+  if (topics.length === 0 && search === "" && !isSearching) {
     return <Empty>No topic yet. Topics appear with their first message while this page is open, and as soon as they have a retained message.</Empty>;
   }
   // A search opens what it finds, as far as that is readable.
@@ -74,10 +88,10 @@ function Tree({ data, chosen }: { data: Values; chosen?: string }) {
     <>
       <label class="search">
         <span class="for-readers">Search in topics</span>
-        <input type="search" placeholder="Search" value={search} onInput={(event) => setSearch(event.currentTarget.value)} />
+        <input type="search" placeholder="Search" value={search} onInput={(event) => onSearch(event.currentTarget.value)} />
         <span class="hint">
-          {plural(topics.length, "topic")}
-          {data.topics_not_shown !== undefined && data.topics_not_shown > 0 && `, ${count(data.topics_not_shown)} more are not listed`}
+          {isSearching ? "Searching…" : plural(topics.length, "topic")}
+          {!isSearching && data.topics_not_shown !== undefined && `, ${count(data.topics_not_shown)} more are not listed; search to find them`}
         </span>
       </label>
       <div class="scroll">
@@ -107,6 +121,7 @@ function Tree({ data, chosen }: { data: Values; chosen?: string }) {
           </tbody>
         </table>
       </div>
+      {(data.others.published + data.others.from_peers > 0 || (traffic.value?.omittedTopics ?? 0) > 0) && <p class="hint">More topics have messages than are counted. Of those, only the ones with a retained message are found.</p>}
       {rows.length > MOST_ROWS && <p class="hint">{count(rows.length - MOST_ROWS)} rows are not shown. Close a level or search.</p>}
     </>
   );
@@ -134,6 +149,7 @@ function Level({ branch, open, onToggle, chosen }: { branch: Branch; open: boole
               {branch.name}
             </a>
           )}
+          {branch.topic?.holder !== undefined && <span class="kind">present{branch.topic.holder && `, held by ${branch.topic.holder}`}</span>}
         </span>
       </td>
       <td class="number minor">{branch.children.size > 0 ? count(branch.topics - (branch.topic === undefined ? 0 : 1)) : ""}</td>

@@ -1,4 +1,4 @@
-import type { Client, Config, JobGroup, JobGroups, LivePeer, Mesh, Sample } from "../api/types";
+import type { Client, Config, ConfigDifferences, JobGroup, JobGroups, LivePeer, Mesh, Sample } from "../api/types";
 import { count, duration, names, plural, span } from "../format";
 import type { Change } from "./changes";
 import { groups } from "./mesh";
@@ -37,12 +37,21 @@ export interface Receiver {
 /** A shorter queue is the normal effect of a burst. */
 const LONG_QUEUE = 1000;
 const FULL_QUEUE = 0.5;
+/** A node needs some seconds for its links, and an answer about the mesh may be some seconds old. */
+const JOINING_MS = 20_000;
 
-export function meshAnswer(mesh: Mesh | undefined): Answer {
+export function meshAnswer(mesh: Mesh | undefined, dead: string[] = []): Answer {
   if (mesh === undefined) {
     return { level: "unknown", text: "Asking every node…" };
   }
+  if (dead.length > 0 && mesh.problems.length === 0) {
+    return { level: "bad", text: `Not whole: ${names(dead)} ${dead.length === 1 ? "is" : "are"} missing` };
+  }
   if (mesh.problems.length > 0) {
+    const joining = mesh.nodes.filter((node) => node.started_at_ms !== undefined && mesh.at_ms - node.started_at_ms < JOINING_MS);
+    if (dead.length === 0 && mesh.problems.every(({ from, to }) => joining.some(({ id }) => id === from || id === to))) {
+      return { level: "watch", text: `${names(joining.map(({ name }) => name))} ${joining.length === 1 ? "is" : "are"} joining` };
+    }
     const parts = groups(mesh).length;
     return { level: "bad", text: parts > 1 ? `Split into ${count(parts)} parts` : `Not whole: ${plural(mesh.problems.length + (mesh.problems_not_shown ?? 0), "problem")}` };
   }
@@ -70,7 +79,8 @@ export function lossAnswer(sample: Sample | undefined, losses: Losses): Answer {
 }
 
 /** MESH HEALTH applies the same rules, in the class JobsVerdict. */
-export function groupsAnswer({ groups: all, silent_nodes: silent }: JobGroups): Answer {
+export function groupsAnswer({ groups: all, silent_nodes }: JobGroups, dead: string[] = []): Answer {
+  const silent = [...new Set([...silent_nodes, ...dead])];
   if (silent.length > 0) {
     return { level: "bad", text: `No answer from ${names(silent, 10)}: the jobs and workers there are not counted` };
   }
@@ -107,6 +117,7 @@ export function speedAnswer(sample: Pick<Sample, "clients" | "peers"> | undefine
     }
   }
   behind += sample.peers.filter(isPeerBehind).length;
+  isFull ||= sample.peers.some((peer) => peerFill(peer) >= 0.95);
   return behind === 0
     ? { level: "good", text: "No receiver is behind" }
     : { level: isFull ? "bad" : "watch", text: `${plural(behind, "receiver is", "receivers are")} behind` };
@@ -136,10 +147,18 @@ export function changeAnswer(sample: Sample | undefined, config: Config | undefi
   };
 }
 
+/** Names what a comparison of configurations has covered. Nodes are compared only with those of their role. */
+export function comparedText({ nodes, sidecars = [] }: ConfigDifferences): string {
+  const servers = nodes.filter((name) => !sidecars.includes(name));
+  const ofRole = (role: string, all: string[]) =>
+    all.length === 0 ? [] : [all.length === 1 ? `${all[0]} is the only ${role}, and was compared with no other node.` : `The ${role}s ${names(all, 5)} were compared with each other.`];
+  return [...ofRole("server", servers), ...ofRole("sidecar", sidecars)].join(" ");
+}
+
 /** The clients and peers that are furthest behind, at most `most` of them. */
 export function slowest(sample: Sample, most: number): Receiver[] {
   const clients = firstOf(sample.clients, most, (a, b) => compare(isClientBehind(a), isClientBehind(b), fillOf(a), fillOf(b), a.queue_depth, b.queue_depth));
-  const peers = firstOf(sample.peers, most, (a, b) => compare(isPeerBehind(a), isPeerBehind(b), 0, 0, a.queued, b.queued));
+  const peers = firstOf(sample.peers, most, (a, b) => compare(isPeerBehind(a), isPeerBehind(b), peerFill(a), peerFill(b), a.queued, b.queued));
   return firstOf([...clients.map(ofClient), ...peers.map(ofPeer)], most, (a, b) => compare(a.behind, b.behind, a.fill ?? 0, b.fill ?? 0, a.waiting, b.waiting));
 }
 
@@ -170,9 +189,23 @@ export function applicationOf({ id }: Client, cluster: string): string | undefin
   return name === "anonymous" ? undefined : name;
 }
 
-/** The share of the queue that is full, 0 to 1. A message that is being delivered can be in it beyond the limit. */
+/** The share of the queue that is full in messages or in bytes, 0 to 1. A message that is being delivered can be in it beyond the limit. */
 export function fillOf(client: Client): number {
-  return client.queue_limit > 0 ? Math.min(client.queue_depth / client.queue_limit, 1) : 0;
+  const share = (used = 0, limit = 0) => (limit > 0 ? Math.min(used / limit, 1) : 0);
+  return Math.max(share(client.queue_depth, client.queue_limit), share(client.queue_bytes, client.queue_limit_bytes));
+}
+
+function peerFill(peer: LivePeer): number {
+  return (peer.queue_percent ?? 0) / 100;
+}
+
+/** Whether a subscription gets a message now. */
+export function clientAnswer(client: Client): Answer {
+  const queue = `its queue is ${Math.round(100 * fillOf(client))}% full`;
+  if (client.state !== "streaming") {
+    return { level: "watch", text: `is ${client.state}; ${queue}` };
+  }
+  return isClientBehind(client) ? { level: fillOf(client) >= 0.95 ? "bad" : "watch", text: `is behind; ${queue}` } : { level: "good", text: "is streaming" };
 }
 
 function isClientBehind(client: Client): boolean {
@@ -180,7 +213,7 @@ function isClientBehind(client: Client): boolean {
 }
 
 function isPeerBehind(peer: LivePeer): boolean {
-  return peer.state === "suspected" || peer.queued >= LONG_QUEUE;
+  return peer.state === "suspected" || peer.queued >= LONG_QUEUE || peerFill(peer) >= FULL_QUEUE;
 }
 
 function ofClient(client: Client): Receiver {
@@ -196,5 +229,5 @@ function ofClient(client: Client): Receiver {
 }
 
 function ofPeer(peer: LivePeer): Receiver {
-  return { id: peer.id, kind: "peer", name: peer.name, waiting: peer.queued, behind: isPeerBehind(peer) };
+  return { id: peer.id, kind: "peer", name: peer.name, waiting: peer.queued, fill: peer.queue_percent === undefined ? undefined : peerFill(peer), behind: isPeerBehind(peer) };
 }

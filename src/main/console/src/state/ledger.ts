@@ -1,4 +1,4 @@
-import type { Ledger } from "../api/types";
+import type { Ledger, NodeDrops } from "../api/types";
 import { count } from "../format";
 
 export interface Line {
@@ -29,6 +29,13 @@ export function reasons(dropped: Record<string, number>): string {
     .sort(([, a], [, b]) => b - a)
     .map(([reason, amount]) => `${count(amount)} ${reason.replaceAll("_", " ")}`)
     .join(", ");
+}
+
+/** The dropped messages of some nodes together, by reason. */
+export function allDropped(nodes: Pick<NodeDrops, "dropped">[]): Record<string, number> {
+  const all: Record<string, number> = {};
+  nodes.flatMap(({ dropped }) => Object.entries(dropped)).forEach(([reason, amount]) => (all[reason] = (all[reason] ?? 0) + amount));
+  return all;
 }
 
 export function sum(parts: Record<string, number>): number {

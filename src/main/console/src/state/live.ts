@@ -1,7 +1,7 @@
 import { batch, computed, signal } from "@preact/signals";
 import { ApiError, request, stream, token } from "../api/client";
 import type { ServerEvent } from "../api/events";
-import type { Caller, Client, DroppedTopic, HistorySample, LivePeer, OwnNode, Sample, TopicTotals } from "../api/types";
+import type { Caller, Client, HistorySample, LivePeer, OwnNode, Sample, TopicTotals } from "../api/types";
 import type { Losses } from "./answers";
 import { changesBetween, type Change } from "./changes";
 import { sum } from "./ledger";
@@ -18,6 +18,7 @@ const SILENT_MS = 15_000;
 const RETRY_MS = [1000, 2000, 5000, 10_000];
 const SAMPLES_OF_NOW = 5;
 const MOST_CHANGES = 100;
+const MOST_DROPPING_TOPICS = 5000;
 
 export const connection = signal<Connection>({ state: "connecting" });
 export const caller = signal<Caller | undefined>(undefined);
@@ -43,17 +44,17 @@ export const topicRates = new Recorder((topic: TopicTotals) => topic.topic, {
   messages: counter((topic) => topic.published + topic.from_peers),
   bytes: counter((topic) => topic.bytes),
 });
-export const topicDrops = new Recorder((topic: DroppedTopic) => topic.topic, { dropped: counter((topic) => sum(topic.dropped)) });
+/** By topic, since the start of the node. A sample has only the topics with recent drops. */
+export const topicDrops = new Map<string, number>();
 export const peerRates = new Recorder((peer: LivePeer) => peer.id, {
   messages: counter((peer) => peer.forwarded ?? Number.NaN),
   queued: gauge((peer) => peer.queued),
 });
 export const clientRates = clientRecorder();
 
-export function clientRecorder(): Recorder<Client, "messages" | "dropped" | "queued"> {
+export function clientRecorder(): Recorder<Client, "messages" | "queued"> {
   return new Recorder((client: Client) => client.id, {
     messages: counter((client) => client.delivered),
-    dropped: counter((client) => client.dropped),
     queued: gauge((client) => client.queue_depth),
   });
 }
@@ -64,7 +65,7 @@ export const ALL = "";
 export function togglePause(): void {
   batch(() => {
     const isPaused = pausedAtMs.value === undefined;
-    [totals, topicRates, topicDrops, peerRates, clientRates].forEach((recorder) => recorder.hold(isPaused));
+    [totals, topicRates, peerRates, clientRates].forEach((recorder) => recorder.hold(isPaused));
     pausedAtMs.value = isPaused ? Date.now() : undefined;
     if (!isPaused) {
       shown.value = latest.value;
@@ -127,6 +128,7 @@ export async function follow(): Promise<never> {
 function onNode(own: OwnNode): void {
   if (node.value !== undefined && node.value.id !== own.id) {
     latest.value = undefined;
+    topicDrops.clear();
     addChanges([{ atMs: own.started_at_ms, level: "watch", text: "This node was restarted", node: own.id }]);
   }
   node.value = own;
@@ -165,7 +167,10 @@ function onSample(next: Sample): void {
     queued: sum(ledger.queued),
   });
   topicRates.record(next.at_ms, next.mono_ms, next.topics);
-  topicDrops.record(next.at_ms, next.mono_ms, next.dropped_topics ?? []);
+  if (topicDrops.size > MOST_DROPPING_TOPICS) {
+    topicDrops.clear();
+  }
+  next.dropped_topics?.forEach(({ topic, dropped }) => topicDrops.set(topic, sum(dropped)));
   peerRates.record(next.at_ms, next.mono_ms, next.peers);
   clientRates.record(next.at_ms, next.mono_ms, next.clients);
   batch(() => {

@@ -18,13 +18,13 @@ export function refresh(): void {
   refreshes.value++;
 }
 
-/** Makes a request again and again while the page is visible, not paused, and connected. Returns a function that ends it. */
-export function poll<T>(ask: (signal: AbortSignal) => Promise<T>, everyMs: number, onResult: (result: Resource<T>) => void): () => void {
+/** Makes a request again and again while the page is visible and, unless `whilePaused`, not paused. Returns a function that ends it. */
+export function poll<T>(ask: (signal: AbortSignal) => Promise<T>, everyMs: number, onResult: (result: Resource<T>) => void, whilePaused = false): () => void {
   let series = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let data: T | undefined;
   const run = async (first: boolean, ended: AbortSignal): Promise<void> => {
-    if (first || (!document.hidden && pausedAtMs.peek() === undefined)) {
+    if (first || (!document.hidden && (whilePaused || pausedAtMs.peek() === undefined))) {
       try {
         data = await ask(ended);
         onResult({ data });
@@ -68,6 +68,8 @@ export function useResource<T>(target: string | undefined, everyMs: number): Rea
 export const mesh = signal<Resource<Mesh>>({});
 /** The totals and the worst nodes. */
 export const health = signal<Resource<Health>>({});
+/** They are missing from every answer until they return or are dismissed. */
+export const deadServers = computed(() => health.value.data?.dead_servers ?? []);
 export const config = signal<Resource<Config>>({});
 
 /**

@@ -13,7 +13,10 @@ export interface TopicSum {
   topic: string;
   messages: number;
   bytes: number;
+  /** Since the start of the nodes. */
   dropped: number;
+  /** Its last message was a present value, or the end of one. */
+  present?: boolean;
 }
 
 export type NodeClient = Client & { node?: string };
@@ -37,6 +40,10 @@ interface Reading {
 
 /** A node that has missed so many answers is gone. */
 const FORGOTTEN_AFTER = 30;
+/** Beyond this number, topics that no node lists any more are forgotten. */
+const MOST_TOPICS = 5000;
+/** As many as a node remembers. */
+const MOST_DROPS = 1000;
 const NO_COUNTS = { published: 0, from_peers: 0, bytes: 0 };
 
 /** Adds up what the counters of each node have grown by between two answers. */
@@ -60,7 +67,9 @@ export class TrafficSum {
         [...reading.topics.keys(), ...reading.drops.keys()].forEach((topic) => listed.add(topic));
       }
     }
-    [...this.topics.keys()].filter((topic) => !listed.has(topic)).forEach((topic) => this.topics.delete(topic));
+    if (this.topics.size > MOST_TOPICS) {
+      [...this.topics.keys()].filter((topic) => !listed.has(topic)).forEach((topic) => this.topics.delete(topic));
+    }
     return {
       totals: { ...this.totals },
       topics: [...this.topics.values()].map((topic) => ({ ...topic })),
@@ -72,14 +81,15 @@ export class TrafficSum {
 
   private addNode(node: NodeTraffic): void {
     const { published, delivered, forwarded, dropped, superseded, purged } = node.totals;
+    const before = this.readings.get(node.id);
     const now: Reading = {
       totals: { published, delivered, forwarded, dropped: dropped - superseded - purged },
       topics: new Map(node.topics.map((one) => [one.topic, one])),
-      drops: new Map(node.dropped_topics.map((one) => [one.topic, sum(one.dropped)])),
+      // A node lists only its recent drops, each with its number since the start.
+      drops: new Map([...[...(before?.drops ?? [])].slice(-MOST_DROPS), ...node.dropped_topics.map((one) => [one.topic, sum(one.dropped)] as const)]),
       isComplete: node.omitted_topics === 0,
       answer: this.answers,
     };
-    const before = this.readings.get(node.id);
     this.readings.set(node.id, now);
     for (const name of Object.keys(this.totals) as (keyof Totals)[]) {
       this.totals[name] += Math.max(0, now.totals[name] - (before ?? now).totals[name]);
@@ -87,7 +97,7 @@ export class TrafficSum {
     // A topic that was not listed is new only if nothing was left out. Otherwise its earlier messages would look like a burst.
     const isNew = this.answers === 1 || before?.isComplete === true;
     now.topics.forEach((counts, topic) => this.addCounts(counts, before?.topics.get(topic) ?? (isNew ? NO_COUNTS : counts)));
-    now.drops.forEach((amount, topic) => (this.sumOf(topic).dropped += Math.max(0, amount - (before?.drops.get(topic) ?? amount))));
+    now.drops.forEach((amount, topic) => (this.sumOf(topic).dropped += Math.max(0, amount - (before?.drops.get(topic) ?? 0))));
   }
 
   private addCounts(now: TopicCounts, before: typeof NO_COUNTS): void {
@@ -98,6 +108,9 @@ export class TrafficSum {
     const counted = this.isWholeMesh ? published : passed;
     const topic = this.sumOf(now.topic);
     topic.messages += counted;
+    if (passed > 0) {
+      topic.present = now.present;
+    }
     topic.bytes += passed === 0 ? 0 : (Math.max(0, now.bytes - from.bytes) * counted) / passed;
   }
 

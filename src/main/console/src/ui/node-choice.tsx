@@ -1,8 +1,7 @@
-import { names } from "../format";
 import { node, sample } from "../state/live";
 import { mesh } from "../state/resources";
 import { chosenNode, MESH, surveyProblem } from "../state/traffic";
-import { Mark } from "./mark";
+import { SilentNodes } from "./missing";
 import { Failure } from "./notes";
 
 /** The heading of a screen with traffic, and the choice of the nodes whose traffic it shows. */
@@ -31,12 +30,7 @@ export function TrafficHeading({ title, silentNodes = [] }: { title: string; sil
         )}
       </div>
       {surveyProblem.value !== undefined && <Failure>{surveyProblem.value}</Failure>}
-      {silentNodes.length > 0 && (
-        <p>
-          <Mark level="watch" />
-          No answer from {names(silentNodes, 10)}: the traffic there is not shown. Nodes before version 0.6 never answer.
-        </p>
-      )}
+      <SilentNodes of={silentNodes} effect="the traffic there is not shown" />
     </>
   );
 }

@@ -3,7 +3,7 @@ import { request } from "../api/client";
 import type { MqttTotals } from "../api/types";
 import { count, names } from "../format";
 import { link } from "../route";
-import { refresh } from "../state/resources";
+import { deadServers, refresh } from "../state/resources";
 import { Mark } from "./mark";
 import { Failure } from "./notes";
 import { Question } from "./question";
@@ -39,10 +39,11 @@ export function Selector({ screen, label, example, pattern, away }: { screen: st
 }
 
 export function Verdict({ data }: { data: MqttTotals }) {
+  const missing = [...new Set([...data.silent_nodes, ...deadServers.value])];
   return (
     <p class="verdict">
-      <Mark level={data.silent_nodes.length === 0 ? "good" : "watch"} />
-      {count(data.connected)} connected, {count(data.away)} away.{data.silent_nodes.length > 0 && ` No answer from ${data.silent_nodes.join(", ")}.`}
+      <Mark level={missing.length === 0 ? "good" : "watch"} />
+      {count(data.connected)} connected, {count(data.away)} away.{missing.length > 0 && ` No answer from ${names(missing, 10)}.`}
     </p>
   );
 }

@@ -135,7 +135,8 @@ export function startFakeNode(files, { nodes = 3, topics = 12, clients = 5, brok
     const sums = { published: now.published, delivered: now.delivered.local, forwarded: now.published, dropped: now.dropped.queue_full, superseded: 0, purged: 0 };
     return { at_ms, mono_ms, silent_nodes: [], nodes: [{ id: ids[0], name: names[0], totals: sums, topics: counts, dropped_topics, clients: subscriptions, omitted_topics: 0, omitted_clients: 0 }] };
   };
-  answers.ledger = () => ({ ...ledger(), mono_ms: seconds() * 1000, dropped_topics: droppedTopics() });
+  answers.drops = () => ({ silent_nodes: [], nodes: [{ id: ids[0], name: names[0], dropped: ledger().dropped, topics: droppedTopics(), omitted_topics: 0 }] });
+  answers["config/rejected"] = () => ({ nodes: [], silent_nodes: [] });
 
   const message = (i) => ({
     topic: topicNames[i % topics], message_id: `${startedAtMs}-${i}`, timestamp_ms: Date.now(), source: ids[0], payload_bytes: 64, payload: btoa(`{"value":${i},"unit":"C"}`.padEnd(64)),

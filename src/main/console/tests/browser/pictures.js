@@ -4,7 +4,6 @@ import { mkdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { launch, openPage } from "./browser.js";
-import { startFakeNode } from "./fake-node.js";
 import { SCREENS, show } from "./screens.js";
 
 const [url, seconds = "150"] = process.argv.slice(2);
@@ -34,6 +33,7 @@ await page.waitForTimeout(Number(seconds) * 1000);
 const pictures = [
   ["overview", WIDE, "light"],
   ["overview", NARROW, "dark", "overview-narrow"],
+  ["mesh", WIDE, "light"],
   ["rates", WIDE, "dark"],
   ["messages", WIDE, "light"],
   ["clients", WIDE, "light"],
@@ -51,10 +51,18 @@ for (const [screen, size, colorScheme, name = screen] of pictures) {
   await take(page, name, size, colorScheme);
 }
 
-// These values are invented, as a demo has three nodes and no split.
-const fake = await startFakeNode(resolve(home, "dist"), { nodes: 50, broken: true });
-const split = await openPage(browser, `${fake.url}#/mesh`);
-await split.page.getByText("Split into 2 parts").waitFor();
-await take(split.page, "mesh", WIDE, "light");
-fake.close();
+// The failed jobs come last, so that the other pictures do not have them.
+const api = `http://127.0.0.1:${(await (await fetch(`${url}api/v1/node`)).json()).app_port}/v1`;
+const post = (target, fields) => fetch(`${api}/${target}`, { method: "POST", body: new URLSearchParams(fields) });
+const poll = (waitMs) => post("jobs/take", { group: "billing", filter: "invoices/#", wait_ms: waitMs });
+await poll(0);
+for (let order = 1; order <= 48; order++) {
+  await post("publish/invoices/new", { order });
+  const [{ lease }] = (await (await poll(10_000)).json()).jobs;
+  const error = order % 16 === 0 ? "KeyError: 'country'" : `order ${order}: the provider answered HTTP ${order % 7 === 0 ? 402 : 503}`;
+  await post(`leases/${lease}/reject`, { error, give_up: true });
+}
+await show(page, { hash: "groups?group=billing/invoices/%23&state=failed", text: "KeyError" });
+await page.waitForTimeout(11_000);
+await take(page, "group", { ...WIDE, height: 960 }, "light");
 await browser.close();

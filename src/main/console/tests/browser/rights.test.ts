@@ -81,3 +81,21 @@ test.skipIf(URL_OF_NODE === undefined)("a forbidden topic is marked before the m
   await page.getByText("Sent. Nobody subscribes to this topic").waitFor();
   await page.close();
 });
+
+test.skipIf(URL_OF_NODE === undefined)("errors, subscribers and searches reveal nothing beyond the rights", async () => {
+  const get = (token: string, target: string) => fetch(`${URL_OF_NODE}api/v1/${target}`, { headers: { Authorization: `Bearer ${token}` } });
+  const { page, open } = await openAs("sender");
+  await open(`groups?group=${encodeURIComponent("audit/secret/jobs")}&state=failed`);
+  await page.getByText(/need the right to subscribe to its filter/).waitFor();
+  await page.getByText("There is no failed job.").waitFor();
+  await page.close();
+
+  const targets = ["jobs/errors?group=audit", "jobs?group=audit&error=x", "subscribers?topic=secret/plan"];
+  const statuses = (token: string) => Promise.all(targets.map(async (target) => (await get(token, target)).status));
+  expect([await statuses("operator"), await statuses("sender"), await statuses("viewer")]).toEqual([
+    [200, 200, 200],
+    [403, 403, 200],
+    [404, 404, 403],
+  ]);
+  expect(await (await get("viewer", "topics?search=secret")).json()).toMatchObject({ topics: [] });
+});

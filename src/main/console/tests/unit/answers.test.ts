@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { applicationOf, changeAnswer, groupsAnswer, lossAnswer, meshAnswer, slowest, speedAnswer } from "../../src/state/answers";
+import type { Client, LivePeer } from "../../src/api/types";
+import { applicationOf, changeAnswer, clientAnswer, comparedText, groupsAnswer, lossAnswer, meshAnswer, slowest, speedAnswer } from "../../src/state/answers";
 import { allChanges, changesBetween } from "../../src/state/changes";
 import { client, meshOf, peer, sampleWith } from "./samples";
 
@@ -87,4 +88,23 @@ test("an application has the name in the id of its subscription", () => {
   expect(applicationOf(client(`sub-plant-a-anonymous${unique}`), "plant-a")).toBeUndefined();
   expect(applicationOf(client(`sub-other-app${unique}`), "plant-a")).toBeUndefined();
   expect(applicationOf(client("sub-plant-a-odd"), "plant-a")).toBeUndefined();
+});
+
+test("a mesh without a dead server is not whole, and a node that joins does not split it", () => {
+  expect(meshAnswer(meshOf(["a", "b"]), ["c"])).toEqual({ level: "bad", text: "Not whole: c is missing" });
+  const mesh = meshOf(["a", "b"], ["a>b", "b>a"]);
+  mesh.nodes[1]!.started_at_ms = mesh.at_ms - 1000;
+  expect(meshAnswer(mesh)).toEqual({ level: "watch", text: "b is joining" });
+});
+
+test("a queue that is full in bytes is full", () => {
+  const stalled = { state: "streaming", queue_depth: 100, queue_limit: 10_000, queue_bytes: 99, queue_limit_bytes: 100 } as Client;
+  expect(speedAnswer({ clients: [stalled], peers: [] }).level).toBe("bad");
+  expect(speedAnswer({ clients: [], peers: [{ state: "alive", queued: 30, queue_percent: 99 } as LivePeer] }).level).toBe("bad");
+  expect(clientAnswer(stalled)).toEqual({ level: "bad", text: "is behind; its queue is 99% full" });
+});
+
+test("a comparison names its nodes by role", () => {
+  const found = { at_ms: 0, nodes: ["a", "b", "till"], sidecars: ["till"], uncompared: [], differences: [] };
+  expect(comparedText(found)).toBe("The servers a and b were compared with each other. till is the only sidecar, and was compared with no other node.");
 });

@@ -41,3 +41,16 @@ test("purged and superseded messages are no loss", () => {
   sum.add(answer(node("x", 0, 0)));
   expect(sum.add(answer(node("x", 0, 0, { totals: { ...NOTHING, dropped: 10, superseded: 1, purged: 8 } }))).totals.dropped).toBe(1);
 });
+
+test("a total does not fall when a node begins to count again", () => {
+  const sum = new TrafficSum(true);
+  const answers = [answer(node("x", 187, 0)), answer(node("x", 0, 0, { topics: [] })), answer(node("x", 23, 0))];
+  expect(answers.map((one) => sum.add(one).topics[0]!.messages)).toEqual([187, 187, 210]);
+});
+
+test("the first drops of a topic count, and count once", () => {
+  const sum = new TrafficSum(true);
+  const dropping = (expired: number) => answer(node("x", 0, 0, { dropped_topics: [{ topic: "a", last_at_ms: 0, dropped: { expired } }] }));
+  const answers = [answer(node("x", 0, 0)), dropping(5), answer(node("x", 0, 0)), dropping(6)];
+  expect(answers.map((one) => sum.add(one).topics[0]!.dropped)).toEqual([0, 5, 5, 6]);
+});

@@ -18,6 +18,7 @@ import io.nexusd.proto.admin.GetTopicsResponse;
 import io.nexusd.proto.admin.GetTrafficResponse;
 import io.nexusd.proto.survey.SurveyWire.Config;
 import io.nexusd.proto.views.NodeView;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -49,6 +50,10 @@ public final class Inspection {
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<GetRetainedRequest, GetRetainedResponse> RETAINED = new Query<>("inspection.retained");
 
+    /** Requests the topics of all retained messages. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<Void, RetainedTopics> RETAINED_TOPICS = new Query<>("inspection.retained-topics");
+
     /**
      * Adds to each filter the number of messages on matching topics, and whether it matches a retained message. Counted
      * outside of the event loop, over a copy of the topics.
@@ -77,6 +82,16 @@ public final class Inspection {
 
     private Inspection() {}
 
+    /** The topics that have a retained message. */
+    public record RetainedTopics(List<RetainedTopic> topics) {
+        public RetainedTopics {
+            topics = List.copyOf(topics);
+        }
+    }
+
+    /** A topic with the size of its retained message, and the name of its client if that is a present value. */
+    public record RetainedTopic(String topic, int payloadBytes, Optional<String> holder) {}
+
     /** A valid topic whose state is requested. */
     public record InspectTopic(String topic) {}
 
@@ -87,9 +102,11 @@ public final class Inspection {
      * The outbound queues of this node.
      *
      * @param messagesByMember number of messages that are queued for a member or not yet acknowledged by it
+     * @param percentByMember how full these queues are
      */
-    public record Queues(Map<NodeId, Integer> messagesByMember) {
+    public record Queues(Map<NodeId, Integer> messagesByMember, Map<NodeId, Integer> percentByMember) {
         public Queues {
+            percentByMember = Map.copyOf(percentByMember);
             messagesByMember = Map.copyOf(messagesByMember);
         }
 

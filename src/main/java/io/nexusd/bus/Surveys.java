@@ -7,6 +7,8 @@ import static io.nexusd.bus.Component.MESH_LINK;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.proto.admin.DismissNodeRequest;
+import io.nexusd.proto.admin.DismissNodeResponse;
 import io.nexusd.proto.survey.SurveyWire.Answer;
 import io.nexusd.proto.survey.SurveyWire.Question;
 import java.util.List;
@@ -24,6 +26,10 @@ public final class Surveys {
     /** The question of a neighbour. The answer is empty if this node has already had it from another one. */
     @Flow(from = MESH_LINK, to = FRONTEND_ADMIN)
     public static final Query<Question, Answer> ASKED = new Query<>("surveys.asked");
+
+    /** Makes this node forget a dead member. */
+    @Flow(from = FRONTEND_ADMIN, to = FRONTEND_ADMIN)
+    public static final Query<DismissNodeRequest, DismissNodeResponse> DISMISS = new Query<>("surveys.dismiss");
 
     private Surveys() {}
 
@@ -43,6 +49,6 @@ public final class Surveys {
         }
     }
 
-    /** A former member that was removed as dead in the last minutes. */
+    /** A former member that was removed as dead. */
     public record Lost(NodeIdentity node, long agoMs) {}
 }

@@ -285,7 +285,7 @@ public final class StateCalls {
         }
         Map<String, String> headers = new HashMap<>(request.headers());
         for (String name : headers.keySet()) {
-            if (AppliedOptions.isOption(name) || name.equals(JobHeaders.REQUIRE_JOB)) {
+            if (AppliedOptions.isOption(JobHeaders.optionName(name)) || name.equalsIgnoreCase(JobHeaders.REQUIRE_JOB)) {
                 throw invalid("the header " + name + " is an option of jobs, which a present value cannot have");
             }
         }

@@ -1,6 +1,7 @@
 package io.nexusd.model;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The reserved headers of jobs and dead letters. */
@@ -47,10 +48,47 @@ public final class JobHeaders {
     /** The error of its last delivery. */
     public static final String DEAD_LETTER_ERROR = DEAD_LETTER + "error";
 
+    private static final List<String> OPTIONS =
+            List.of(REQUIRE_JOB, DELAY_MS, DELIVER_AT, DEDUP_ID, ORDER_KEY, RESEND_ID);
+
     private JobHeaders() {}
 
+    /** The name of an option in lower case, and the name of any other header as it is. */
+    public static String optionName(String header) {
+        if (header.startsWith("-", "nexusd".length())) {
+            for (String option : OPTIONS) {
+                if (option.equalsIgnoreCase(header)) {
+                    return option;
+                }
+            }
+        }
+        return header;
+    }
+
+    /** The headers with the names of options in lower case. Another spelling is never a copy from a received message, so it counts. */
+    public static Map<String, String> withLowerCaseOptions(Map<String, String> headers) {
+        if (headers.isEmpty()) {
+            return headers;
+        }
+        Map<String, String> renamed = null;
+        for (String name : headers.keySet()) {
+            String option = optionName(name);
+            if (!option.equals(name)) {
+                renamed = renamed == null ? new LinkedHashMap<>(headers) : renamed;
+                String value = renamed.remove(name);
+                if (AppliedOptions.isOption(option)) {
+                    AppliedOptions.set(renamed, option, value);
+                } else {
+                    renamed.put(option, value);
+                }
+            }
+        }
+        return renamed == null ? headers : renamed;
+    }
+
     /** The headers of a request that has these options as fields. An empty id is none. */
-    public static Map<String, String> withFields(Map<String, String> headers, boolean requiresJob, String resendId) {
+    public static Map<String, String> withFields(Map<String, String> stated, boolean requiresJob, String resendId) {
+        Map<String, String> headers = withLowerCaseOptions(stated);
         if (!requiresJob && resendId.isEmpty()) {
             return headers;
         }

@@ -127,6 +127,10 @@ public enum MeterId {
     ACTIVE_SUBSCRIPTIONS("nexusd.active.subscriptions", Kind.GAUGE, "Subscriptions that have a stream"),
     ACTIVE_TOPICS("nexusd.active.topics", Kind.GAUGE, "Distinct filters held by local subscriptions"),
     SUBSCRIBER_QUEUE_DEPTH("nexusd.subscriber.queue.depth.max", Kind.GAUGE, "Messages in the deepest subscriber queue"),
+    SUBSCRIBER_QUEUE_FILL_RATIO(
+            "nexusd.subscriber.queue.fill.ratio",
+            Kind.GAUGE,
+            "Full share of the fullest subscriber queue, in messages or in bytes"),
     TOPIC_MESSAGES(
             "nexusd.topic.messages",
             Kind.COUNTER,

@@ -10,6 +10,7 @@ public final class SubscriberGauges {
     public static final class Counts {
         private volatile int streaming;
         private volatile int deepestQueue;
+        private volatile double fullestQueue;
         private volatile long queued;
         private volatile long unacknowledged;
 
@@ -18,8 +19,9 @@ public final class SubscriberGauges {
             streaming = subscriptions;
         }
 
-        /** Sets the number of queued messages, and how many of them are in the deepest queue. */
-        public void setQueued(long messages, int deepest) {
+        /** Sets the number of queued messages, how many of them are in the deepest queue, and the full share of the fullest queue. */
+        public void setQueued(long messages, int deepest, double fullest) {
+            fullestQueue = fullest;
             queued = messages;
             deepestQueue = deepest;
         }
@@ -36,6 +38,12 @@ public final class SubscriberGauges {
         MeterId.ACTIVE_SUBSCRIPTIONS.gauge(
                 registry,
                 () -> frontends.stream().mapToInt(counts -> counts.streaming).sum());
+        MeterId.SUBSCRIBER_QUEUE_FILL_RATIO.gauge(
+                registry,
+                () -> frontends.stream()
+                        .mapToDouble(counts -> counts.fullestQueue)
+                        .max()
+                        .orElse(0));
         MeterId.SUBSCRIBER_QUEUE_DEPTH.gauge(
                 registry,
                 () -> frontends.stream()

@@ -14,6 +14,7 @@ import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.NodeProject;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +77,15 @@ class ConsoleIT {
                             "NEXUSD_CONSOLE_SIDECAR_URLS",
                             "http://" + shop.get(0).adminAddress() + "/ http://"
                                     + shop.get(2).adminAddress() + "/",
+                            "NEXUSD_CONSOLE_SHOP",
+                            new JsonObject()
+                                    .put("stockPort", shop.get(3).appPort())
+                                    .put("tillPort", shop.get(2).appPort())
+                                    .put("server2Pid", shop.get(1).pid())
+                                    .put(
+                                            "server2Config",
+                                            dir.resolve("shop.yaml").toString())
+                                    .encode(),
                             "NEXUSD_CONSOLE_FILES",
                             console(),
                             "NEXUSD_CONSOLE_PICTURES",
@@ -168,17 +178,28 @@ class ConsoleIT {
         return TestDaemon.onLoopback("console-rights")
                 .environment("NEXUSD_AUTH_TOKENS", tokens.toString())
                 .environment("NEXUSD_ACL_FILE", rules.toString())
+                .environment("NEXUSD_JOBS_GROUPS", "audit/secret/jobs")
                 .start()
                 .awaitReady();
     }
 
     /** For {@code sidecars.test.ts}. */
-    private static List<TestDaemon> startWithSidecars() {
+    private List<TestDaemon> startWithSidecars() throws IOException {
         int port = FreePort.tcp();
+        Path config = Files.writeString(dir.resolve("shop.yaml"), "log:\n  level: INFO\n");
         List<TestDaemon> daemons = Stream.of("server1", "server2", "till", "stock")
                 .map(name -> TestDaemon.onLoopback(name)
                         .environment("NEXUSD_NODE_NAME", name)
                         .environment("NEXUSD_NODE_ROLE", name.startsWith("server") ? "server" : "sidecar")
+                        .environment(
+                                name.startsWith("server")
+                                        ? Map.of(
+                                                "NEXUSD_DATA_DIR",
+                                                dir.resolve(name).toString(),
+                                                "NEXUSD_JOBS_GROUPS",
+                                                "mail/mail/#")
+                                        : Map.of())
+                        .arguments(name.equals("server2") ? List.of("--config", config.toString()) : List.of())
                         .environment("NEXUSD_MESH_PORT", name.equals("server1") ? String.valueOf(port) : "0")
                         .environment("NEXUSD_PEERS_STATIC", "127.0.0.1:" + port)
                         .start())

@@ -1,5 +1,6 @@
 package io.nexusd.core.flow;
 
+import io.nexusd.model.QueueFill;
 import io.nexusd.model.Settings.BackpressurePolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,11 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
         /** Whether a queue with this content holds more than its share of memory that is short. */
         default boolean isCrowded(long bytes, int elements) {
             return false;
+        }
+
+        /** The bytes that a queue with this content can count on keeping. */
+        default long byteShare(long bytes) {
+            return Long.MAX_VALUE;
         }
     }
 
@@ -416,6 +422,16 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
     /** The bytes of the elements in the queue, in flight and waiting for room. */
     public long bytes() {
         return bytes + waiting.bytes();
+    }
+
+    /** The full share of the queue, 0 to 1. */
+    public double fill() {
+        return QueueFill.of(size(), limit, bytes(), effectiveByteLimit());
+    }
+
+    /** The limit of bytes, or less if the shared memory ends earlier. */
+    public long effectiveByteLimit() {
+        return Math.min(byteLimit, ledger.byteShare(bytes));
     }
 
     public int limit() {

@@ -1,5 +1,7 @@
 package io.nexusd.core.retained;
 
+import io.nexusd.bus.Inspection.RetainedTopic;
+import io.nexusd.bus.Inspection.RetainedTopics;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.PresentValues;
@@ -17,6 +19,15 @@ public record RetainedView(RetainedStore store) {
         GetRetainedResponse.Builder page = GetRetainedResponse.newBuilder().setMore(found.size() > request.getLimit());
         found.stream().limit(request.getLimit()).forEach(message -> page.addMessages(info(message, request, nowNs)));
         return page.build();
+    }
+
+    static RetainedTopics topics(List<Envelope> found) {
+        return new RetainedTopics(found.stream()
+                .map(message -> new RetainedTopic(
+                        message.topic(),
+                        message.payload().size(),
+                        PresentValues.isValue(message) ? Optional.of(PresentValues.holder(message)) : Optional.empty()))
+                .toList());
     }
 
     /** The message of a topic, with its headers and without its payload. */

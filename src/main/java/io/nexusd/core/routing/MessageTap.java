@@ -6,6 +6,7 @@ import io.nexusd.bus.Tap.TappedMessage;
 import io.nexusd.bus.Tap.TappedMessages;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.MonotonicClock;
+import io.nexusd.model.PresentValues;
 import io.nexusd.proto.admin.GetTrafficResponse;
 import io.nexusd.proto.admin.TopicTraffic;
 import io.vertx.core.Future;
@@ -89,7 +90,8 @@ final class MessageTap {
                     : byTopic.getOrDefault(envelope.topic(), others);
             counts.setPublished(counts.getPublished() + (fromPeer ? 0 : 1))
                     .setFromPeers(counts.getFromPeers() + (fromPeer ? 1 : 0))
-                    .setBytes(counts.getBytes() + envelope.payload().size());
+                    .setBytes(counts.getBytes() + envelope.payload().size())
+                    .setPresent(envelope.retain() && PresentValues.isMarked(envelope.messageId()));
         }
     }
 

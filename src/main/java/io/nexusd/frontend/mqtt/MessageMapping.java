@@ -14,6 +14,7 @@ import io.nexusd.core.publish.PublishRefusal;
 import io.nexusd.model.AppliedOptions;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.MqttQos;
 import io.nexusd.model.Topic;
 import io.vertx.core.json.DecodeException;
@@ -80,7 +81,8 @@ final class MessageMapping {
         }
         JsonArray order = new JsonArray();
         for (MqttProperties.MqttProperty<?> user : properties.getProperties(MqttProperties.USER_PROPERTY)) {
-            StringPair pair = (StringPair) user.value();
+            StringPair stated = (StringPair) user.value();
+            StringPair pair = new StringPair(JobHeaders.optionName(stated.key), stated.value);
             if (AppliedOptions.isOption(pair.key) && headers.containsKey(pair.key)) {
                 // It was appended to the properties of a received message.
                 AppliedOptions.set(headers, pair.key, pair.value);

@@ -319,6 +319,12 @@ final class Channels {
         return waiting;
     }
 
+    Map<NodeId, Integer> queuePercents() {
+        Map<NodeId, Integer> percents = new HashMap<>();
+        members.forEach((id, channel) -> percents.put(id, (int) (100 * channel.fill())));
+        return percents;
+    }
+
     /** The number of queued messages for all members. */
     long waiting() {
         long waiting = undelivered.size();

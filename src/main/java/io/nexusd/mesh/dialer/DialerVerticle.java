@@ -265,7 +265,9 @@ public final class DialerVerticle extends VerticleBase {
                         !settings.peers().staticPeers().isEmpty()
                                 || !settings.peers().dns().isEmpty(),
                         book.configured())));
-        bus.answer(Inspection.QUEUES, () -> Future.succeededFuture(new Inspection.Queues(channels.queues())));
+        bus.answer(
+                Inspection.QUEUES,
+                () -> Future.succeededFuture(new Inspection.Queues(channels.queues(), channels.queuePercents())));
         bus.answer(
                 Lifecycle.FLUSH_LINKS,
                 flush -> DrainWait.until(vertx, channels::waiting, flush.withinMs())

@@ -237,6 +237,10 @@ final class PeerChannel implements Link.Listener, BackpressureMonitor.Receiver {
         return outbox.queue().size();
     }
 
+    double fill() {
+        return outbox.queue().fill();
+    }
+
     long nextSequence() {
         return outbox.nextSequence();
     }

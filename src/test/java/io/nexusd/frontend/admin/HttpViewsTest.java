@@ -85,7 +85,7 @@ class HttpViewsTest {
         answerPeers(member(2, List.of("a/#")), member(3, List.of()));
         bus.answer(
                 Inspection.QUEUES,
-                () -> Future.succeededFuture(new Queues(Map.of(identity(2).id(), 7))));
+                () -> Future.succeededFuture(new Queues(Map.of(identity(2).id(), 7), Map.of())));
         JsonObject body = json("/peerz");
         assertThat(body.getString("id")).isEqualTo(SELF.id().value());
         assertThat(body.getJsonArray("peers")).hasSize(2);
@@ -108,7 +108,7 @@ class HttpViewsTest {
         answerPeers(IntStream.range(0, members)
                 .mapToObj(i -> member(i + 2, filters))
                 .toArray(PeerView[]::new));
-        bus.answer(Inspection.QUEUES, () -> Future.succeededFuture(new Queues(Map.of())));
+        bus.answer(Inspection.QUEUES, () -> Future.succeededFuture(new Queues(Map.of(), Map.of())));
         JsonObject body = json("/peerz");
         assertThat(body.getJsonArray("peers")).hasSize(members);
         int shown = 0;

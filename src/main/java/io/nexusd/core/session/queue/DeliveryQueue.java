@@ -253,6 +253,18 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
         return queue.limit();
     }
 
+    public long bytes() {
+        return queue.bytes();
+    }
+
+    public long effectiveByteLimit() {
+        return queue.effectiveByteLimit();
+    }
+
+    public double fill() {
+        return queue.fill();
+    }
+
     public long byteLimit() {
         return queue.byteLimit();
     }

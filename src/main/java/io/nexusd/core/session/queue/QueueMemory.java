@@ -13,6 +13,9 @@ public final class QueueMemory implements BoundedQueue.Ledger<QueuedMessage> {
     /** The objects of a queued message, beside its size on a stream. */
     public static final int MESSAGE_OVERHEAD_BYTES = 400;
 
+    /** A shedding frees this part of the allowance. */
+    public static final int SHED_DIVISOR = 8;
+
     /** However many subscriptions hold messages, each may have this much before its publishers wait. */
     private static final int MIN_SHARE_BYTES = 32 * 1024;
 
@@ -38,6 +41,14 @@ public final class QueueMemory implements BoundedQueue.Ledger<QueuedMessage> {
     public boolean isCrowded(long streamBytes, int messages) {
         return isTight()
                 && weight(streamBytes, messages) > Math.max(MIN_SHARE_BYTES, allowance / 2 / Math.max(1, holders));
+    }
+
+    /** What the other queues leave, but at least an equal part, because the largest holders give way first. */
+    @Override
+    public long byteShare(long streamBytes) {
+        long kept = allowance - allowance / SHED_DIVISOR;
+        long left = kept - Math.max(0, bytes - streamBytes);
+        return Math.max(MIN_SHARE_BYTES, Math.max(left, kept / Math.max(1, holders)));
     }
 
     /** Returns a message that is not routed live. Subscriptions that get the same one at about the same time share it. */

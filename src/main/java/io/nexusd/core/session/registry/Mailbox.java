@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  */
 public final class Mailbox {
     /** The counts that operators see. */
-    record Counts(int limit, long dropped, long expired, long redelivered) {}
+    record Counts(int limit, long bytes, long byteLimit, long dropped, long expired, long redelivered) {}
 
     private final Subscriber subscriber;
     private final Meters meters;
@@ -661,9 +661,19 @@ public final class Mailbox {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** The full share of the queue; 0 while further messages wait on the disk, so that none is dropped. */
+    double fill() {
+        return backlog.size() > 0 ? 0 : queue.fill();
+    }
+
     Counts counts() {
         return new Counts(
-                queue.limit(), queue.dropped(), queue.expired(), acknowledged == null ? 0 : acknowledged.redelivered());
+                queue.limit(),
+                queue.bytes(),
+                queue.effectiveByteLimit(),
+                queue.dropped(),
+                queue.expired(),
+                acknowledged == null ? 0 : acknowledged.redelivered());
     }
 
     /** See {@link CatchUp#start}. */

@@ -367,6 +367,8 @@ public final class Session {
                 .setAgeDurationMs(Math.max(0, nowMs - createdMs))
                 .setQueueDepth(mailbox.queued())
                 .setQueueLimit(counts.limit())
+                .setQueueBytes(counts.bytes())
+                .setQueueLimitBytes(counts.byteLimit())
                 .setDelivered(writer.delivered())
                 .setDropped(counts.dropped())
                 .setExpired(counts.expired())

@@ -214,7 +214,7 @@ public final class SessionRegistry {
             ticks.stop();
             memory.forgetUnheld();
             sweep = new Sweep(List.of());
-            gauges.setQueued(0, 0);
+            gauges.setQueued(0, 0, 0);
             gauges.setUnacknowledged(0);
         }
     }

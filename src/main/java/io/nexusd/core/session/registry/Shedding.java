@@ -25,7 +25,7 @@ final class Shedding {
     private static final int PROGRESS_FACTOR = 8;
 
     /** The part of the allowance that one shedding frees, and by which the largest holders shrink in each step. */
-    private static final int STEP_DIVISOR = 8;
+    private static final int STEP_DIVISOR = QueueMemory.SHED_DIVISOR;
 
     private static final long LOG_INTERVAL_NS = 10_000_000_000L;
 

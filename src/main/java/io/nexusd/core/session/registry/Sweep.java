@@ -20,6 +20,7 @@ final class Sweep {
     private final Queue<Session> unvisited;
     private final int passesWithoutIdle;
     private int deepest;
+    private double fullest;
     private long queued;
     private long inFlight;
 
@@ -53,6 +54,7 @@ final class Sweep {
 
             session.tick(nowNs);
             deepest = Math.max(deepest, session.mailbox().queued());
+            fullest = Math.max(fullest, session.mailbox().fill());
             queued += session.mailbox().queued();
             inFlight += session.mailbox().inFlight();
         }
@@ -64,7 +66,7 @@ final class Sweep {
 
     /** Publishes the sums of a complete pass. */
     void report(SubscriberGauges.Counts gauges) {
-        gauges.setQueued(queued, deepest);
+        gauges.setQueued(queued, deepest, fullest);
         gauges.setUnacknowledged(inFlight);
     }
 }

@@ -13,9 +13,21 @@ final class ApiException extends RuntimeException {
 
     private final int status;
 
+    private final boolean hadNoEffect;
+
     ApiException(int status, String detail) {
+        this(status, detail, false);
+    }
+
+    /** With {@code hadNoEffect}, it is certain that the request has changed nothing, which a status of 503 leaves open. */
+    ApiException(int status, String detail, boolean hadNoEffect) {
         super(detail, null, false, false);
+        this.hadNoEffect = hadNoEffect;
         this.status = status;
+    }
+
+    boolean hadNoEffect() {
+        return hadNoEffect;
     }
 
     int status() {

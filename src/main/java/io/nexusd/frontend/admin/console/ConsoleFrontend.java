@@ -294,6 +294,9 @@ public final class ConsoleFrontend {
                 .put("title", request.response().getStatusMessage())
                 .put("status", refusal.status())
                 .put("detail", refusal.getMessage());
+        if (refusal.hadNoEffect()) {
+            problem.put("no_effect", true);
+        }
         RequestHead.respond(request, Buffer.buffer(problem.encode() + "\n"));
     }
 }

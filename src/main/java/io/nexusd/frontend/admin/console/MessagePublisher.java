@@ -14,6 +14,7 @@ import io.nexusd.core.publish.Publisher;
 import io.nexusd.frontend.admin.json.JsonRenderer;
 import io.nexusd.frontend.admin.operation.ApiRequest;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.views.PublishBody;
@@ -60,7 +61,7 @@ final class MessagePublisher {
                 message.getRetain(),
                 message.getCorrelationId(),
                 message.getTtlMs(),
-                message.getHeadersMap());
+                JobHeaders.withLowerCaseOptions(message.getHeadersMap()));
         return bus.request(Membership.PEERS).compose(members -> {
             Publisher publisher =
                     new Publisher(members.self().id(), ids, settings, request::access, audit, bus.spans());
@@ -96,11 +97,13 @@ final class MessagePublisher {
 
     private static PublishResult.Builder answer(Envelope envelope, Published published) {
         if (!published.refused().isEmpty()) {
-            throw new ApiException(503, published.refused().get(0).reason());
+            Routing.Refused refused = published.refused().get(0);
+            throw new ApiException(503, refused.reason(), refused.cause() != Routing.Refused.Cause.UNAVAILABLE);
         }
         List<OverflowCount> counts = published.overflows();
         PublishResult.Builder answer = PublishResult.newBuilder()
                 .setMessageId(envelope.messageId())
+                .setJob(!published.jobs().isEmpty())
                 .setReceivers(published.receivers().get(0))
                 .setWaiting(counts.stream().mapToInt(OverflowCount::waiting).sum())
                 .setDropped(counts.stream().mapToInt(OverflowCount::dropped).sum())

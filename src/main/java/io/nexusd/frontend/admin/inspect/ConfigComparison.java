@@ -28,6 +28,9 @@ public final class ConfigComparison {
             return;
         }
         response.addNodes(node);
+        if (isSidecar) {
+            response.addSidecars(node);
+        }
         for (ConfigValue value : fetched.result().getValuesList()) {
             variantsByKey
                     .computeIfAbsent(new KeyOfRole(value.getKey(), isSidecar), key -> new LinkedHashMap<>())

@@ -7,6 +7,7 @@ import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.bus.Membership;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.QueueFill;
 import io.nexusd.proto.admin.Client;
 import io.nexusd.proto.admin.DeliveryInfo;
 import io.nexusd.proto.admin.GetInfoResponse;
@@ -33,12 +34,15 @@ import java.util.function.Supplier;
  * @param readiness as the calling event loop knows it
  */
 public record Inspector(Vertx vertx, Bus bus, Meters meters, Supplier<ReadinessChanged> readiness) {
-    private static final Comparator<Client> SLOWEST_FIRST = Comparator.comparingDouble(
-                    (Client one) -> one.getQueueLimit() == 0 ? 0 : (double) one.getQueueDepth() / one.getQueueLimit())
+    private static final Comparator<Client> SLOWEST_FIRST = Comparator.comparingDouble(Inspector::fill)
             .thenComparingLong(one -> one.getDropped() + one.getExpired())
             .thenComparingLong(Client::getInFlight)
             .reversed()
             .thenComparing(Client::getSubscriptionId);
+
+    static double fill(Client one) {
+        return QueueFill.of(one.getQueueDepth(), one.getQueueLimit(), one.getQueueBytes(), one.getQueueLimitBytes());
+    }
 
     /** The identity, the readiness and the process of this node. */
     public Future<GetInfoResponse> status() {
@@ -94,8 +98,10 @@ public record Inspector(Vertx vertx, Bus bus, Meters meters, Supplier<ReadinessC
                     GetPeersResponse.Builder table =
                             GetPeersResponse.newBuilder().setSelf(MemberViews.identity(own.self()));
                     own.peers()
-                            .forEach(one -> table.addPeers(
-                                    MemberViews.peer(one, visible).setWaiting(queues.of(one))));
+                            .forEach(one -> table.addPeers(MemberViews.peer(one, visible)
+                                    .setWaiting(queues.of(one))
+                                    .setQueuePercent(queues.percentByMember()
+                                            .getOrDefault(one.peer().id(), 0))));
                     return table.build();
                 }));
     }

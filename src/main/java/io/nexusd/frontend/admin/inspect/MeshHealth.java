@@ -1,7 +1,9 @@
 package io.nexusd.frontend.admin.inspect;
 
+import io.nexusd.bus.Surveys.Lost;
 import io.nexusd.bus.Surveys.Result;
 import io.nexusd.codec.MessageSums;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.GetMeshHealthResponse;
 import io.nexusd.proto.admin.NodeHealth;
 import io.nexusd.proto.admin.Peer;
@@ -53,10 +55,19 @@ public final class MeshHealth {
                 health.addSilentNodes(node.getName());
             }
         }
+        Map<String, Peer> known = SurveyResults.identities(survey);
+        survey.lost().stream()
+                .map(Lost::node)
+                .filter(node ->
+                        !node.isSidecar() && !known.containsKey(node.id().value()))
+                .map(NodeIdentity::name)
+                .distinct()
+                .sorted()
+                .forEach(health::addDeadServers);
         return health.putAllVersions(versions).build();
     }
 
-    /** Judges the members, those that have failed lately, and the nodes that have answered although this one does not know them yet. */
+    /** Judges the members, those that have failed, and the nodes that have answered although this one does not know them yet. */
     private static Stream<NodeHealth> verdicts(Result survey, VisibleTopics visible) {
         Map<String, NodeSummary> summaries = SurveyResults.summaries(survey);
         Map<String, Peer> known = SurveyResults.identities(survey);

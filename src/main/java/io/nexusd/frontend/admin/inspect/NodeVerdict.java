@@ -1,5 +1,6 @@
 package io.nexusd.frontend.admin.inspect;
 
+import io.nexusd.model.QueueFill;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.admin.NodeHealth;
 import io.nexusd.proto.admin.Peer;
@@ -25,6 +26,8 @@ final class NodeVerdict {
 
     /** A shorter queue is the normal effect of a burst. */
     static final int LONG_QUEUE = 1000;
+
+    static final double SLOW_FILL = 0.5;
 
     /** After this time without a further one, losses are no longer an acute problem. */
     private static final long ACUTE_MS = 10_000;
@@ -89,6 +92,11 @@ final class NodeVerdict {
         addSubscribers(summary.getSubscribers(), visible);
         addQueue(backlog.getLinks(), "message", " waiting for other nodes");
         addQueue(backlog.getJobs(), "open job", "");
+        if (backlog.getLinkPercent() >= 100 * SLOW_FILL) {
+            add(
+                    backlog.getLinkPercent() >= 100 * FULL_QUEUE ? Level.BAD : Level.WATCH,
+                    "its queue for another node is " + backlog.getLinkPercent() + "% full");
+        }
         addUsage(usage);
         addRoom(summary);
         addRetained(summary);
@@ -104,6 +112,9 @@ final class NodeVerdict {
         }
         if (summary.getSlowDisk()) {
             add(Level.WATCH, "its disk is slow to sync; check the disk of data.dir and its limits");
+        }
+        if (summary.getRejectedConfig()) {
+            add(Level.WATCH, "has rejected its configuration file, and runs with the values from before");
         }
         if (!summary.getReady()) {
             add(Level.WATCH, "not ready");
@@ -144,7 +155,8 @@ final class NodeVerdict {
 
     /** The share of the queue that is full, 0 to 1. */
     static double fill(SlowSubscriber slow) {
-        return slow.getQueueLimit() <= 0 ? 0 : Math.min(1, (double) slow.getQueueDepth() / slow.getQueueLimit());
+        return QueueFill.of(
+                slow.getQueueDepth(), slow.getQueueLimit(), slow.getQueueBytes(), slow.getQueueLimitBytes());
     }
 
     private void addLosses(Losses losses, VisibleTopics visible) {
@@ -157,7 +169,9 @@ final class NodeVerdict {
                             + String.join(
                                     ", ", new TreeSet<>(one.getDroppedMap().keySet())) + ")")
                     .orElse("");
-            add(level, count(losses.getDropped(), "message") + " dropped" + where);
+            String reasons =
+                    losses.getReasonsCount() > 1 ? " (" + String.join(", ", losses.getReasonsList()) + ")" : "";
+            add(level, count(losses.getDropped(), "message") + " dropped" + reasons + where);
         }
         if (losses.getGaps() > 0) {
             add(level, count(losses.getGaps(), "gap") + " reported to subscribers");

@@ -42,7 +42,7 @@ public final class OwnSummary {
 
     private static final int MAX_NEIGHBOURS = 32;
     private static final int MAX_WITHOUT_RULES = 256;
-    private static final double SLOW_FILL = 0.5;
+
     private static final Pattern APPLICATION = Pattern.compile("(.+)-[0-9a-f]{16}-[0-9a-f]{34}");
 
     private final Vertx vertx;
@@ -106,11 +106,15 @@ public final class OwnSummary {
                         .setEvictedSessions(MeterSums.of(meters.registry(), MeterId.MQTT_SESSIONS_EVICTED))
                         .setLacksPlace(self.lacksPlace())
                         .setSessionsPercent(MeterSums.percent(meters.registry(), MeterId.SESSIONS_FILL_RATIO))
+                        .setRejectedConfig(meters.registry().find(MeterId.CONFIG_LAST_RELOAD.id()).gauges().stream()
+                                .anyMatch(gauge -> gauge.value() == 0))
                         .setRetainedPercent(MeterSums.percent(meters.registry(), MeterId.RETAINED_FILL_RATIO))
                         .setRetainedMissing(MeterSums.of(meters.registry(), MeterId.RETAINED_MISSING))
                         .setRetainedUnstored(meters.recentUnstored().sum(MonotonicClock.nowMs()))
                         .addAllUnreachable(unreachable())
-                        .setBacklog(backlog())
+                        .setBacklog(backlog()
+                                .setLinkPercent(queues.result().percentByMember().values().stream()
+                                        .reduce(0, Math::max)))
                         .setSubscribers(subscribers(clients.result().getClientsList(), self.clusterId()))
                         .setUsage(usage(cpuPercent, memory.result(), members))
                         .addAllContacts(contacts(members.peers(), queues.result()))
@@ -144,6 +148,12 @@ public final class OwnSummary {
                 .filter(one -> one.lastAtMs() > sinceMs)
                 .limit(MAX_EXAMPLES)
                 .forEach(one -> losses.addTopicsBuilder().setTopic(one.topic()).putAllDropped(one.byReason()));
+        meters.droppedTopics().latest().stream()
+                .filter(one -> one.lastAtMs() > sinceMs)
+                .flatMap(one -> one.byReason().keySet().stream())
+                .distinct()
+                .sorted()
+                .forEach(losses::addReasons);
         return losses.build();
     }
 
@@ -157,13 +167,15 @@ public final class OwnSummary {
 
     private static Subscribers.Builder subscribers(List<Client> all, String cluster) {
         List<SlowSubscriber> slow = all.stream()
-                .filter(one -> one.getQueueDepth() >= NodeVerdict.LONG_QUEUE
-                        || (one.getQueueLimit() > 0 && one.getQueueDepth() >= SLOW_FILL * one.getQueueLimit()))
+                .filter(one ->
+                        one.getQueueDepth() >= NodeVerdict.LONG_QUEUE || Inspector.fill(one) >= NodeVerdict.SLOW_FILL)
                 .map(one -> SlowSubscriber.newBuilder()
                         .setApplication(application(one.getSubscriptionId(), cluster))
                         .addAllFilters(examples(one.getTopicsList()))
                         .setQueueDepth((int) one.getQueueDepth())
                         .setQueueLimit((int) one.getQueueLimit())
+                        .setQueueBytes(one.getQueueBytes())
+                        .setQueueLimitBytes(one.getQueueLimitBytes())
                         .setDropped(one.getDropped())
                         .build())
                 .sorted(Comparator.comparingDouble(NodeVerdict::fill)

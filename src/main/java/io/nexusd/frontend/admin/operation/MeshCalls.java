@@ -1,5 +1,6 @@
 package io.nexusd.frontend.admin.operation;
 
+import static io.nexusd.security.Requirement.ADMINISTER;
 import static io.nexusd.security.Requirement.INSPECT;
 import static io.nexusd.security.Requirement.VIEW;
 
@@ -11,6 +12,7 @@ import io.nexusd.bus.Membership.PeerView;
 import io.nexusd.bus.Membership.Peers;
 import io.nexusd.bus.Surveys;
 import io.nexusd.bus.Surveys.Result;
+import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.frontend.admin.inspect.ConfigComparison;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.MemberViews;
@@ -18,6 +20,8 @@ import io.nexusd.frontend.admin.inspect.MeshComparison;
 import io.nexusd.frontend.admin.inspect.MeshHealth;
 import io.nexusd.frontend.admin.inspect.SurveyResults;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
+import io.nexusd.proto.admin.DismissNodeRequest;
+import io.nexusd.proto.admin.DismissNodeResponse;
 import io.nexusd.proto.admin.GetMeshConfigRequest;
 import io.nexusd.proto.admin.GetMeshConfigResponse;
 import io.nexusd.proto.admin.GetMeshHealthRequest;
@@ -34,11 +38,14 @@ import io.nexusd.proto.survey.SurveyWire.Question;
 import io.nexusd.proto.survey.SurveyWire.Report;
 import io.nexusd.proto.survey.SurveyWire.Subject;
 import io.nexusd.proto.views.MeshReport;
+import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
+import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The operations on members and their links. A small mesh is asked member by member, and any other by a survey. */
 record MeshCalls(Inspector inspector, Bus bus) {
@@ -58,6 +65,17 @@ record MeshCalls(Inspector inspector, Bus bus) {
                         query -> GetMeshHealthRequest.newBuilder()
                                 .setLimit(query.number("limit", 0, MAX_LISTED, MAX_LISTED)));
         all.add("GetMeshConfig", INSPECT, GetMeshConfigRequest.getDefaultInstance(), (call, request) -> differences());
+        Function<DismissNodeRequest, Future<Operations.Joined<DismissNodeResponse>>> dismiss = all.addSurvey(
+                "DismissNode",
+                DismissNodeRequest.getDefaultInstance(),
+                DismissNodeResponse.getDefaultInstance(),
+                request -> bus.request(Surveys.DISMISS, request));
+        all.add(
+                        "DismissNode",
+                        ADMINISTER,
+                        DismissNodeRequest.getDefaultInstance(),
+                        (call, request) -> dismiss.apply(request).map(found -> dismissed(request, found)))
+                .at("/nodes/dismiss");
         all.page("/peerz", VIEW, "Peerz", (call, request) -> inspector.peers(call.visible()));
 
         // Consoles share these answers, which have no topics.
@@ -78,6 +96,17 @@ record MeshCalls(Inspector inspector, Bus bus) {
     static Future<Result> survey(Bus bus, Subject subject) {
         return bus.request(
                 Surveys.TAKE, Question.newBuilder().setSubject(subject).build());
+    }
+
+    private static DismissNodeResponse dismissed(
+            DismissNodeRequest request, Operations.Joined<DismissNodeResponse> all) {
+        if (!all.response().getFound() && all.silentNodes().isEmpty()) {
+            throw new GrpcStatusException(
+                    GrpcStatus.NOT_FOUND,
+                    "no dead node has the name '" + SafeText.excerpt(request.getName())
+                            + "'; MESH HEALTH lists the dead ones");
+        }
+        return all.response().toBuilder().addAllSilentNodes(all.silentNodes()).build();
     }
 
     private Future<GetPeersResponse> peers(Call call, GetPeersRequest request) {

@@ -26,6 +26,8 @@ import io.nexusd.proto.admin.GetMemoryRequest;
 import io.nexusd.proto.admin.GetMemoryResponse;
 import io.nexusd.proto.admin.GetMeshMemoryRequest;
 import io.nexusd.proto.admin.GetMeshMemoryResponse;
+import io.nexusd.proto.admin.GetRejectedConfigsRequest;
+import io.nexusd.proto.admin.GetRejectedConfigsResponse;
 import io.nexusd.proto.admin.GetStatsRequest;
 import io.nexusd.proto.admin.GetStatsResponse;
 import io.nexusd.proto.admin.LogLevelRequest;
@@ -53,6 +55,7 @@ import java.util.stream.Collectors;
 record NodeCalls(Inspector inspector, Bus bus, Audit audit) {
     private static final long MAX_SLEEP_MS = 600_000;
     private static final int MAX_SHOWN_LEVEL = 20;
+    private static final int MAX_PROBLEMS = 5;
 
     void declare(Operations all) {
         all.add("GetInfo", INSPECT, GetInfoRequest.getDefaultInstance(), (call, request) -> info());
@@ -66,6 +69,12 @@ record NodeCalls(Inspector inspector, Bus bus, Audit audit) {
                 .at("/memory");
         all.add("GetConfig", INSPECT, GetConfigRequest.getDefaultInstance(), (call, request) -> config())
                 .alias("/api/v1/config", "Config", query -> GetConfigRequest.newBuilder());
+        all.addMeshWide(
+                        "GetRejectedConfigs",
+                        GetRejectedConfigsRequest.getDefaultInstance(),
+                        GetRejectedConfigsResponse.getDefaultInstance(),
+                        request -> rejectedConfig())
+                .at("/config/rejected");
         all.add("LogLevel", ADMINISTER, LogLevelRequest.getDefaultInstance(), this::logLevel);
         all.add("Sleep", ADMINISTER, SleepRequest.getDefaultInstance(), this::sleep);
         all.add("Retire", ADMINISTER, RetireRequest.getDefaultInstance(), this::retire);
@@ -145,6 +154,23 @@ record NodeCalls(Inspector inspector, Bus bus, Audit audit) {
 
     private Future<GetConfigResponse> config() {
         return bus.request(Configuration.EFFECTIVE);
+    }
+
+    private Future<GetRejectedConfigsResponse> rejectedConfig() {
+        return inspector
+                .status()
+                .compose(self -> config().map(config -> {
+                    GetRejectedConfigsResponse.Builder part = GetRejectedConfigsResponse.newBuilder();
+                    if (!config.getLastReloadSuccessful()) {
+                        part.addNodesBuilder()
+                                .setName(self.getName())
+                                .setAtMs(config.getLastReloadMs())
+                                .addAllProblems(config.getLastReloadProblemsList().stream()
+                                        .limit(MAX_PROBLEMS)
+                                        .toList());
+                    }
+                    return part.build();
+                }));
     }
 
     private static ConfigView byKey(GetConfigResponse config) {

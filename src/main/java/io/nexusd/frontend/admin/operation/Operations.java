@@ -127,6 +127,7 @@ public final class Operations {
         new NodeCalls(inspector, bus, audit).declare(this);
         new MeshCalls(inspector, bus).declare(this);
         new TopicCalls(inspector, bus).declare(this);
+        new MeshViewCalls(inspector).declare(this);
         new RoamingCalls(bus, audit).declare(this);
         new GroupCalls(bus, audit).declare(this);
         new JobCalls(bus, audit).declare(this);

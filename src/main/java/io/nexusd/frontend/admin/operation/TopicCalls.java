@@ -13,6 +13,7 @@ import io.nexusd.frontend.admin.inspect.FilterInterest;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.inspect.ObjectDetails;
 import io.nexusd.frontend.admin.inspect.TopicReceivers;
+import io.nexusd.frontend.admin.inspect.TopicRows;
 import io.nexusd.frontend.admin.inspect.VisibleTopics;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Topic;
@@ -31,7 +32,6 @@ import io.nexusd.proto.admin.GetTrafficRequest;
 import io.nexusd.proto.admin.GetTrafficResponse;
 import io.nexusd.proto.admin.Peer;
 import io.nexusd.proto.admin.RetainedInfo;
-import io.nexusd.proto.admin.TopicTraffic;
 import io.nexusd.proto.views.ClientsView;
 import io.nexusd.proto.views.TopicsView;
 import io.vertx.core.Future;
@@ -109,27 +109,20 @@ record TopicCalls(Inspector inspector, Bus bus) {
     }
 
     private Future<TopicsView> topics(Call call, ApiRequest request) {
+        String search = request.text("search", "");
         Future<GetTrafficResponse> traffic = traffic(call);
-        Future<GetRetainedResponse> retained = retained(call, GetRetainedRequest.getDefaultInstance());
+        Future<Inspection.RetainedTopics> retained = bus.request(Inspection.RETAINED_TOPICS);
         Future<GetTopicsResponse> interest = interest(call);
-        return Future.all(traffic, retained, interest).map(all -> {
-            Map<String, TopicsView.Row.Builder> rows = new TreeMap<>();
-            for (TopicTraffic one : traffic.result().getTopicsList()) {
-                rows.put(one.getTopic(), TopicsView.Row.newBuilder().setTraffic(one));
-            }
-            for (RetainedInfo one : retained.result().getMessagesList()) {
-                rows.computeIfAbsent(one.getTopic(), topic -> TopicsView.Row.newBuilder())
-                        .setRetainedBytes(one.getPayloadBytes())
-                        .getTrafficBuilder()
-                        .setTopic(one.getTopic());
-            }
-            TopicsView.Builder view = TopicsView.newBuilder()
-                    .setMonoMs(traffic.result().getAtMonoMs())
-                    .setOthers(traffic.result().getOthers())
-                    .addAllFilters(interest.result().getTopicsList());
-            rows.values().forEach(view::addTopics);
-            return view.build();
-        });
+        return Future.all(traffic, retained, interest)
+                .map(all -> TopicRows.of(
+                                traffic.result().getTopicsList(),
+                                retained.result().topics(),
+                                search,
+                                call.visible())
+                        .setMonoMs(traffic.result().getAtMonoMs())
+                        .setOthers(traffic.result().getOthers())
+                        .addAllFilters(interest.result().getTopicsList())
+                        .build());
     }
 
     private Future<GetRetainedResponse> retained(Call call, GetRetainedRequest request) {
@@ -153,14 +146,17 @@ record TopicCalls(Inspector inspector, Bus bus) {
         });
     }
 
-    private Future<ExplainResponse> explain(Call call, ExplainRequest request) {
-        GrpcStatusException.refuseIf(Topic.problemWithTopic(request.getTopic()));
-        VisibleTopics visible = call.visible();
-        if (!visible.includes(request.getTopic())) {
+    static void requireVisible(Call call, String topic) {
+        GrpcStatusException.refuseIf(Topic.problemWithTopic(topic));
+        if (!call.visible().includes(topic)) {
             throw new GrpcStatusException(
-                    GrpcStatus.PERMISSION_DENIED,
-                    "the access rules hide the topic '" + request.getTopic() + "' from this caller");
+                    GrpcStatus.PERMISSION_DENIED, "the access rules hide the topic '" + topic + "' from this caller");
         }
+    }
+
+    private Future<ExplainResponse> explain(Call call, ExplainRequest request) {
+        requireVisible(call, request.getTopic());
+        VisibleTopics visible = call.visible();
         Future<ExplainResponse> routed = bus.request(Inspection.EXPLANATION, request);
         Future<List<Client>> clients = inspector.clients(visible);
         Future<List<Peer>> members = inspector.members(visible);

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The members that were removed as dead in the last minutes and have not returned. The membership forgets a failed node within seconds,
- * after which the mesh would look well. Times are monotonic milliseconds. Not thread-safe.
+ * The members that were removed as dead and have not returned. The membership forgets a failed node within seconds, after which the mesh
+ * would look well. A server stays until an operator dismisses it. A sidecar ends with its pod, so it stays only for some minutes.
+ * Times are monotonic milliseconds. Not thread-safe.
  */
 final class LostMembers {
     private static final int MAX_LOST = 4096;
@@ -41,6 +42,11 @@ final class LostMembers {
         }
     }
 
+    /** Returns whether there was a node of this name. */
+    boolean dismiss(String name) {
+        return lost.values().removeIf(one -> one.node().name().equals(name));
+    }
+
     List<Lost> recent(long nowMs) {
         forgetOld(nowMs);
         return lost.values().stream()
@@ -49,6 +55,6 @@ final class LostMembers {
     }
 
     private void forgetOld(long nowMs) {
-        lost.values().removeIf(one -> nowMs - one.atMs() >= RecentCount.WINDOW_MS);
+        lost.values().removeIf(one -> one.node().isSidecar() && nowMs - one.atMs() >= RecentCount.WINDOW_MS);
     }
 }

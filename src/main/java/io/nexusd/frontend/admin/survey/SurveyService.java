@@ -11,6 +11,7 @@ import io.nexusd.frontend.admin.inspect.OwnSummary;
 import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.model.MonotonicClock;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.admin.DismissNodeResponse;
 import io.nexusd.proto.survey.SurveyWire.Answer;
 import io.nexusd.proto.survey.SurveyWire.Question;
 import io.nexusd.proto.survey.SurveyWire.Report;
@@ -47,6 +48,12 @@ public final class SurveyService {
         bus.on(Membership.PEER_UP, up -> lost.onUp(up.peer()));
         bus.on(Membership.PEER_DOWN, down -> lost.onDown(down, MonotonicClock.nowMs()));
         bus.answer(Surveys.TAKE, this::take);
+        bus.answer(Surveys.DISMISS, request -> {
+            shared.values().removeIf(Future::isComplete);
+            return Future.succeededFuture(DismissNodeResponse.newBuilder()
+                    .setFound(lost.dismiss(request.getName()))
+                    .build());
+        });
         bus.answer(Surveys.ASKED, surveyor::onAsked);
     }
 

@@ -11,6 +11,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.model.Settings;
 import io.nexusd.proto.survey.SurveyWire.Answer;
 import java.util.List;
 import java.util.Locale;
@@ -21,13 +22,16 @@ class LostMembersTest {
     private final LostMembers lost = new LostMembers();
 
     @Test
-    void shouldNameADeadMemberForFiveMinutesAndNoneThatHasLeft() {
+    void shouldNameADeadServerUntilItIsDismissedAndNoneThatHasLeft() {
         remove(node("1", "crashed"), RemovalReason.DEAD);
         remove(node("2", "stopped"), RemovalReason.LEFT);
 
         assertThat(verdicts(40_000)).containsExactly("crashed BAD [did not answer: it was removed as dead 40 s ago]");
         assertThat(verdicts(90_000)).containsExactly("crashed WATCH [did not answer: it was removed as dead 90 s ago]");
-        assertThat(verdicts(300_000)).isEmpty();
+        assertThat(verdicts(86_400_000)).hasSize(1);
+        assertThat(lost.dismiss("stopped")).isFalse();
+        assertThat(lost.dismiss("crashed")).isTrue();
+        assertThat(verdicts(86_400_000)).isEmpty();
     }
 
     @Test
@@ -38,6 +42,14 @@ class LostMembersTest {
         lost.onUp(node("3", "restarted"));
 
         assertThat(verdicts(1000)).isEmpty();
+    }
+
+    @Test
+    void shouldForgetASidecarAfterFiveMinutes() {
+        remove(node("1", "pod").withRole(Settings.Role.SIDECAR, false), RemovalReason.DEAD);
+
+        assertThat(verdicts(90_000)).hasSize(1);
+        assertThat(verdicts(300_000)).isEmpty();
     }
 
     private void remove(NodeIdentity node, RemovalReason reason) {
