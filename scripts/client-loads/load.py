@@ -10,7 +10,6 @@ import time
 from collections.abc import Awaitable, Callable, Iterator
 
 import nats
-
 import nexusd
 
 PAYLOAD = bytes(256)

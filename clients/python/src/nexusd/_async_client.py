@@ -1,7 +1,5 @@
 """The client for asyncio. Its connection runs on threads, so leases and pings do not depend on the event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import sys
@@ -26,7 +24,7 @@ from ._status import ConnectionState, Statistics
 from ._waiting import run_async
 
 if TYPE_CHECKING:
-    from typing_extensions import Self, Unpack
+    from typing import Self, Unpack
 
 # The number of messages after which a task that never had to wait lets the others run.
 _TURN = 512

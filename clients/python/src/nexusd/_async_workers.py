@@ -56,7 +56,7 @@ class Workers:
         # Also for a task that is cancelled before its first step.
         task.add_done_callback(self._on_done)
 
-    def _on_done(self, task: "asyncio.Task[bool]") -> None:
+    def _on_done(self, task: asyncio.Task[bool]) -> None:
         self._tasks.discard(task)
         needs_successor = task.cancelled() or (task.exception() is None and task.result())
         if needs_successor and not self._is_ending():
@@ -127,13 +127,7 @@ class Workers:
         return False
 
     def _is_ending(self) -> bool:
-        return self._life.done() or bool(_cancellations(self._life))
-
-
-def _cancellations(task: object) -> int:
-    """Python 3.10 does not count them."""
-    count: int = task.cancelling() if sys.version_info >= (3, 11) else 0  # type: ignore[attr-defined,unused-ignore]
-    return count
+        return self._life.done() or self._life.cancelling() > 0
 
 
 def _ends_the_program(error: BaseException) -> bool:

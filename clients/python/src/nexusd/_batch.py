@@ -25,7 +25,7 @@ _REFUSALS: dict[int, type[RefusedError]] = {7: DeniedError, 14: TemporaryRefusal
 class Batch:
     """Guarded by the lock of its outbox."""
 
-    def __init__(self, lock: "threading.RLock", now: float, timeout_s: float) -> None:
+    def __init__(self, lock: threading.RLock, now: float, timeout_s: float) -> None:
         self.elements: list[bytes] = []
         self.count = 0
         self.size = 0

@@ -2,7 +2,6 @@
 
 from collections import deque
 from collections.abc import Iterable
-from typing import Generic, TypeVar
 
 from .generated import sidecar_pb2 as pb
 
@@ -11,21 +10,20 @@ _MAX_CLAIMS = 10_000
 _UNANSWERED_REPORTS = 256
 
 _Job = tuple[str, int, int]
-_D = TypeVar("_D")
 
 
 def _job(raw: pb.Message) -> _Job:
     return raw.source_node_id, raw.source_sequence, raw.delivery_count
 
 
-class Claims(Generic[_D]):
+class Claims[D]:
     """The daemon answers a claim with a new delivery, which takes the place of the first. Callers hold the lock."""
 
     def __init__(self, concurrency: int) -> None:
         # Each with its rejection, or None if it was acknowledged.
         self._reported: deque[tuple[_Job, pb.AckRequest | None]] = deque(maxlen=concurrency + _UNANSWERED_REPORTS)
         # Those that the present stream has claimed, each with its running delivery or its report.
-        self._awaited: dict[_Job, _D | pb.AckRequest | None] = {}
+        self._awaited: dict[_Job, D | pb.AckRequest | None] = {}
 
     def on_reported(self, raw: pb.Message, rejection: pb.AckRequest | None) -> None:
         job = _job(raw)
@@ -33,7 +31,7 @@ class Claims(Generic[_D]):
         if self._awaited and job in self._awaited:
             self._awaited[job] = rejection
 
-    def renew(self, running: Iterable[tuple[pb.Message, _D]]) -> list[pb.JobClaim]:
+    def renew(self, running: Iterable[tuple[pb.Message, D]]) -> list[pb.JobClaim]:
         """Returns the claims for a new stream."""
         self._awaited = dict(self._reported)
         self._awaited.update((_job(raw), delivery) for raw, delivery in running)
@@ -51,7 +49,7 @@ class Claims(Generic[_D]):
     def are_awaited(self) -> bool:
         return bool(self._awaited)
 
-    def adopt(self, raw: pb.Message) -> _D | pb.AckRequest | None:
+    def adopt(self, raw: pb.Message) -> D | pb.AckRequest | None:
         """Returns the running delivery that a new one continues, or the report to send for it. None for a new job."""
         if (job := _job(raw)) not in self._awaited:
             return None

@@ -1,7 +1,5 @@
 """The client whose methods block."""
 
-from __future__ import annotations
-
 import math
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -24,7 +22,7 @@ from ._status import ConnectionState, Statistics
 from ._waiting import run, start_thread
 
 if TYPE_CHECKING:
-    from typing_extensions import Self, Unpack
+    from typing import Self, Unpack
 
 
 class Client:

@@ -35,7 +35,7 @@ LAST_CALL_S = 0.2
 _MAX_PASSED = 10
 
 # The subscription whose handler is the caller, and the delivery whose loop it is.
-_handling: "ContextVar[Consumer | None]" = ContextVar("nexusd_handling", default=None)
+_handling: ContextVar[Consumer | None] = ContextVar("nexusd_handling", default=None)
 _stepping: ContextVar[Message | None] = ContextVar("nexusd_stepping", default=None)
 
 
@@ -47,7 +47,7 @@ class Consumer:
         connector: Connector,
         request: pb.SubscribeRequest,
         options: SubscribeOptions,
-        on_closed: "Callable[[Consumer], None]",
+        on_closed: Callable[[Consumer], None],
     ) -> None:
         self.filters = tuple(request.topics)
         self.concurrency = options.get("concurrency") or 1

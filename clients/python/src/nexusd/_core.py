@@ -39,7 +39,7 @@ _LONGEST_CALL_S = 86_400.0
 # The longest wait of the first request until all nodes know where its reply goes.
 _REPLY_INTEREST_S = 2.0
 
-_open: "set[Core]" = set()
+_open: set[Core] = set()
 
 
 class Core:

@@ -56,13 +56,13 @@ class Delivery:
     left_at = math.inf
     """When the reader that has it asked for the next message."""
     reader: object = None
-    stop: "Callable[[Delivery], object] | None" = None
+    stop: Callable[[Delivery], object] | None = None
     is_reported = False
     outcome: Outcome | None = None
     is_held = False
     """Whether a handler or the step of a loop has it. Otherwise its work ends with its report."""
 
-    def __init__(self, owner: "Deliveries", raw: pb.Message, reports: Reports, now: float) -> None:
+    def __init__(self, owner: Deliveries, raw: pb.Message, reports: Reports, now: float) -> None:
         self._owner = owner
         self.raw = raw
         self.message_id = raw.message_id

@@ -3,7 +3,7 @@
 import contextlib
 import logging
 from collections.abc import Sequence
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from time import monotonic
 
 from grpc import StatusCode
@@ -42,7 +42,7 @@ def _gap(missed: int | None, parts: Sequence[pb.Gap]) -> Gap:
 
 
 def _time(milliseconds: int) -> datetime | None:
-    return datetime.fromtimestamp(milliseconds / 1000, timezone.utc) if milliseconds else None
+    return datetime.fromtimestamp(milliseconds / 1000, UTC) if milliseconds else None
 
 
 class Feed:

@@ -52,9 +52,6 @@ _NO_FORK_SUPPORT = (
 _THREADS_PER_LINK = 3
 _OWN_THREADS = 10
 
-# Python 3.12.0 to 3.12.2 start no thread once the main program has ended.
-THREADS_END_EARLY = (3, 12, 0) <= sys.version_info[:3] < (3, 12, 3)
-
 links: set[object] = set()
 """The open connections of the process."""
 

@@ -1,7 +1,7 @@
 """The options of a job on the wire."""
 
 import os
-from datetime import timedelta, timezone
+from datetime import UTC, timedelta
 
 from . import _checks as checks
 from ._options import PublishOptions
@@ -20,7 +20,7 @@ def headers_of(options: PublishOptions) -> dict[str, str]:
         delay_s = delay.total_seconds() if isinstance(delay, timedelta) else delay
         headers["nexusd-delay-ms"] = str(checks.milliseconds(delay_s))
     if (due := options.get("deliver_at")) is not None:
-        headers["nexusd-deliver-at"] = due.astimezone(timezone.utc).isoformat()
+        headers["nexusd-deliver-at"] = due.astimezone(UTC).isoformat()
     if (dedup_id := options.get("dedup_id")) is not None:
         headers["nexusd-dedup-id"] = dedup_id
     if (order_key := options.get("order_key")) is not None:

@@ -60,7 +60,7 @@ class Status(NamedTuple):
     """The code with which a daemon has refused the call; empty for none."""
 
     @staticmethod
-    def of(error: Exception) -> "Status":
+    def of(error: Exception) -> Status:
         if isinstance(error, grpc.Call):
             stated = (str(value) for key, value in error.trailing_metadata() or () if key == "nexusd-refusal")
             return Status(error.code(), error.details() or "", next(stated, ""))
@@ -181,12 +181,12 @@ class Link:
     def direct(self, method: str) -> DirectCall:
         return DirectCall(self._channel, _SERVICE + method, self._credentials.of_call())
 
-    def acquire(self) -> "Link":
+    def acquire(self) -> Link:
         with self._lock:
             self._users += 1
         return self
 
-    def acquire_for_slow_reader(self) -> "Link":
+    def acquire_for_slow_reader(self) -> Link:
         """As `acquire`, for a stream that may stay unread. With an old gRPC it is another connection to the address."""
         if not _UNREAD_STOPS_ALL:
             return self.acquire()

@@ -6,7 +6,7 @@ import traceback
 import uuid
 from collections.abc import Mapping
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any, Literal, Protocol
 
 from . import _checks as checks
@@ -171,7 +171,7 @@ class Message:
     @property
     def time(self) -> datetime:
         """When it was published."""
-        return datetime.fromtimestamp(self._raw.timestamp_ms / 1000, timezone.utc)
+        return datetime.fromtimestamp(self._raw.timestamp_ms / 1000, UTC)
 
     @property
     def deadline(self) -> datetime | None:
@@ -179,12 +179,12 @@ class Message:
         text = self._raw.headers.get(REPLY_DEADLINE, "")
         if not (text.isascii() and text.isdigit() and len(text) <= DEADLINE_DIGITS):
             return None
-        return datetime.fromtimestamp(int(text) / 1000, timezone.utc)
+        return datetime.fromtimestamp(int(text) / 1000, UTC)
 
     @property
     def is_abandoned(self) -> bool:
         """Whether the `deadline` has passed, so that nobody waits for the reply."""
-        return (deadline := self.deadline) is not None and deadline < datetime.now(timezone.utc)
+        return (deadline := self.deadline) is not None and deadline < datetime.now(UTC)
 
     @property
     def retained(self) -> bool:

@@ -17,7 +17,6 @@ from .generated import sidecar_pb2 as pb
 # The number of unanswered batches at which messages wait, and so form larger batches.
 _WINDOW = 4
 
-_FIRST_ANSWER_S = 2.0
 
 Place = tuple[Batch, int]
 
@@ -85,7 +84,8 @@ class Outbox:
     def add(self, element: bytes, is_awaited: bool = False, deadline: float = math.inf) -> Steps[Place]:
         """Adds an encoded message as soon as there is room."""
         deadline = min(deadline, monotonic() + self.timeout_s)
-        is_first = self.refusal is None and self._start()
+        if self.refusal is None:
+            self._start()
         room = Wait(self._room, lambda: self.refusal or not self._is_full_for(len(element)), deadline)
         while (place := self.offer(element, is_awaited)) is None:
             if not self._waits or not (yield room):
@@ -93,9 +93,6 @@ class Outbox:
                     f"{self._messages} messages with {self._bytes} bytes wait for an answer; publish more slowly, or"
                     f" raise max_outbox_messages ({self._max_messages}) or max_outbox_bytes ({self._max_bytes})"
                 )
-        if is_first and _host.THREADS_END_EARLY:
-            # The threads of the stream must exist before the program ends.
-            yield from place[0].wait(min(deadline, monotonic() + _FIRST_ANSWER_S))
         return place
 
     def publish(self, element: bytes) -> Steps[Receipt]:
@@ -183,15 +180,13 @@ class Outbox:
             self._room.wake_all()
             self.sendable.wake_all()
 
-    def _start(self) -> bool:
-        """Returns whether this is the first use."""
+    def _start(self) -> None:
         if self._on_first_use is not None:
             _host.prepare()
         with self.lock:
             start, self._on_first_use = self._on_first_use, None
         if start is not None:
             start()
-        return start is not None
 
     def _is_full_for(self, size: int) -> bool:
         # A message that is larger than the limit is accepted alone.

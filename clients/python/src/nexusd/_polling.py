@@ -19,7 +19,7 @@ def poll(call: Any, wake: Callable[[], object]) -> Iterator[bytes | None]:  # no
         binding: Any = sys.modules["grpc._cython.cygrpc"]
         handle = sys.modules["grpc._channel"]._event_handler(call._state, None)
         return _by_events(call, binding, call._call.operate, handle, wake)
-    except (AttributeError, KeyError, TypeError):
+    except AttributeError, KeyError, TypeError:
         return _by_threads(call, wake)
 
 

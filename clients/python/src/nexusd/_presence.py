@@ -1,7 +1,5 @@
 """Retained messages that last as long as their client is connected."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import uuid
@@ -17,7 +15,7 @@ from ._waiting import Latch, Signal, Steps, Wait, new_lock, run, run_async
 from .generated import sidecar_pb2 as pb
 
 if TYPE_CHECKING:
-    from typing_extensions import Self
+    from typing import Self
 
 
 class Hold:

@@ -6,7 +6,7 @@ import uuid
 from collections.abc import Callable
 from dataclasses import dataclass
 from time import sleep
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 import grpc
 from grpc import StatusCode
@@ -23,9 +23,6 @@ _MAX_STREAMS = 1000
 
 class _Call(Protocol):
     def done(self) -> bool: ...
-
-
-C = TypeVar("C", bound=_Call)
 
 
 @dataclass
@@ -45,7 +42,7 @@ class Renewal:
         self._token: Metadata = ()
         self._failures = self._checks_to_skip = self._next_pause = 0
 
-    def open(self, begin: Callable[[Metadata], C], token: Metadata | None = None) -> C:
+    def open[C: _Call](self, begin: Callable[[Metadata], C], token: Metadata | None = None) -> C:
         """Begins a stream with a token, by default the present one."""
         token = token or self._credentials.of_call()
         if not self._credentials.can_change:

@@ -21,7 +21,7 @@ _DELIVERY_ID_TAG = bytes([pb.AckRequest.DELIVERY_IDS_FIELD_NUMBER << 3])
 class Reports:
     """The reports about the deliveries of one stream. Callers hold the lock, except for those that wait."""
 
-    def __init__(self, lock: "threading.RLock", subscription_id: str, on_written: Callable[[], None]) -> None:
+    def __init__(self, lock: threading.RLock, subscription_id: str, on_written: Callable[[], None]) -> None:
         self.is_closed = False
         self.is_over = False
         self._lock = lock

@@ -1,7 +1,5 @@
 """Reading retained messages, and maps that follow them."""
 
-from __future__ import annotations
-
 import asyncio
 import concurrent.futures
 import contextlib
@@ -21,7 +19,7 @@ from ._waiting import Latch, Steps, run, run_async
 from .generated import sidecar_pb2 as pb
 
 if TYPE_CHECKING:
-    from typing_extensions import Self
+    from typing import Self
 
 log = logging.getLogger("nexusd")
 
@@ -215,7 +213,7 @@ class _Map(Mapping[str, Message]):
             if self._on_change is not None and not self._call.is_cancelled:
                 try:
                     self._on_change(change)
-                except (Exception, asyncio.CancelledError):
+                except Exception, asyncio.CancelledError:
                     log.exception("the listener of the map of %s has failed", self._filter)
 
     def _on_break(self) -> None:

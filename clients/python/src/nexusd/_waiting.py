@@ -16,9 +16,7 @@ import weakref
 from _thread import LockType
 from collections.abc import Callable, Generator, Iterable
 from time import monotonic
-from typing import Any, NamedTuple, TypeVar
-
-T = TypeVar("T")
+from typing import Any, NamedTuple
 
 # Timeouts of the platform have a limit, so a longer wait is repeated.
 _LONGEST_WAIT_S = 3600.0
@@ -26,11 +24,11 @@ _LONGEST_WAIT_S = 3600.0
 # The wait after which the main thread checks whether it is a signal handler that holds up the client.
 _FIRST_WAIT_S = 0.05
 
-_locks: "weakref.WeakSet[Any]" = weakref.WeakSet()
-_sleepers: "set[LockType]" = set()
+_locks: weakref.WeakSet[Any] = weakref.WeakSet()
+_sleepers: set[LockType] = set()
 
 
-def new_lock() -> "threading.RLock":
+def new_lock() -> threading.RLock:
     """Returns a lock that the application's thread may take."""
     lock = threading.RLock()
     _locks.add(lock)
@@ -65,7 +63,7 @@ class Signal:
 
     __slots__ = ("_lock", "_waiters")
 
-    def __init__(self, lock: "threading.RLock") -> None:
+    def __init__(self, lock: threading.RLock) -> None:
         self._lock = lock
         self._waiters: dict[LockType | asyncio.Future[None], None] = {}
 
@@ -130,14 +128,14 @@ class Signal:
                     timer.cancel()
                 self._leave(waiter, is_interrupted)
 
-    def _leave(self, waiter: "LockType | asyncio.Future[None]", is_interrupted: bool) -> None:
+    def _leave(self, waiter: LockType | asyncio.Future[None], is_interrupted: bool) -> None:
         with self._lock:
             if self._waiters.pop(waiter, True) and is_interrupted:
                 # It was woken for something that it will not take.
                 self.wake_one()
 
 
-def _wake(waiters: "Iterable[LockType | asyncio.Future[None]]") -> None:
+def _wake(waiters: Iterable[LockType | asyncio.Future[None]]) -> None:
     by_loop: dict[asyncio.AbstractEventLoop, list[asyncio.Future[None]]] = {}
     for waiter in waiters:
         if isinstance(waiter, asyncio.Future):
@@ -154,7 +152,7 @@ def _wake(waiters: "Iterable[LockType | asyncio.Future[None]]") -> None:
             loop.call_soon_threadsafe(_resolve, futures)
 
 
-def _resolve(futures: "list[asyncio.Future[None]]") -> None:
+def _resolve(futures: list[asyncio.Future[None]]) -> None:
     for future in futures:
         if not future.done():
             future.set_result(None)
@@ -166,10 +164,10 @@ class Wait(NamedTuple):
     deadline: float = math.inf
 
 
-Steps = Generator[Wait, bool, T]
+type Steps[T] = Generator[Wait, bool, T]
 
 
-def run(steps: Steps[T]) -> T:
+def run[T](steps: Steps[T]) -> T:
     try:
         wait = next(steps)
         while True:
@@ -181,7 +179,7 @@ def run(steps: Steps[T]) -> T:
         steps.close()
 
 
-async def run_async(steps: Steps[T]) -> T:
+async def run_async[T](steps: Steps[T]) -> T:
     try:
         wait = next(steps)
         while True:

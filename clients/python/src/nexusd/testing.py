@@ -77,7 +77,7 @@ class Daemon:
         self._process.wait()
         self._directory.cleanup()
 
-    def __enter__(self) -> "Daemon":
+    def __enter__(self) -> Daemon:
         return self
 
     def __exit__(self, *exception: object) -> None:

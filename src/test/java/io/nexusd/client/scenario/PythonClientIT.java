@@ -5,7 +5,6 @@ import static io.nexusd.client.scenario.ClientBuilds.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.testkit.LongRun;
-import io.nexusd.testkit.Needs;
 import io.nexusd.testkit.ShowLogs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,12 +45,15 @@ class PythonClientIT {
         Path wheel = ClientBuilds.wheelIn(build);
         String version = wheel.getFileName().toString().split("-", -1)[1];
         assertThat(Path.of("pom.xml")).content().contains("\n  <version>" + version + "</version>");
-        assertThat(assertWorks(wheel.toString(), python)).doesNotContain("skipped");
+        String path = assertRunsExamples(wheel.toString());
+        String tests = PYTHON.resolve("tests").toString();
+        assertThat(daemon.run(path, python, "-B", "-m", "unittest", "discover", "-v", "-s", tests))
+                .containsPattern("Ran [1-9]\\d+ tests")
+                .doesNotContain("Exception in thread", "skipped");
     }
 
     @Test
-    void shouldWorkFromAGitUrlWithTheLibrariesOfDebian() throws IOException {
-        Needs.PYTHON.require();
+    void shouldWorkFromAGitUrl() throws IOException {
         Path repository = outside.resolve("repository");
         String home = repository.toString();
         run(
@@ -72,24 +74,20 @@ class PythonClientIT {
                 "commit",
                 "-m",
                 "Sources");
-        assertWorks(
-                "git+file://" + home + "#subdirectory=clients/python",
-                System.getProperty("nexusd.python", "/usr/bin/python3"));
+        assertRunsExamples("git+file://" + home + "#subdirectory=clients/python");
     }
 
-    private String assertWorks(String source, String interpreter) throws IOException {
+    /** Installs the client, and returns the variable with which Python finds it. */
+    private String assertRunsExamples(String source) throws IOException {
         Path installed = outside.resolve("installed");
         run(python, "-m", "pip", "install", "--no-deps", "--target", installed.toString(), source);
         assertThat(installed.resolve("nexusd/py.typed")).exists();
         String path = "PYTHONPATH=" + installed;
         for (String example : ClientDaemon.blocks(PYTHON, "python").subList(0, 2)) {
             Path file = Files.writeString(outside.resolve("example.py"), example);
-            assertThat(daemon.run(path, interpreter, file.toString()))
+            assertThat(daemon.run(path, python, file.toString()))
                     .isEqualTo(ClientDaemon.blocks(PYTHON, "").get(0));
         }
-        String tests = PYTHON.resolve("tests").toString();
-        String output = daemon.run(path, interpreter, "-B", "-m", "unittest", "discover", "-v", "-s", tests);
-        assertThat(output).containsPattern("Ran [1-9]\\d+ tests").doesNotContain("Exception in thread");
-        return output;
+        return path;
     }
 }
