@@ -3,7 +3,7 @@ import path from 'node:path';
 import ts from 'typescript';
 
 const roots = process.argv.slice(2).map((file) => path.resolve(file));
-const options = { strict: true, target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.Node16, types: ['node'] };
+const options = { strict: true, target: ts.ScriptTarget.ES2025, module: ts.ModuleKind.NodeNext, types: ['node'] };
 const program = ts.createProgram(roots, options);
 const checker = program.getTypeChecker();
 const [before, after] = roots.map(exportsOf);

@@ -9,6 +9,7 @@ const root = path.resolve(__dirname, '..');
 const dist = path.join(root, 'dist');
 
 fs.rmSync(dist, { recursive: true, force: true });
-execFileSync(process.execPath, [require.resolve('typescript/bin/tsc'), '--project', root], { stdio: 'inherit' });
+const compiler = path.join(require.resolve('typescript/package.json'), '..', 'bin', 'tsc');
+execFileSync(process.execPath, [compiler, '--project', root], { stdio: 'inherit' });
 fs.cpSync(path.join(root, 'src', 'generated'), path.join(dist, 'generated'), { recursive: true });
 fs.copyFileSync(path.join(root, '..', '..', 'LICENSE'), path.join(root, 'LICENSE'));

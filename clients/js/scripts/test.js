@@ -29,8 +29,8 @@ const manifest = {
 fs.writeFileSync(path.join(consumer, 'package.json'), JSON.stringify(manifest));
 run('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', '--ignore-scripts'], { cwd: consumer });
 
-const compiler = require.resolve('typescript/bin/tsc');
-const rules = ['--strict', '--noEmit', '--target', 'es2022', '--module', 'node16', '--types', 'node'];
+const compiler = path.join(require.resolve('typescript/package.json'), '..', 'bin', 'tsc');
+const rules = ['--ignoreConfig', '--strict', '--noEmit', '--target', 'es2025', '--module', 'nodenext', '--types', 'node'];
 run(process.execPath, [compiler, ...rules, 'consumer.ts'], { cwd: consumer });
 
 const tests = fs.readdirSync(consumer).filter((file) => file.endsWith('.test.js'));

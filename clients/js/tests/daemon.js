@@ -13,14 +13,14 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const JAR = process.env.NEXUSD_JAR;
 const JAVA = process.env.JAVA_HOME ? path.join(process.env.JAVA_HOME, 'bin', 'java') : 'java';
 const LOGS = process.env.NEXUSD_TEST_LOGS ?? os.tmpdir();
-const OPTIONS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', ...archive()];
+const OPTIONS = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', ...cache()];
 const LIMIT_MS = 120_000;
 
-/** Returns the options for a fast start with the class archive of the build, if it is there. */
-function archive() {
-  const file = path.join(path.dirname(JAR), 'nexusd.jsa');
+/** Returns the options for a fast start with the AOT cache of the build, if it is there. */
+function cache() {
+  const file = path.join(path.dirname(JAR), 'nexusd.aot');
   return fs.existsSync(file)
-    ? [`-XX:SharedArchiveFile=${file}`, '-Xshare:auto', '-Xlog:disable', '-Xlog:all=error:stderr']
+    ? [`-XX:AOTCache=${file}`, '-Xlog:disable', '-Xlog:all=error,cds*=off,aot*=off:stderr']
     : [];
 }
 

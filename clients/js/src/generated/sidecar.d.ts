@@ -1,62 +1,87 @@
 import * as $protobuf from "protobufjs";
 import Long = require("long");
+
 export namespace nexusd {
 
     namespace sidecar {
 
-        interface IRenewTokenRequest {
-            streamIds?: (string[]|null);
+        interface IRenewTokenRequest extends nexusd.sidecar.RenewTokenRequest.$Properties {
         }
 
-        class RenewTokenRequest implements IRenewTokenRequest {
-            constructor(properties?: nexusd.sidecar.IRenewTokenRequest);
-            public streamIds: string[];
-            public static encode(message: nexusd.sidecar.IRenewTokenRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RenewTokenRequest;
+        class RenewTokenRequest {
+            constructor(properties?: nexusd.sidecar.RenewTokenRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            streamIds: string[];
+            static encode(message: nexusd.sidecar.RenewTokenRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RenewTokenRequest & nexusd.sidecar.RenewTokenRequest.$Shape;
         }
 
-        interface IRenewTokenResponse {
-            notRenewed?: (string[]|null);
+        namespace RenewTokenRequest {
+            interface $Properties {
+                streamIds?: (string[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.RenewTokenRequest.$Properties;
         }
 
-        class RenewTokenResponse implements IRenewTokenResponse {
-            constructor(properties?: nexusd.sidecar.IRenewTokenResponse);
-            public notRenewed: string[];
-            public static encode(message: nexusd.sidecar.IRenewTokenResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RenewTokenResponse;
+        interface IRenewTokenResponse extends nexusd.sidecar.RenewTokenResponse.$Properties {
         }
 
-        interface IPublishRequest {
-            topic?: (string|null);
-            payload?: (Uint8Array|null);
-            contentType?: (string|null);
-            retain?: (boolean|null);
-            correlationId?: (string|null);
-            ttlMs?: (Long|null);
-            headers?: ({ [k: string]: string }|null);
-            waitFor?: (nexusd.sidecar.WaitFor|null);
-            waitTimeoutMs?: (number|null);
-            requireJob?: (boolean|null);
-            jobTopic?: (string|null);
-            resendId?: (string|null);
+        class RenewTokenResponse {
+            constructor(properties?: nexusd.sidecar.RenewTokenResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            notRenewed: string[];
+            static encode(message: nexusd.sidecar.RenewTokenResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RenewTokenResponse & nexusd.sidecar.RenewTokenResponse.$Shape;
         }
 
-        class PublishRequest implements IPublishRequest {
-            constructor(properties?: nexusd.sidecar.IPublishRequest);
-            public topic: string;
-            public payload: Uint8Array;
-            public contentType: string;
-            public retain: boolean;
-            public correlationId: string;
-            public ttlMs: Long;
-            public headers: { [k: string]: string };
-            public waitFor: nexusd.sidecar.WaitFor;
-            public waitTimeoutMs: number;
-            public requireJob: boolean;
-            public jobTopic: string;
-            public resendId: string;
-            public static encode(message: nexusd.sidecar.IPublishRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishRequest;
+        namespace RenewTokenResponse {
+            interface $Properties {
+                notRenewed?: (string[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.RenewTokenResponse.$Properties;
+        }
+
+        interface IPublishRequest extends nexusd.sidecar.PublishRequest.$Properties {
+        }
+
+        class PublishRequest {
+            constructor(properties?: nexusd.sidecar.PublishRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            topic: string;
+            payload: Uint8Array;
+            contentType: string;
+            retain: boolean;
+            correlationId: string;
+            ttlMs: Long;
+            headers: { [k: string]: string };
+            waitFor: nexusd.sidecar.WaitFor;
+            waitTimeoutMs: number;
+            requireJob: boolean;
+            jobTopic: string;
+            resendId: string;
+            static encode(message: nexusd.sidecar.PublishRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishRequest & nexusd.sidecar.PublishRequest.$Shape;
+        }
+
+        namespace PublishRequest {
+            interface $Properties {
+                topic?: (string|null);
+                payload?: (Uint8Array|null);
+                contentType?: (string|null);
+                retain?: (boolean|null);
+                correlationId?: (string|null);
+                ttlMs?: (Long|null);
+                headers?: ({ [k: string]: string }|null);
+                waitFor?: (nexusd.sidecar.WaitFor|null);
+                waitTimeoutMs?: (number|null);
+                requireJob?: (boolean|null);
+                jobTopic?: (string|null);
+                resendId?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.PublishRequest.$Properties;
         }
 
         enum WaitFor {
@@ -64,23 +89,31 @@ export namespace nexusd {
             WAIT_DELIVERED = 1
         }
 
-        interface INodeReceipt {
-            nodeId?: (string|null);
-            nodeName?: (string|null);
-            outcome?: (nexusd.sidecar.ReceiptOutcome|null);
-            subscribers?: (number|null);
-            dropped?: (number|null);
+        interface INodeReceipt extends nexusd.sidecar.NodeReceipt.$Properties {
         }
 
-        class NodeReceipt implements INodeReceipt {
-            constructor(properties?: nexusd.sidecar.INodeReceipt);
-            public nodeId: string;
-            public nodeName: string;
-            public outcome: nexusd.sidecar.ReceiptOutcome;
-            public subscribers: number;
-            public dropped: number;
-            public static encode(message: nexusd.sidecar.INodeReceipt, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.NodeReceipt;
+        class NodeReceipt {
+            constructor(properties?: nexusd.sidecar.NodeReceipt.$Properties);
+            $unknowns?: Uint8Array[];
+            nodeId: string;
+            nodeName: string;
+            outcome: nexusd.sidecar.ReceiptOutcome;
+            subscribers: number;
+            dropped: number;
+            static encode(message: nexusd.sidecar.NodeReceipt.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.NodeReceipt & nexusd.sidecar.NodeReceipt.$Shape;
+        }
+
+        namespace NodeReceipt {
+            interface $Properties {
+                nodeId?: (string|null);
+                nodeName?: (string|null);
+                outcome?: (nexusd.sidecar.ReceiptOutcome|null);
+                subscribers?: (number|null);
+                dropped?: (number|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.NodeReceipt.$Properties;
         }
 
         enum ReceiptOutcome {
@@ -90,84 +123,100 @@ export namespace nexusd {
             RECEIPT_TIMED_OUT = 3
         }
 
-        interface IPublishResponse {
-            success?: (boolean|null);
-            messageId?: (string|null);
-            subscriberCount?: (number|null);
-            errorMessage?: (string|null);
-            subscribersDropped?: (number|null);
-            subscribersBlocked?: (number|null);
-            receipts?: (nexusd.sidecar.INodeReceipt[]|null);
-            subscribersWaiting?: (number|null);
-            errorCode?: (number|null);
-            copies?: (number|null);
-            missedGroups?: (string[]|null);
-            duplicate?: (boolean|null);
-            disks?: (number|null);
-            unconfirmed?: (boolean|null);
+        interface IPublishResponse extends nexusd.sidecar.PublishResponse.$Properties {
         }
 
-        class PublishResponse implements IPublishResponse {
-            constructor(properties?: nexusd.sidecar.IPublishResponse);
-            public success: boolean;
-            public messageId: string;
-            public subscriberCount: number;
-            public errorMessage: string;
-            public subscribersDropped: number;
-            public subscribersBlocked: number;
-            public receipts: nexusd.sidecar.INodeReceipt[];
-            public subscribersWaiting: number;
-            public errorCode: number;
-            public copies: number;
-            public missedGroups: string[];
-            public duplicate: boolean;
-            public disks: number;
-            public unconfirmed: boolean;
-            public static encode(message: nexusd.sidecar.IPublishResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishResponse;
+        class PublishResponse {
+            constructor(properties?: nexusd.sidecar.PublishResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            success: boolean;
+            messageId: string;
+            subscriberCount: number;
+            errorMessage: string;
+            subscribersDropped: number;
+            subscribersBlocked: number;
+            receipts: nexusd.sidecar.NodeReceipt.$Properties[];
+            subscribersWaiting: number;
+            errorCode: number;
+            copies: number;
+            missedGroups: string[];
+            duplicate: boolean;
+            disks: number;
+            unconfirmed: boolean;
+            static encode(message: nexusd.sidecar.PublishResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishResponse & nexusd.sidecar.PublishResponse.$Shape;
         }
 
-        interface ISubscribeRequest {
-            topics?: (string[]|null);
-            clientId?: (string|null);
-            receiveRetained?: (boolean|null);
-            maxBufferSize?: (number|null);
-            group?: (string|null);
-            acceptBatches?: (boolean|null);
-            ackMode?: (nexusd.sidecar.AckMode|null);
-            maxInFlight?: (number|null);
+        namespace PublishResponse {
+            interface $Properties {
+                success?: (boolean|null);
+                messageId?: (string|null);
+                subscriberCount?: (number|null);
+                errorMessage?: (string|null);
+                subscribersDropped?: (number|null);
+                subscribersBlocked?: (number|null);
+                receipts?: (nexusd.sidecar.NodeReceipt.$Properties[]|null);
+                subscribersWaiting?: (number|null);
+                errorCode?: (number|null);
+                copies?: (number|null);
+                missedGroups?: (string[]|null);
+                duplicate?: (boolean|null);
+                disks?: (number|null);
+                unconfirmed?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.PublishResponse.$Properties;
+        }
+
+        interface ISubscribeRequest extends nexusd.sidecar.SubscribeRequest.$Properties {
+        }
+
+        class SubscribeRequest {
+            constructor(properties?: nexusd.sidecar.SubscribeRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            topics: string[];
+            clientId: string;
+            receiveRetained: boolean;
+            maxBufferSize: number;
+            group: string;
+            acceptBatches: boolean;
+            ackMode: nexusd.sidecar.AckMode;
+            maxInFlight: number;
             ackTimeoutMs?: (Long|null);
-            maxDeliveries?: (number|null);
-            deadLetterTopic?: (string|null);
-            awaitInterestMs?: (number|null);
-            backpressure?: (nexusd.sidecar.Backpressure|null);
-            acceptPositions?: (boolean|null);
-            concurrency?: (number|null);
-            durable?: (string|null);
-            claimsJobs?: (boolean|null);
+            maxDeliveries: number;
+            deadLetterTopic: string;
+            awaitInterestMs: number;
+            backpressure: nexusd.sidecar.Backpressure;
+            acceptPositions: boolean;
+            concurrency: number;
+            durable: string;
+            claimsJobs: boolean;
+            static encode(message: nexusd.sidecar.SubscribeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscribeRequest & nexusd.sidecar.SubscribeRequest.$Shape;
         }
 
-        class SubscribeRequest implements ISubscribeRequest {
-            constructor(properties?: nexusd.sidecar.ISubscribeRequest);
-            public topics: string[];
-            public clientId: string;
-            public receiveRetained: boolean;
-            public maxBufferSize: number;
-            public group: string;
-            public acceptBatches: boolean;
-            public ackMode: nexusd.sidecar.AckMode;
-            public maxInFlight: number;
-            public ackTimeoutMs?: (Long|null);
-            public maxDeliveries: number;
-            public deadLetterTopic: string;
-            public awaitInterestMs: number;
-            public backpressure: nexusd.sidecar.Backpressure;
-            public acceptPositions: boolean;
-            public concurrency: number;
-            public durable: string;
-            public claimsJobs: boolean;
-            public static encode(message: nexusd.sidecar.ISubscribeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscribeRequest;
+        namespace SubscribeRequest {
+            interface $Properties {
+                topics?: (string[]|null);
+                clientId?: (string|null);
+                receiveRetained?: (boolean|null);
+                maxBufferSize?: (number|null);
+                group?: (string|null);
+                acceptBatches?: (boolean|null);
+                ackMode?: (nexusd.sidecar.AckMode|null);
+                maxInFlight?: (number|null);
+                ackTimeoutMs?: (Long|null);
+                maxDeliveries?: (number|null);
+                deadLetterTopic?: (string|null);
+                awaitInterestMs?: (number|null);
+                backpressure?: (nexusd.sidecar.Backpressure|null);
+                acceptPositions?: (boolean|null);
+                concurrency?: (number|null);
+                durable?: (string|null);
+                claimsJobs?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.SubscribeRequest.$Properties;
         }
 
         enum AckMode {
@@ -182,513 +231,766 @@ export namespace nexusd {
             BACKPRESSURE_BLOCK = 3
         }
 
-        interface IResumeSubscribeRequest {
-            subscriptionId?: (string|null);
-            topics?: (string[]|null);
-            receiveRetained?: (boolean|null);
-            options?: (nexusd.sidecar.ISubscribeRequest|null);
-            position?: (string|null);
-            lastSequencePerSource?: ({ [k: string]: Long }|null);
+        interface IResumeSubscribeRequest extends nexusd.sidecar.ResumeSubscribeRequest.$Properties {
         }
 
-        class ResumeSubscribeRequest implements IResumeSubscribeRequest {
-            constructor(properties?: nexusd.sidecar.IResumeSubscribeRequest);
-            public subscriptionId: string;
-            public topics: string[];
-            public receiveRetained: boolean;
-            public options?: (nexusd.sidecar.ISubscribeRequest|null);
-            public position: string;
-            public lastSequencePerSource: { [k: string]: Long };
-            public static encode(message: nexusd.sidecar.IResumeSubscribeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ResumeSubscribeRequest;
+        class ResumeSubscribeRequest {
+            constructor(properties?: nexusd.sidecar.ResumeSubscribeRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            subscriptionId: string;
+            topics: string[];
+            receiveRetained: boolean;
+            options?: (nexusd.sidecar.SubscribeRequest.$Properties|null);
+            position: string;
+            lastSequencePerSource: { [k: string]: Long };
+            static encode(message: nexusd.sidecar.ResumeSubscribeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ResumeSubscribeRequest & nexusd.sidecar.ResumeSubscribeRequest.$Shape;
         }
 
-        interface IMessageEvent {
-            subscriptionInfo?: (nexusd.sidecar.ISubscriptionInfo|null);
-            message?: (nexusd.sidecar.IMessage|null);
-            retainedMessage?: (nexusd.sidecar.IMessage|null);
-            heartbeat?: (nexusd.sidecar.IHeartbeat|null);
-            replayMessage?: (nexusd.sidecar.IMessage|null);
-            backpressureWarning?: (nexusd.sidecar.IBackpressureWarning|null);
-            messageBatch?: (nexusd.sidecar.IMessageBatch|null);
-            gap?: (nexusd.sidecar.IGap|null);
+        namespace ResumeSubscribeRequest {
+            interface $Properties {
+                subscriptionId?: (string|null);
+                topics?: (string[]|null);
+                receiveRetained?: (boolean|null);
+                options?: (nexusd.sidecar.SubscribeRequest.$Properties|null);
+                position?: (string|null);
+                lastSequencePerSource?: ({ [k: string]: Long }|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.ResumeSubscribeRequest.$Properties;
         }
 
-        class MessageEvent implements IMessageEvent {
-            constructor(properties?: nexusd.sidecar.IMessageEvent);
-            public subscriptionInfo?: (nexusd.sidecar.ISubscriptionInfo|null);
-            public message?: (nexusd.sidecar.IMessage|null);
-            public retainedMessage?: (nexusd.sidecar.IMessage|null);
-            public heartbeat?: (nexusd.sidecar.IHeartbeat|null);
-            public replayMessage?: (nexusd.sidecar.IMessage|null);
-            public backpressureWarning?: (nexusd.sidecar.IBackpressureWarning|null);
-            public messageBatch?: (nexusd.sidecar.IMessageBatch|null);
-            public gap?: (nexusd.sidecar.IGap|null);
-            public event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap");
-            public static encode(message: nexusd.sidecar.IMessageEvent, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.MessageEvent;
+        interface IMessageEvent extends nexusd.sidecar.MessageEvent.$Properties {
         }
 
-        interface ISubscriptionInfo {
-            subscriptionId?: (string|null);
-            topics?: (string[]|null);
-            timestampMs?: (Long|null);
-            gapDetected?: (boolean|null);
-            missedMessageCount?: (number|null);
-            replayStarted?: (boolean|null);
-            membersTotal?: (number|null);
-            membersInformed?: (number|null);
-            position?: (string|null);
-            nodeId?: (string|null);
-            leases?: (boolean|null);
-            gaps?: (nexusd.sidecar.IGap[]|null);
-            durable?: (string|null);
+        class MessageEvent {
+            constructor(properties?: nexusd.sidecar.MessageEvent.$Properties);
+            $unknowns?: Uint8Array[];
+            subscriptionInfo?: (nexusd.sidecar.SubscriptionInfo.$Properties|null);
+            message?: (nexusd.sidecar.Message.$Properties|null);
+            retainedMessage?: (nexusd.sidecar.Message.$Properties|null);
+            heartbeat?: (nexusd.sidecar.Heartbeat.$Properties|null);
+            replayMessage?: (nexusd.sidecar.Message.$Properties|null);
+            backpressureWarning?: (nexusd.sidecar.BackpressureWarning.$Properties|null);
+            messageBatch?: (nexusd.sidecar.MessageBatch.$Properties|null);
+            gap?: (nexusd.sidecar.Gap.$Properties|null);
+            event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap");
+            static encode(message: nexusd.sidecar.MessageEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.MessageEvent & nexusd.sidecar.MessageEvent.$Shape;
         }
 
-        class SubscriptionInfo implements ISubscriptionInfo {
-            constructor(properties?: nexusd.sidecar.ISubscriptionInfo);
-            public subscriptionId: string;
-            public topics: string[];
-            public timestampMs: Long;
-            public gapDetected: boolean;
-            public missedMessageCount: number;
-            public replayStarted: boolean;
-            public membersTotal: number;
-            public membersInformed: number;
-            public position: string;
-            public nodeId: string;
-            public leases: boolean;
-            public gaps: nexusd.sidecar.IGap[];
-            public durable: string;
-            public static encode(message: nexusd.sidecar.ISubscriptionInfo, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscriptionInfo;
+        namespace MessageEvent {
+            interface $Properties {
+                subscriptionInfo?: (nexusd.sidecar.SubscriptionInfo.$Properties|null);
+                message?: (nexusd.sidecar.Message.$Properties|null);
+                retainedMessage?: (nexusd.sidecar.Message.$Properties|null);
+                heartbeat?: (nexusd.sidecar.Heartbeat.$Properties|null);
+                replayMessage?: (nexusd.sidecar.Message.$Properties|null);
+                backpressureWarning?: (nexusd.sidecar.BackpressureWarning.$Properties|null);
+                messageBatch?: (nexusd.sidecar.MessageBatch.$Properties|null);
+                gap?: (nexusd.sidecar.Gap.$Properties|null);
+                event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap");
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = {
+              subscriptionInfo?: nexusd.sidecar.SubscriptionInfo.$Shape|null;
+              message?: nexusd.sidecar.Message.$Shape|null;
+              retainedMessage?: nexusd.sidecar.Message.$Shape|null;
+              heartbeat?: nexusd.sidecar.Heartbeat.$Shape|null;
+              replayMessage?: nexusd.sidecar.Message.$Shape|null;
+              backpressureWarning?: nexusd.sidecar.BackpressureWarning.$Shape|null;
+              messageBatch?: nexusd.sidecar.MessageBatch.$Shape|null;
+              gap?: nexusd.sidecar.Gap.$Shape|null;
+              $unknowns?: Uint8Array[];
+            } & (
+              ({ event?: undefined; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "subscriptionInfo"; subscriptionInfo: nexusd.sidecar.SubscriptionInfo.$Shape; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "message"; subscriptionInfo?: null; message: nexusd.sidecar.Message.$Shape; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "retainedMessage"; subscriptionInfo?: null; message?: null; retainedMessage: nexusd.sidecar.Message.$Shape; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "heartbeat"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat: nexusd.sidecar.Heartbeat.$Shape; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "replayMessage"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage: nexusd.sidecar.Message.$Shape; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "backpressureWarning"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning: nexusd.sidecar.BackpressureWarning.$Shape; messageBatch?: null; gap?: null }|{ event?: "messageBatch"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch: nexusd.sidecar.MessageBatch.$Shape; gap?: null }|{ event?: "gap"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap: nexusd.sidecar.Gap.$Shape })
+            );
         }
 
-        interface IMessage {
-            messageId?: (string|null);
-            topic?: (string|null);
-            payload?: (Uint8Array|null);
-            contentType?: (string|null);
-            timestampMs?: (Long|null);
-            sourceNodeId?: (string|null);
-            correlationId?: (string|null);
-            headers?: ({ [k: string]: string }|null);
-            deliveryId?: (Long|null);
-            deliveryCount?: (number|null);
-            retained?: (boolean|null);
-            ttlMs?: (Long|null);
-            sourceSequence?: (Long|null);
+        interface ISubscriptionInfo extends nexusd.sidecar.SubscriptionInfo.$Properties {
         }
 
-        class Message implements IMessage {
-            constructor(properties?: nexusd.sidecar.IMessage);
-            public messageId: string;
-            public topic: string;
-            public payload: Uint8Array;
-            public contentType: string;
-            public timestampMs: Long;
-            public sourceNodeId: string;
-            public correlationId: string;
-            public headers: { [k: string]: string };
-            public deliveryId: Long;
-            public deliveryCount: number;
-            public retained: boolean;
-            public ttlMs: Long;
-            public sourceSequence: Long;
-            public static encode(message: nexusd.sidecar.IMessage, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Message;
+        class SubscriptionInfo {
+            constructor(properties?: nexusd.sidecar.SubscriptionInfo.$Properties);
+            $unknowns?: Uint8Array[];
+            subscriptionId: string;
+            topics: string[];
+            timestampMs: Long;
+            gapDetected: boolean;
+            missedMessageCount: number;
+            replayStarted: boolean;
+            membersTotal: number;
+            membersInformed: number;
+            position: string;
+            nodeId: string;
+            leases: boolean;
+            gaps: nexusd.sidecar.Gap.$Properties[];
+            durable: string;
+            static encode(message: nexusd.sidecar.SubscriptionInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.SubscriptionInfo & nexusd.sidecar.SubscriptionInfo.$Shape;
         }
 
-        interface IRestoreRequest {
-            messages?: (nexusd.sidecar.IMessage[]|null);
+        namespace SubscriptionInfo {
+            interface $Properties {
+                subscriptionId?: (string|null);
+                topics?: (string[]|null);
+                timestampMs?: (Long|null);
+                gapDetected?: (boolean|null);
+                missedMessageCount?: (number|null);
+                replayStarted?: (boolean|null);
+                membersTotal?: (number|null);
+                membersInformed?: (number|null);
+                position?: (string|null);
+                nodeId?: (string|null);
+                leases?: (boolean|null);
+                gaps?: (nexusd.sidecar.Gap.$Properties[]|null);
+                durable?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.SubscriptionInfo.$Properties;
         }
 
-        class RestoreRequest implements IRestoreRequest {
-            constructor(properties?: nexusd.sidecar.IRestoreRequest);
-            public messages: nexusd.sidecar.IMessage[];
-            public static encode(message: nexusd.sidecar.IRestoreRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RestoreRequest;
+        interface IMessage extends nexusd.sidecar.Message.$Properties {
         }
 
-        interface IRestoreResponse {
-            versions?: (nexusd.sidecar.IRetainedVersion[]|null);
+        class Message {
+            constructor(properties?: nexusd.sidecar.Message.$Properties);
+            $unknowns?: Uint8Array[];
+            messageId: string;
+            topic: string;
+            payload: Uint8Array;
+            contentType: string;
+            timestampMs: Long;
+            sourceNodeId: string;
+            correlationId: string;
+            headers: { [k: string]: string };
+            deliveryId: Long;
+            deliveryCount: number;
+            retained: boolean;
+            ttlMs: Long;
+            sourceSequence: Long;
+            static encode(message: nexusd.sidecar.Message.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Message & nexusd.sidecar.Message.$Shape;
         }
 
-        class RestoreResponse implements IRestoreResponse {
-            constructor(properties?: nexusd.sidecar.IRestoreResponse);
-            public versions: nexusd.sidecar.IRetainedVersion[];
-            public static encode(message: nexusd.sidecar.IRestoreResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RestoreResponse;
+        namespace Message {
+            interface $Properties {
+                messageId?: (string|null);
+                topic?: (string|null);
+                payload?: (Uint8Array|null);
+                contentType?: (string|null);
+                timestampMs?: (Long|null);
+                sourceNodeId?: (string|null);
+                correlationId?: (string|null);
+                headers?: ({ [k: string]: string }|null);
+                deliveryId?: (Long|null);
+                deliveryCount?: (number|null);
+                retained?: (boolean|null);
+                ttlMs?: (Long|null);
+                sourceSequence?: (Long|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.Message.$Properties;
         }
 
-        interface IRetainedVersion {
-            timestampMs?: (Long|null);
-            sourceNodeId?: (string|null);
-            messageId?: (string|null);
-            cleared?: (boolean|null);
+        interface IRestoreRequest extends nexusd.sidecar.RestoreRequest.$Properties {
         }
 
-        class RetainedVersion implements IRetainedVersion {
-            constructor(properties?: nexusd.sidecar.IRetainedVersion);
-            public timestampMs: Long;
-            public sourceNodeId: string;
-            public messageId: string;
-            public cleared: boolean;
-            public static encode(message: nexusd.sidecar.IRetainedVersion, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RetainedVersion;
+        class RestoreRequest {
+            constructor(properties?: nexusd.sidecar.RestoreRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            messages: nexusd.sidecar.Message.$Properties[];
+            static encode(message: nexusd.sidecar.RestoreRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RestoreRequest & nexusd.sidecar.RestoreRequest.$Shape;
         }
 
-        interface IAckRequest {
-            subscriptionId?: (string|null);
-            deliveryIds?: (Long[]|null);
-            upTo?: (Long|null);
-            rejected?: (Long[]|null);
-            redeliveryDelayMs?: (Long|null);
-            released?: (Long[]|null);
-            extended?: (Long[]|null);
-            extensionMs?: (Long|null);
+        namespace RestoreRequest {
+            interface $Properties {
+                messages?: (nexusd.sidecar.Message.$Properties[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.RestoreRequest.$Properties;
+        }
+
+        interface IRestoreResponse extends nexusd.sidecar.RestoreResponse.$Properties {
+        }
+
+        class RestoreResponse {
+            constructor(properties?: nexusd.sidecar.RestoreResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            versions: nexusd.sidecar.RetainedVersion.$Properties[];
+            static encode(message: nexusd.sidecar.RestoreResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RestoreResponse & nexusd.sidecar.RestoreResponse.$Shape;
+        }
+
+        namespace RestoreResponse {
+            interface $Properties {
+                versions?: (nexusd.sidecar.RetainedVersion.$Properties[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.RestoreResponse.$Properties;
+        }
+
+        interface IRetainedVersion extends nexusd.sidecar.RetainedVersion.$Properties {
+        }
+
+        class RetainedVersion {
+            constructor(properties?: nexusd.sidecar.RetainedVersion.$Properties);
+            $unknowns?: Uint8Array[];
+            timestampMs: Long;
+            sourceNodeId: string;
+            messageId: string;
+            cleared: boolean;
+            static encode(message: nexusd.sidecar.RetainedVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RetainedVersion & nexusd.sidecar.RetainedVersion.$Shape;
+        }
+
+        namespace RetainedVersion {
+            interface $Properties {
+                timestampMs?: (Long|null);
+                sourceNodeId?: (string|null);
+                messageId?: (string|null);
+                cleared?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.RetainedVersion.$Properties;
+        }
+
+        interface IAckRequest extends nexusd.sidecar.AckRequest.$Properties {
+        }
+
+        class AckRequest {
+            constructor(properties?: nexusd.sidecar.AckRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            subscriptionId: string;
+            deliveryIds: Long[];
+            upTo: Long;
+            rejected: Long[];
+            redeliveryDelayMs: Long;
+            released: Long[];
+            extended: Long[];
+            extensionMs: Long;
             concurrency?: (number|null);
             prefetch?: (number|null);
-            giveUp?: (boolean|null);
-            error?: (string|null);
-            stopResponses?: (boolean|null);
-            releaseDelayMs?: (Long|null);
-            timedOut?: (boolean|null);
-            stillRunning?: (boolean|null);
+            giveUp: boolean;
+            error: string;
+            stopResponses: boolean;
+            releaseDelayMs: Long;
+            timedOut: boolean;
+            stillRunning: boolean;
             overdueHandlers?: (number|null);
-            blockedAfter?: (Long|null);
-            claims?: (nexusd.sidecar.IJobClaim[]|null);
+            blockedAfter: Long;
+            claims: nexusd.sidecar.JobClaim.$Properties[];
+            static encode(message: nexusd.sidecar.AckRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest & nexusd.sidecar.AckRequest.$Shape;
         }
 
-        class AckRequest implements IAckRequest {
-            constructor(properties?: nexusd.sidecar.IAckRequest);
-            public subscriptionId: string;
-            public deliveryIds: Long[];
-            public upTo: Long;
-            public rejected: Long[];
-            public redeliveryDelayMs: Long;
-            public released: Long[];
-            public extended: Long[];
-            public extensionMs: Long;
-            public concurrency?: (number|null);
-            public prefetch?: (number|null);
-            public giveUp: boolean;
-            public error: string;
-            public stopResponses: boolean;
-            public releaseDelayMs: Long;
-            public timedOut: boolean;
-            public stillRunning: boolean;
-            public overdueHandlers?: (number|null);
-            public blockedAfter: Long;
-            public claims: nexusd.sidecar.IJobClaim[];
-            public static encode(message: nexusd.sidecar.IAckRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest;
+        namespace AckRequest {
+            interface $Properties {
+                subscriptionId?: (string|null);
+                deliveryIds?: (Long[]|null);
+                upTo?: (Long|null);
+                rejected?: (Long[]|null);
+                redeliveryDelayMs?: (Long|null);
+                released?: (Long[]|null);
+                extended?: (Long[]|null);
+                extensionMs?: (Long|null);
+                concurrency?: (number|null);
+                prefetch?: (number|null);
+                giveUp?: (boolean|null);
+                error?: (string|null);
+                stopResponses?: (boolean|null);
+                releaseDelayMs?: (Long|null);
+                timedOut?: (boolean|null);
+                stillRunning?: (boolean|null);
+                overdueHandlers?: (number|null);
+                blockedAfter?: (Long|null);
+                claims?: (nexusd.sidecar.JobClaim.$Properties[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.AckRequest.$Properties;
         }
 
-        interface IJobClaim {
-            sourceNodeId?: (string|null);
-            sourceSequence?: (Long|null);
-            deliveryCount?: (number|null);
-            rejected?: (boolean|null);
+        interface IJobClaim extends nexusd.sidecar.JobClaim.$Properties {
         }
 
-        class JobClaim implements IJobClaim {
-            constructor(properties?: nexusd.sidecar.IJobClaim);
-            public sourceNodeId: string;
-            public sourceSequence: Long;
-            public deliveryCount: number;
-            public rejected: boolean;
-            public static encode(message: nexusd.sidecar.IJobClaim, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.JobClaim;
+        class JobClaim {
+            constructor(properties?: nexusd.sidecar.JobClaim.$Properties);
+            $unknowns?: Uint8Array[];
+            sourceNodeId: string;
+            sourceSequence: Long;
+            deliveryCount: number;
+            rejected: boolean;
+            static encode(message: nexusd.sidecar.JobClaim.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.JobClaim & nexusd.sidecar.JobClaim.$Shape;
         }
 
-        interface IAckResponse {
-            accepted?: (number|null);
-            unknown?: (number|null);
-            last?: (boolean|null);
+        namespace JobClaim {
+            interface $Properties {
+                sourceNodeId?: (string|null);
+                sourceSequence?: (Long|null);
+                deliveryCount?: (number|null);
+                rejected?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.JobClaim.$Properties;
         }
 
-        class AckResponse implements IAckResponse {
-            constructor(properties?: nexusd.sidecar.IAckResponse);
-            public accepted: number;
-            public unknown: number;
-            public last: boolean;
-            public static encode(message: nexusd.sidecar.IAckResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckResponse;
+        interface IAckResponse extends nexusd.sidecar.AckResponse.$Properties {
         }
 
-        interface IPublishBatch {
-            requests?: (nexusd.sidecar.IPublishRequest[]|null);
+        class AckResponse {
+            constructor(properties?: nexusd.sidecar.AckResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            accepted: number;
+            unknown: number;
+            last: boolean;
+            static encode(message: nexusd.sidecar.AckResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckResponse & nexusd.sidecar.AckResponse.$Shape;
         }
 
-        class PublishBatch implements IPublishBatch {
-            constructor(properties?: nexusd.sidecar.IPublishBatch);
-            public requests: nexusd.sidecar.IPublishRequest[];
-            public static encode(message: nexusd.sidecar.IPublishBatch, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishBatch;
+        namespace AckResponse {
+            interface $Properties {
+                accepted?: (number|null);
+                unknown?: (number|null);
+                last?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.AckResponse.$Properties;
         }
 
-        interface IPublishBatchResponse {
-            responses?: (nexusd.sidecar.IPublishResponse[]|null);
+        interface IPublishBatch extends nexusd.sidecar.PublishBatch.$Properties {
         }
 
-        class PublishBatchResponse implements IPublishBatchResponse {
-            constructor(properties?: nexusd.sidecar.IPublishBatchResponse);
-            public responses: nexusd.sidecar.IPublishResponse[];
-            public static encode(message: nexusd.sidecar.IPublishBatchResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishBatchResponse;
+        class PublishBatch {
+            constructor(properties?: nexusd.sidecar.PublishBatch.$Properties);
+            $unknowns?: Uint8Array[];
+            requests: nexusd.sidecar.PublishRequest.$Properties[];
+            static encode(message: nexusd.sidecar.PublishBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishBatch & nexusd.sidecar.PublishBatch.$Shape;
         }
 
-        interface IMessageBatch {
-            messages?: (nexusd.sidecar.IMessage[]|null);
+        namespace PublishBatch {
+            interface $Properties {
+                requests?: (nexusd.sidecar.PublishRequest.$Properties[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.PublishBatch.$Properties;
         }
 
-        class MessageBatch implements IMessageBatch {
-            constructor(properties?: nexusd.sidecar.IMessageBatch);
-            public messages: nexusd.sidecar.IMessage[];
-            public static encode(message: nexusd.sidecar.IMessageBatch, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.MessageBatch;
+        interface IPublishBatchResponse extends nexusd.sidecar.PublishBatchResponse.$Properties {
         }
 
-        interface IHeartbeat {
-            timestampMs?: (Long|null);
-            position?: (string|null);
+        class PublishBatchResponse {
+            constructor(properties?: nexusd.sidecar.PublishBatchResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            responses: nexusd.sidecar.PublishResponse.$Properties[];
+            static encode(message: nexusd.sidecar.PublishBatchResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PublishBatchResponse & nexusd.sidecar.PublishBatchResponse.$Shape;
         }
 
-        class Heartbeat implements IHeartbeat {
-            constructor(properties?: nexusd.sidecar.IHeartbeat);
-            public timestampMs: Long;
-            public position: string;
-            public static encode(message: nexusd.sidecar.IHeartbeat, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Heartbeat;
+        namespace PublishBatchResponse {
+            interface $Properties {
+                responses?: (nexusd.sidecar.PublishResponse.$Properties[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.PublishBatchResponse.$Properties;
         }
 
-        interface IGap {
-            reason?: (string|null);
-            sourceNodeId?: (string|null);
-            fromMs?: (Long|null);
-            untilMs?: (Long|null);
+        interface IMessageBatch extends nexusd.sidecar.MessageBatch.$Properties {
         }
 
-        class Gap implements IGap {
-            constructor(properties?: nexusd.sidecar.IGap);
-            public reason: string;
-            public sourceNodeId: string;
-            public fromMs: Long;
-            public untilMs: Long;
-            public static encode(message: nexusd.sidecar.IGap, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Gap;
+        class MessageBatch {
+            constructor(properties?: nexusd.sidecar.MessageBatch.$Properties);
+            $unknowns?: Uint8Array[];
+            messages: nexusd.sidecar.Message.$Properties[];
+            static encode(message: nexusd.sidecar.MessageBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.MessageBatch & nexusd.sidecar.MessageBatch.$Shape;
         }
 
-        interface IBackpressureWarning {
-            messagesDropped?: (Long|null);
-            queueDepth?: (Long|null);
-            queueLimit?: (Long|null);
-            reason?: (string|null);
-            messagesExpired?: (Long|null);
-            oldestMessageAgeMs?: (Long|null);
+        namespace MessageBatch {
+            interface $Properties {
+                messages?: (nexusd.sidecar.Message.$Properties[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.MessageBatch.$Properties;
         }
 
-        class BackpressureWarning implements IBackpressureWarning {
-            constructor(properties?: nexusd.sidecar.IBackpressureWarning);
-            public messagesDropped: Long;
-            public queueDepth: Long;
-            public queueLimit: Long;
-            public reason: string;
-            public messagesExpired: Long;
-            public oldestMessageAgeMs: Long;
-            public static encode(message: nexusd.sidecar.IBackpressureWarning, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.BackpressureWarning;
+        interface IHeartbeat extends nexusd.sidecar.Heartbeat.$Properties {
         }
 
-        interface IUnsubscribeRequest {
-            subscriptionId?: (string|null);
-            pause?: (boolean|null);
-            drain?: (boolean|null);
+        class Heartbeat {
+            constructor(properties?: nexusd.sidecar.Heartbeat.$Properties);
+            $unknowns?: Uint8Array[];
+            timestampMs: Long;
+            position: string;
+            static encode(message: nexusd.sidecar.Heartbeat.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Heartbeat & nexusd.sidecar.Heartbeat.$Shape;
         }
 
-        class UnsubscribeRequest implements IUnsubscribeRequest {
-            constructor(properties?: nexusd.sidecar.IUnsubscribeRequest);
-            public subscriptionId: string;
-            public pause: boolean;
-            public drain: boolean;
-            public static encode(message: nexusd.sidecar.IUnsubscribeRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.UnsubscribeRequest;
+        namespace Heartbeat {
+            interface $Properties {
+                timestampMs?: (Long|null);
+                position?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.Heartbeat.$Properties;
         }
 
-        interface IUnsubscribeResponse {
-            success?: (boolean|null);
-            errorMessage?: (string|null);
-            pauseTtlMs?: (Long|null);
+        interface IGap extends nexusd.sidecar.Gap.$Properties {
         }
 
-        class UnsubscribeResponse implements IUnsubscribeResponse {
-            constructor(properties?: nexusd.sidecar.IUnsubscribeResponse);
-            public success: boolean;
-            public errorMessage: string;
-            public pauseTtlMs: Long;
-            public static encode(message: nexusd.sidecar.IUnsubscribeResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.UnsubscribeResponse;
+        class Gap {
+            constructor(properties?: nexusd.sidecar.Gap.$Properties);
+            $unknowns?: Uint8Array[];
+            reason: string;
+            sourceNodeId: string;
+            fromMs: Long;
+            untilMs: Long;
+            static encode(message: nexusd.sidecar.Gap.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.Gap & nexusd.sidecar.Gap.$Shape;
         }
 
-        interface IGetTopicsRequest {
-            includeCounts?: (boolean|null);
+        namespace Gap {
+            interface $Properties {
+                reason?: (string|null);
+                sourceNodeId?: (string|null);
+                fromMs?: (Long|null);
+                untilMs?: (Long|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.Gap.$Properties;
         }
 
-        class GetTopicsRequest implements IGetTopicsRequest {
-            constructor(properties?: nexusd.sidecar.IGetTopicsRequest);
-            public includeCounts: boolean;
-            public static encode(message: nexusd.sidecar.IGetTopicsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetTopicsRequest;
+        interface IBackpressureWarning extends nexusd.sidecar.BackpressureWarning.$Properties {
         }
 
-        interface IGetTopicsResponse {
-            topics?: ({ [k: string]: number }|null);
-            omitted?: (Long|null);
+        class BackpressureWarning {
+            constructor(properties?: nexusd.sidecar.BackpressureWarning.$Properties);
+            $unknowns?: Uint8Array[];
+            messagesDropped: Long;
+            queueDepth: Long;
+            queueLimit: Long;
+            reason: string;
+            messagesExpired: Long;
+            oldestMessageAgeMs: Long;
+            static encode(message: nexusd.sidecar.BackpressureWarning.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.BackpressureWarning & nexusd.sidecar.BackpressureWarning.$Shape;
         }
 
-        class GetTopicsResponse implements IGetTopicsResponse {
-            constructor(properties?: nexusd.sidecar.IGetTopicsResponse);
-            public topics: { [k: string]: number };
-            public omitted: Long;
-            public static encode(message: nexusd.sidecar.IGetTopicsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetTopicsResponse;
+        namespace BackpressureWarning {
+            interface $Properties {
+                messagesDropped?: (Long|null);
+                queueDepth?: (Long|null);
+                queueLimit?: (Long|null);
+                reason?: (string|null);
+                messagesExpired?: (Long|null);
+                oldestMessageAgeMs?: (Long|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.BackpressureWarning.$Properties;
         }
 
-        interface IGetPeersRequest {
-            includeState?: (boolean|null);
+        interface IUnsubscribeRequest extends nexusd.sidecar.UnsubscribeRequest.$Properties {
         }
 
-        class GetPeersRequest implements IGetPeersRequest {
-            constructor(properties?: nexusd.sidecar.IGetPeersRequest);
-            public includeState: boolean;
-            public static encode(message: nexusd.sidecar.IGetPeersRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetPeersRequest;
+        class UnsubscribeRequest {
+            constructor(properties?: nexusd.sidecar.UnsubscribeRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            subscriptionId: string;
+            pause: boolean;
+            drain: boolean;
+            static encode(message: nexusd.sidecar.UnsubscribeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.UnsubscribeRequest & nexusd.sidecar.UnsubscribeRequest.$Shape;
         }
 
-        interface IGetPeersResponse {
-            peers?: (nexusd.sidecar.IPeerInfo[]|null);
-            omitted?: (Long|null);
+        namespace UnsubscribeRequest {
+            interface $Properties {
+                subscriptionId?: (string|null);
+                pause?: (boolean|null);
+                drain?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.UnsubscribeRequest.$Properties;
         }
 
-        class GetPeersResponse implements IGetPeersResponse {
-            constructor(properties?: nexusd.sidecar.IGetPeersResponse);
-            public peers: nexusd.sidecar.IPeerInfo[];
-            public omitted: Long;
-            public static encode(message: nexusd.sidecar.IGetPeersResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetPeersResponse;
+        interface IUnsubscribeResponse extends nexusd.sidecar.UnsubscribeResponse.$Properties {
         }
 
-        interface IPeerInfo {
-            instanceUuid?: (string|null);
-            endpoint?: (string|null);
-            lastSeenMs?: (Long|null);
-            clusterId?: (string|null);
-            topicStateHash?: (Long|null);
-            topics?: (string[]|null);
-            status?: (string|null);
+        class UnsubscribeResponse {
+            constructor(properties?: nexusd.sidecar.UnsubscribeResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            success: boolean;
+            errorMessage: string;
+            pauseTtlMs: Long;
+            static encode(message: nexusd.sidecar.UnsubscribeResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.UnsubscribeResponse & nexusd.sidecar.UnsubscribeResponse.$Shape;
         }
 
-        class PeerInfo implements IPeerInfo {
-            constructor(properties?: nexusd.sidecar.IPeerInfo);
-            public instanceUuid: string;
-            public endpoint: string;
-            public lastSeenMs: Long;
-            public clusterId: string;
-            public topicStateHash: Long;
-            public topics: string[];
-            public status: string;
-            public static encode(message: nexusd.sidecar.IPeerInfo, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PeerInfo;
+        namespace UnsubscribeResponse {
+            interface $Properties {
+                success?: (boolean|null);
+                errorMessage?: (string|null);
+                pauseTtlMs?: (Long|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.UnsubscribeResponse.$Properties;
         }
 
-        interface IGetRetainedRequest {
-            topic?: (string|null);
+        interface IGetTopicsRequest extends nexusd.sidecar.GetTopicsRequest.$Properties {
         }
 
-        class GetRetainedRequest implements IGetRetainedRequest {
-            constructor(properties?: nexusd.sidecar.IGetRetainedRequest);
-            public topic: string;
-            public static encode(message: nexusd.sidecar.IGetRetainedRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetRetainedRequest;
+        class GetTopicsRequest {
+            constructor(properties?: nexusd.sidecar.GetTopicsRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            includeCounts: boolean;
+            static encode(message: nexusd.sidecar.GetTopicsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetTopicsRequest & nexusd.sidecar.GetTopicsRequest.$Shape;
         }
 
-        interface IGetRetainedResponse {
-            message?: (nexusd.sidecar.IMessage|null);
+        namespace GetTopicsRequest {
+            interface $Properties {
+                includeCounts?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.GetTopicsRequest.$Properties;
         }
 
-        class GetRetainedResponse implements IGetRetainedResponse {
-            constructor(properties?: nexusd.sidecar.IGetRetainedResponse);
-            public message?: (nexusd.sidecar.IMessage|null);
-            public static encode(message: nexusd.sidecar.IGetRetainedResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetRetainedResponse;
+        interface IGetTopicsResponse extends nexusd.sidecar.GetTopicsResponse.$Properties {
         }
 
-        interface IListRetainedRequest {
-            filter?: (string|null);
-            after?: (string|null);
-            limit?: (number|null);
+        class GetTopicsResponse {
+            constructor(properties?: nexusd.sidecar.GetTopicsResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            topics: { [k: string]: number };
+            omitted: Long;
+            static encode(message: nexusd.sidecar.GetTopicsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetTopicsResponse & nexusd.sidecar.GetTopicsResponse.$Shape;
         }
 
-        class ListRetainedRequest implements IListRetainedRequest {
-            constructor(properties?: nexusd.sidecar.IListRetainedRequest);
-            public filter: string;
-            public after: string;
-            public limit: number;
-            public static encode(message: nexusd.sidecar.IListRetainedRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListRetainedRequest;
+        namespace GetTopicsResponse {
+            interface $Properties {
+                topics?: ({ [k: string]: number }|null);
+                omitted?: (Long|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.GetTopicsResponse.$Properties;
         }
 
-        interface IListRetainedResponse {
-            messages?: (nexusd.sidecar.IMessage[]|null);
-            more?: (boolean|null);
+        interface IGetPeersRequest extends nexusd.sidecar.GetPeersRequest.$Properties {
         }
 
-        class ListRetainedResponse implements IListRetainedResponse {
-            constructor(properties?: nexusd.sidecar.IListRetainedResponse);
-            public messages: nexusd.sidecar.IMessage[];
-            public more: boolean;
-            public static encode(message: nexusd.sidecar.IListRetainedResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListRetainedResponse;
+        class GetPeersRequest {
+            constructor(properties?: nexusd.sidecar.GetPeersRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            includeState: boolean;
+            static encode(message: nexusd.sidecar.GetPeersRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetPeersRequest & nexusd.sidecar.GetPeersRequest.$Shape;
         }
 
-        interface IWatchRetainedRequest {
-            filter?: (string|null);
-            expectsPresence?: (boolean|null);
+        namespace GetPeersRequest {
+            interface $Properties {
+                includeState?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.GetPeersRequest.$Properties;
         }
 
-        class WatchRetainedRequest implements IWatchRetainedRequest {
-            constructor(properties?: nexusd.sidecar.IWatchRetainedRequest);
-            public filter: string;
-            public expectsPresence: boolean;
-            public static encode(message: nexusd.sidecar.IWatchRetainedRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchRetainedRequest;
+        interface IGetPeersResponse extends nexusd.sidecar.GetPeersResponse.$Properties {
         }
 
-        interface IWatchRetainedResponse {
-            changes?: (nexusd.sidecar.IRetainedChange[]|null);
-            caughtUp?: (boolean|null);
+        class GetPeersResponse {
+            constructor(properties?: nexusd.sidecar.GetPeersResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            peers: nexusd.sidecar.PeerInfo.$Properties[];
+            omitted: Long;
+            static encode(message: nexusd.sidecar.GetPeersResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetPeersResponse & nexusd.sidecar.GetPeersResponse.$Shape;
         }
 
-        class WatchRetainedResponse implements IWatchRetainedResponse {
-            constructor(properties?: nexusd.sidecar.IWatchRetainedResponse);
-            public changes: nexusd.sidecar.IRetainedChange[];
-            public caughtUp: boolean;
-            public static encode(message: nexusd.sidecar.IWatchRetainedResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchRetainedResponse;
+        namespace GetPeersResponse {
+            interface $Properties {
+                peers?: (nexusd.sidecar.PeerInfo.$Properties[]|null);
+                omitted?: (Long|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.GetPeersResponse.$Properties;
         }
 
-        interface IRetainedChange {
-            kind?: (nexusd.sidecar.ChangeKind|null);
-            message?: (nexusd.sidecar.IMessage|null);
+        interface IPeerInfo extends nexusd.sidecar.PeerInfo.$Properties {
         }
 
-        class RetainedChange implements IRetainedChange {
-            constructor(properties?: nexusd.sidecar.IRetainedChange);
-            public kind: nexusd.sidecar.ChangeKind;
-            public message?: (nexusd.sidecar.IMessage|null);
-            public static encode(message: nexusd.sidecar.IRetainedChange, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RetainedChange;
+        class PeerInfo {
+            constructor(properties?: nexusd.sidecar.PeerInfo.$Properties);
+            $unknowns?: Uint8Array[];
+            instanceUuid: string;
+            endpoint: string;
+            lastSeenMs: Long;
+            clusterId: string;
+            topicStateHash: Long;
+            topics: string[];
+            status: string;
+            static encode(message: nexusd.sidecar.PeerInfo.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.PeerInfo & nexusd.sidecar.PeerInfo.$Shape;
+        }
+
+        namespace PeerInfo {
+            interface $Properties {
+                instanceUuid?: (string|null);
+                endpoint?: (string|null);
+                lastSeenMs?: (Long|null);
+                clusterId?: (string|null);
+                topicStateHash?: (Long|null);
+                topics?: (string[]|null);
+                status?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.PeerInfo.$Properties;
+        }
+
+        interface IGetRetainedRequest extends nexusd.sidecar.GetRetainedRequest.$Properties {
+        }
+
+        class GetRetainedRequest {
+            constructor(properties?: nexusd.sidecar.GetRetainedRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            topic: string;
+            static encode(message: nexusd.sidecar.GetRetainedRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetRetainedRequest & nexusd.sidecar.GetRetainedRequest.$Shape;
+        }
+
+        namespace GetRetainedRequest {
+            interface $Properties {
+                topic?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.GetRetainedRequest.$Properties;
+        }
+
+        interface IGetRetainedResponse extends nexusd.sidecar.GetRetainedResponse.$Properties {
+        }
+
+        class GetRetainedResponse {
+            constructor(properties?: nexusd.sidecar.GetRetainedResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            message?: (nexusd.sidecar.Message.$Properties|null);
+            static encode(message: nexusd.sidecar.GetRetainedResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.GetRetainedResponse & nexusd.sidecar.GetRetainedResponse.$Shape;
+        }
+
+        namespace GetRetainedResponse {
+            interface $Properties {
+                message?: (nexusd.sidecar.Message.$Properties|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.GetRetainedResponse.$Properties;
+        }
+
+        interface IListRetainedRequest extends nexusd.sidecar.ListRetainedRequest.$Properties {
+        }
+
+        class ListRetainedRequest {
+            constructor(properties?: nexusd.sidecar.ListRetainedRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            filter: string;
+            after: string;
+            limit: number;
+            static encode(message: nexusd.sidecar.ListRetainedRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListRetainedRequest & nexusd.sidecar.ListRetainedRequest.$Shape;
+        }
+
+        namespace ListRetainedRequest {
+            interface $Properties {
+                filter?: (string|null);
+                after?: (string|null);
+                limit?: (number|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.ListRetainedRequest.$Properties;
+        }
+
+        interface IListRetainedResponse extends nexusd.sidecar.ListRetainedResponse.$Properties {
+        }
+
+        class ListRetainedResponse {
+            constructor(properties?: nexusd.sidecar.ListRetainedResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            messages: nexusd.sidecar.Message.$Properties[];
+            more: boolean;
+            static encode(message: nexusd.sidecar.ListRetainedResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListRetainedResponse & nexusd.sidecar.ListRetainedResponse.$Shape;
+        }
+
+        namespace ListRetainedResponse {
+            interface $Properties {
+                messages?: (nexusd.sidecar.Message.$Properties[]|null);
+                more?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.ListRetainedResponse.$Properties;
+        }
+
+        interface IWatchRetainedRequest extends nexusd.sidecar.WatchRetainedRequest.$Properties {
+        }
+
+        class WatchRetainedRequest {
+            constructor(properties?: nexusd.sidecar.WatchRetainedRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            filter: string;
+            expectsPresence: boolean;
+            static encode(message: nexusd.sidecar.WatchRetainedRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchRetainedRequest & nexusd.sidecar.WatchRetainedRequest.$Shape;
+        }
+
+        namespace WatchRetainedRequest {
+            interface $Properties {
+                filter?: (string|null);
+                expectsPresence?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.WatchRetainedRequest.$Properties;
+        }
+
+        interface IWatchRetainedResponse extends nexusd.sidecar.WatchRetainedResponse.$Properties {
+        }
+
+        class WatchRetainedResponse {
+            constructor(properties?: nexusd.sidecar.WatchRetainedResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            changes: nexusd.sidecar.RetainedChange.$Properties[];
+            caughtUp: boolean;
+            static encode(message: nexusd.sidecar.WatchRetainedResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchRetainedResponse & nexusd.sidecar.WatchRetainedResponse.$Shape;
+        }
+
+        namespace WatchRetainedResponse {
+            interface $Properties {
+                changes?: (nexusd.sidecar.RetainedChange.$Properties[]|null);
+                caughtUp?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.WatchRetainedResponse.$Properties;
+        }
+
+        interface IRetainedChange extends nexusd.sidecar.RetainedChange.$Properties {
+        }
+
+        class RetainedChange {
+            constructor(properties?: nexusd.sidecar.RetainedChange.$Properties);
+            $unknowns?: Uint8Array[];
+            kind: nexusd.sidecar.ChangeKind;
+            message?: (nexusd.sidecar.Message.$Properties|null);
+            static encode(message: nexusd.sidecar.RetainedChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.RetainedChange & nexusd.sidecar.RetainedChange.$Shape;
+        }
+
+        namespace RetainedChange {
+            interface $Properties {
+                kind?: (nexusd.sidecar.ChangeKind|null);
+                message?: (nexusd.sidecar.Message.$Properties|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.RetainedChange.$Properties;
         }
 
         enum ChangeKind {
@@ -700,36 +1002,52 @@ export namespace nexusd {
             CHANGE_LEFT = 5
         }
 
-        interface IAnnounceRequest {
-            topic?: (string|null);
-            payload?: (Uint8Array|null);
-            contentType?: (string|null);
-            headers?: ({ [k: string]: string }|null);
-            holder?: (string|null);
-            holderId?: (string|null);
+        interface IAnnounceRequest extends nexusd.sidecar.AnnounceRequest.$Properties {
         }
 
-        class AnnounceRequest implements IAnnounceRequest {
-            constructor(properties?: nexusd.sidecar.IAnnounceRequest);
-            public topic: string;
-            public payload: Uint8Array;
-            public contentType: string;
-            public headers: { [k: string]: string };
-            public holder: string;
-            public holderId: string;
-            public static encode(message: nexusd.sidecar.IAnnounceRequest, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AnnounceRequest;
+        class AnnounceRequest {
+            constructor(properties?: nexusd.sidecar.AnnounceRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            topic: string;
+            payload: Uint8Array;
+            contentType: string;
+            headers: { [k: string]: string };
+            holder: string;
+            holderId: string;
+            static encode(message: nexusd.sidecar.AnnounceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AnnounceRequest & nexusd.sidecar.AnnounceRequest.$Shape;
         }
 
-        interface IAnnounceResponse {
-            messageId?: (string|null);
+        namespace AnnounceRequest {
+            interface $Properties {
+                topic?: (string|null);
+                payload?: (Uint8Array|null);
+                contentType?: (string|null);
+                headers?: ({ [k: string]: string }|null);
+                holder?: (string|null);
+                holderId?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.AnnounceRequest.$Properties;
         }
 
-        class AnnounceResponse implements IAnnounceResponse {
-            constructor(properties?: nexusd.sidecar.IAnnounceResponse);
-            public messageId: string;
-            public static encode(message: nexusd.sidecar.IAnnounceResponse, writer?: $protobuf.Writer): $protobuf.Writer;
-            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AnnounceResponse;
+        interface IAnnounceResponse extends nexusd.sidecar.AnnounceResponse.$Properties {
+        }
+
+        class AnnounceResponse {
+            constructor(properties?: nexusd.sidecar.AnnounceResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            messageId: string;
+            static encode(message: nexusd.sidecar.AnnounceResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AnnounceResponse & nexusd.sidecar.AnnounceResponse.$Shape;
+        }
+
+        namespace AnnounceResponse {
+            interface $Properties {
+                messageId?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.AnnounceResponse.$Properties;
         }
     }
 }
