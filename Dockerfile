@@ -1,12 +1,12 @@
 # syntax=docker/dockerfile:1
 # The image that k8s/ runs:  docker build -t nexusd:0.6.0 .
 
-# The JVM of the image is that of the build. Java 17 works too; with 25, the daemon starts faster.
+# The JVM of the image is that of the build.
 ARG BUILD_IMAGE=default-build
 ARG RUNTIME_IMAGE=default-runtime
 
 # The defaults are stages, because Dependabot updates only images that a FROM names.
-FROM maven:3.9-eclipse-temurin-25 AS default-build
+FROM maven:3.10-eclipse-temurin-25 AS default-build
 FROM debian:12-slim AS default-runtime
 
 FROM ${BUILD_IMAGE} AS build
@@ -24,11 +24,11 @@ RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -q -f all -Dmaven.test.skip 
 
 # A JVM with only the modules that the daemon and its commands use.
 RUN jlink --output /opt/java --no-header-files --no-man-pages --strip-java-debug-attributes \
-      --add-modules java.base,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs \
+      --add-modules java.base,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.jcmd,jdk.management,jdk.net,jdk.unsupported,jdk.zipfs \
     && /opt/java/bin/java -Xshare:dump -XX:+UseSerialGC
 
 COPY bin/nexusd bin/nexusd-cli bin/nexusd-archive bin/nexusd-bridge /app/
-# The class archive below records the time of the jar, and image layers store only whole seconds.
+# The AOT cache below records the time of the jar, and image layers store only whole seconds.
 RUN cp target/nexusd.jar /app/nexusd.jar && touch -d "@$(date +%s)" /app/nexusd.jar \
     && cp target/nexusd-bridge.jar /app/ \
     && chmod 755 /app/nexusd /app/nexusd-cli /app/nexusd-archive /app/nexusd-bridge
@@ -41,7 +41,7 @@ FROM ${RUNTIME_IMAGE}
 COPY --from=build /opt/java /opt/java
 COPY --from=build /app /app
 COPY --from=build /lib-tls /usr/lib
-# The AOT cache, or the class archive of an older JVM, is valid only for this jar and JVM, so it is created in the final image.
+# The AOT cache is valid only for this jar and JVM, so it is created in the final image.
 RUN PATH=/opt/java/bin:$PATH /app/nexusd-archive
 # For data.dir. A new volume gets the owner and the mode of its mount point.
 RUN install -d -o 65532 -g 65532 -m 700 /var/lib/nexusd

@@ -144,7 +144,7 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- The modules and not the bundle, which holds classes of Java 22. Only the interactive prompt loads them. -->
+    <!-- Only the interactive prompt loads these. -->
     <dependency>
       <groupId>org.jline</groupId>
       <artifactId>jline-reader</artifactId>
@@ -186,7 +186,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
         </configuration>
         <executions>
           <execution>
@@ -292,7 +292,7 @@
         </dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit-junit5</artifactId>
+          <artifactId>archunit-junit6</artifactId>
           <version>${archunit.version}</version>
           <scope>test</scope>
         </dependency>
@@ -412,7 +412,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.0</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <goals>
@@ -449,7 +449,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <executions>
               <execution>
                 <id>record</id>
@@ -517,7 +517,7 @@
           <plugin>
             <groupId>org.asciidoctor</groupId>
             <artifactId>asciidoctor-maven-plugin</artifactId>
-            <version>3.1.1</version>
+            <version>3.3.0</version>
             <executions>
               <execution>
                 <id>manual-pages</id>
@@ -539,7 +539,7 @@
           <plugin>
             <groupId>org.vafer</groupId>
             <artifactId>jdeb</artifactId>
-            <version>1.14</version>
+            <version>1.15</version>
             <executions>
               <execution>
                 <phase>package</phase>

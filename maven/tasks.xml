@@ -39,7 +39,7 @@
       </sequential>
     </macrodef>
     <property environment="env"/>
-    <echo level="info">Training the class archives, see ${out}/archive-*.log</echo>
+    <echo level="info">Training the AOT caches, see ${out}/archive-*.log</echo>
     <parallel>
       <archive program="daemon"/>
       <archive program="cli"/>

@@ -18,17 +18,22 @@ jobs:
     timeout-minutes: 90
     container:
       # Debian 12 with git and Node.js. The tests create network namespaces.
-      image: node:22-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5
         with:
-          # The compatibility tests build earlier releases from the history.
+          # The compatibility tests build the last release from the history.
           fetch-depth: 0
       - uses: actions/setup-go@v6
         with:
-          go-version: stable
+          go-version-file: clients/go/go.mod
           cache-dependency-path: clients/go/go.sum
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-python@v6
       - uses: azure/setup-kubectl@v4
       - uses: actions/cache@v5
         with:
@@ -37,11 +42,10 @@ jobs:
             ~/.cache/nexusd
           key: build-${{ hashFiles('**/pom.xml', 'scripts/releases') }}
           restore-keys: build-
-      - name: Install the JDK, Maven and pip
+      - name: Install Maven
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          apt-get update -qq
-          apt-get install -y -qq --no-install-recommends openjdk-17-jdk-headless maven python3-pip
+          echo "$(./mvnw --version | sed -n 's/^Maven home: //p')/bin" >>"$GITHUB_PATH"
       - run: .ci/run
       - uses: actions/upload-artifact@v6
         if: failure()
@@ -57,9 +61,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
-      - run: mvn -B -ntp -Pcoverage test
+      - run: ./mvnw -B -ntp -Pcoverage test
       - uses: actions/upload-artifact@v6
         with:
           name: coverage

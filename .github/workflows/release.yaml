@@ -29,7 +29,22 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
+      - uses: actions/setup-node@v6
+        with:
+          node-version-file: package.json
+      - uses: actions/setup-python@v6
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: clients/go/go.mod
+          cache-dependency-path: clients/go/go.sum
+      - name: Install Maven
+        run: echo "$(./mvnw --version | sed -n 's/^Maven home: //p')/bin" >>"$GITHUB_PATH"
+      - name: Check the libraries of the clients for known vulnerabilities
+        run: |
+          go -C clients/go run golang.org/x/vuln/cmd/govulncheck@latest ./...
+          npm audit --prefix clients/js --omit=dev
+          pipx run --python python3 pip-audit clients/python
       - run: scripts/nexusd-release --verify --without-image
       - name: Check that no package was left out
         run: |

@@ -1,9 +1,9 @@
 # One target for each service. The context is the root of the repository, which has the clients.
-FROM maven:3.9-eclipse-temurin-17 AS orders-build
+FROM maven:3.10-eclipse-temurin-25 AS orders-build
 COPY . /src
 RUN mvn -B -ntp -q -f /src/examples/shop -Dmaven.javadoc.skip -pl orders -am package
 
-FROM eclipse-temurin:17-jre AS orders
+FROM eclipse-temurin:25-jre AS orders
 COPY --from=orders-build /src/examples/shop/orders/target/orders.jar /
 USER 65532
 CMD ["java", "-jar", "/orders.jar"]
@@ -17,14 +17,14 @@ COPY --from=pricing-build /pricing /
 USER 65532
 CMD ["/pricing"]
 
-FROM python:3.12-slim AS billing
+FROM python:3.15-slim AS billing
 COPY clients/python /client
 RUN pip install --no-cache-dir /client
 COPY examples/shop/billing/billing.py /
 USER 65532
 CMD ["python", "/billing.py"]
 
-FROM python:3.12-slim AS sensor
+FROM python:3.15-slim AS sensor
 COPY examples/shop/sensor /sensor
 RUN pip install --no-cache-dir -r /sensor/requirements.txt
 USER 65532
@@ -32,12 +32,12 @@ USER 65532
 STOPSIGNAL SIGINT
 CMD ["python", "/sensor/sensor.py"]
 
-FROM node:22-slim AS display-build
+FROM node:26-slim AS display-build
 COPY . /src
 WORKDIR /src/clients/js
 RUN npm ci && npm pack --pack-destination /tmp
 
-FROM node:22-slim AS display
+FROM node:26-slim AS display
 WORKDIR /app
 COPY --from=display-build /tmp/nexusd-client-*.tgz /tmp/
 RUN npm install /tmp/nexusd-client-*.tgz

@@ -18,42 +18,42 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The time of every entry of what is built, so that it is the same twice. scripts/nexusd-release sets the time of the commit. -->
     <project.build.outputTimestamp>2026-12-01T00:00:00Z</project.build.outputTimestamp>
     <vertx.version>5.2.3</vertx.version>
     <!-- Only the protobuf messages of these two modules are used. -->
     <vertx-grpc-messages.version>5.0.7</vertx-grpc-messages.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <logback.version>1.6.8</logback.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logstash-encoder.version>9.0</logstash-encoder.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.5.0</jline.version>
-    <junit.version>5.14.4</junit.version>
+    <jline.version>4.7.1</jline.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.11</asm.version>
-    <pitest.version>1.30.2</pitest.version>
-    <grpc-java.version>1.85.1</grpc-java.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
+    <pitest.version>1.31.0</pitest.version>
+    <grpc-java.version>1.86.0</grpc-java.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <nimbus.version>10.10</nimbus.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <roaring.version>1.6.30</roaring.version>
-    <jnats.version>2.26.2</jnats.version>
+    <nimbus.version>10.11.1</nimbus.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <roaring.version>2.0.0</roaring.version>
+    <jnats.version>2.26.4</jnats.version>
     <kafka.version>4.4.0</kafka.version>
     <jose4j.version>0.9.7</jose4j.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <jmh.version>1.37</jmh.version>
-    <jackson-annotations.version>2.22</jackson-annotations.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <fabric8.version>8.0.0</fabric8.version>
     <hivemq-client.version>1.4.2</hivemq-client.version>
-    <helm-java.version>0.0.17</helm-java.version>
+    <helm-java.version>0.0.21</helm-java.version>
     <!-- Libraries that applications bring. The clients compile against the oldest versions that they support. -->
     <application.jackson.version>2.18.2</application.jackson.version>
     <application.jackson3.version>3.0.1</application.jackson3.version>
@@ -61,7 +61,7 @@
     <application.opentelemetry.version>1.46.0</application.opentelemetry.version>
     <micrometer-tracing.version>1.5.0</micrometer-tracing.version>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot4.version>4.0.10</spring-boot4.version>
+    <spring-boot4.version>4.2.1</spring-boot4.version>
   </properties>
 
   <build>
@@ -69,7 +69,7 @@
       <plugins>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -77,27 +77,27 @@
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
-          <version>3.11.2</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-shade-plugin</artifactId>
@@ -105,28 +105,53 @@
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.6.0</version>
+          <version>1.10.2</version>
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                  <message>NexusD needs a JDK ${maven.compiler.release} or later, and this is ${java.version}. Install one, and set JAVA_HOME to it.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>NexusD needs Maven 3.10 or later, and this is ${maven.version}. Use ./mvnw in place of mvn.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -14,7 +14,7 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
-      <version>2.42.0</version>
+      <version>2.54.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -27,7 +27,7 @@ class CliScriptIT {
         script = Files.copy(Path.of("bin/nexusd-cli"), home.resolve("nexusd-cli"))
                 .toString();
         Files.createSymbolicLink(home.resolve("nexusd.jar"), TestDaemon.jar());
-        Files.createFile(home.resolve("nexusd-cli.jsa"));
+        Files.createFile(home.resolve("nexusd-cli.aot"));
     }
 
     @Test

@@ -30,9 +30,7 @@ class FirstCommandTest {
 
     @Test
     void shouldBuildOnceAndThenWarnOfNewerSources() throws IOException {
-        program(
-                "mvn",
-                "echo '[INFO] --- compiler:3:compile (default-compile)'; touch target/nexusd.jar; echo BUILD SUCCESS");
+        maven("echo '[INFO] --- compiler:3:compile (default-compile)'; touch target/nexusd.jar; echo BUILD SUCCESS");
         assertThat(launch()).containsSubsequence("[1/4]", "[3/4] compiling", "built", "running");
         assertThat(launch().strip()).isEqualTo("running");
 
@@ -42,11 +40,29 @@ class FirstCommandTest {
 
     @Test
     void shouldShowTheErrorAndKeepNoIncompleteJar() throws IOException {
-        program(
-                "mvn",
-                "echo '[INFO] --- jar:3:jar (default-jar)'; touch target/nexusd.jar; echo '[ERROR] disk full'; exit 1");
+        maven("echo '[INFO] --- jar:3:jar (default-jar)'; touch target/nexusd.jar; echo '[ERROR] disk full'; exit 1");
         assertThat(launch()).contains("disk full", "build.log").doesNotContain("running");
         assertThat(home.resolve("target/nexusd.jar")).doesNotExist();
+    }
+
+    @Test
+    void shouldBuildWithTheWrapperIfMavenIsTooOld() throws IOException {
+        program("mvn", "echo Apache Maven 3.8.7");
+        program("../mvnw", "touch target/nexusd.jar; echo BUILD SUCCESS");
+
+        assertThat(launch()).containsSubsequence("built", "running");
+    }
+
+    @Test
+    void shouldNameAJavaThatIsTooOld() throws IOException {
+        Files.createFile(Files.createDirectories(home.resolve("target")).resolve("nexusd.jar"));
+        program("java", "echo 'openjdk full version \"21.0.4+7\"' >&2");
+
+        assertThat(launch()).contains("21.0.4+7", "needs Java 25", "PATH");
+    }
+
+    private void maven(String commands) throws IOException {
+        program("mvn", "[ \"$1\" != --version ] || exec echo Apache Maven 3.10.3\n" + commands);
     }
 
     private void program(String name, String commands) throws IOException {

@@ -42,7 +42,7 @@ class DebianPackageIT {
         String control = deb.control().get("/control").text();
         assertThat(control.lines())
                 .contains("Package: nexusd", "Architecture: all")
-                .anyMatch(line -> line.startsWith("Depends: ") && line.contains("java17-runtime-headless"))
+                .anyMatch(line -> line.startsWith("Depends: ") && line.contains("java25-runtime-headless"))
                 .anyMatch(line -> line.matches("Version: \\d.*"))
                 .anyMatch(line -> line.matches("Installed-Size: \\d{5}"));
         assertThat(deb.control().get("/triggers").text()).isEqualTo("interest-noawait /usr/lib/jvm\n");

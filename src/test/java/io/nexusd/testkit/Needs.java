@@ -37,13 +37,13 @@ public enum Needs {
                     System.getProperty("nexusd.python", "/usr/bin/python3"), "-c", "import grpc, google.protobuf")),
     NODE("Node.js with npm", () -> succeeds("node", "--version") && succeeds("npm", "--version")),
     PIP(
-            "Python 3.10 or later with venv and pip, and git",
-            () -> succeeds("python3", "-c", "import sys, venv, ensurepip, pip; assert sys.version_info >= (3, 10)")
+            "Python 3.15 or later with venv and pip, and git",
+            () -> succeeds("python3", "-c", "import sys, venv, ensurepip, pip; assert sys.version_info >= (3, 15)")
                     && isInstalled("git")),
     GO(
-            "Go 1.24 or later, and a C compiler for its race detector",
+            "Go 1.27 or later, and a C compiler for its race detector",
             () -> output("go", "list", "-f", "{{context.CgoEnabled}} {{context.ReleaseTags}}", "runtime")
-                    .matches("(?s)true .*go1\\.24\\b.*")),
+                    .matches("(?s)true .*go1\\.27\\b.*")),
     CHROMIUM("Chromium, Debian's package chromium", () -> succeeds("chromium", "--version")),
     PROMETHEUS("prometheus and promtool, Debian's package prometheus", () -> succeeds("prometheus", "--version")),
     COMPOSE("docker-compose, Debian's package of that name", () -> succeeds("docker-compose", "--version")),
@@ -65,7 +65,7 @@ public enum Needs {
             () -> succeeds("systemd-analyze", "security", "--offline=true", "deploy/debian/nexusd.service")),
     DEBIAN_PACKAGE("the Debian package that mvn -Pdeb makes, and bash", Needs::hasDebianPackage),
     OTHER_JDK(
-            "a JDK of another version, 17 or later, in /usr/lib/jvm or named by -Dnexusd.jdks",
+            "a JDK of another version, 25 or later, in /usr/lib/jvm or named by -Dnexusd.jdks",
             () -> !OtherJdks.find().isEmpty()),
     FAKETIME("libfaketime, Debian's package faketime", SteppedClock::isInstalled),
     BASELINE(

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Other JDKs on this machine, version 17 or later, from {@code /usr/lib/jvm} or {@code -Dnexusd.jdks=DIRECTORY:DIRECTORY}. */
+/** Other JDKs on this machine, version 25 or later, from {@code /usr/lib/jvm} or {@code -Dnexusd.jdks=DIRECTORY:DIRECTORY}. */
 public final class OtherJdks {
     private static final Path INSTALLED = Path.of("/usr/lib/jvm");
-    private static final int OLDEST = 17;
+    private static final int OLDEST = 25;
 
     private OtherJdks() {}
 

@@ -46,11 +46,11 @@ public final class Program implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the command for the built jar, with the class archive of the command line client as in {@code bin/nexusd-cli}. */
+    /** Returns the command for the built jar, with the AOT cache of the command line client as in {@code bin/nexusd-cli}. */
     public static List<String> ofJar(List<String> arguments) {
         Path jar = TestDaemon.jar();
         List<String> command = new ArrayList<>(java(
-                "-XX:SharedArchiveFile=" + jar.resolveSibling("nexusd-cli.jsa"),
+                "-XX:AOTCache=" + jar.resolveSibling("nexusd-cli.aot"),
                 "-Xshare:auto",
                 "-Xlog:disable",
                 "-Xlog:all=error,cds*=off:stderr",

@@ -332,13 +332,13 @@ public final class TestDaemon implements AutoCloseable {
             this.name = name.replace(File.separatorChar, '_');
         }
 
-        /** Options for a fast start, with the class archive of the build as in {@code bin/nexusd}. */
+        /** Options for a fast start, with the AOT cache of the build as in {@code bin/nexusd}. */
         private static List<String> quickStart(String... more) {
             List<String> options = new ArrayList<>(QuickJvm.options(more));
-            Path archive = jar().resolveSibling("nexusd.jsa");
-            if (Files.isRegularFile(archive)) {
-                options.addAll(List.of(
-                        "-XX:SharedArchiveFile=" + archive, "-Xshare:auto", "-Xlog:disable", "-Xlog:all=error:stderr"));
+            Path cache = jar().resolveSibling("nexusd.aot");
+            if (Files.isRegularFile(cache)) {
+                options.addAll(
+                        List.of("-XX:AOTCache=" + cache, "-Xlog:disable", "-Xlog:all=error,cds*=off,aot*=off:stderr"));
             }
             return options;
         }

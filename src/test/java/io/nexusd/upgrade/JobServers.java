@@ -71,7 +71,7 @@ final class JobServers implements AutoCloseable {
     }
 
     private static TestDaemon start(TestDaemon.Builder builder, Path jar) {
-        // The class archive fits the current jar only.
+        // The AOT cache fits the current jar only.
         return builder.command(jar.equals(TestDaemon.jar()) ? List.of() : Program.java("-jar", jar.toString()))
                 .start();
     }

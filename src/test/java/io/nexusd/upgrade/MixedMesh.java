@@ -35,7 +35,7 @@ final class MixedMesh implements AutoCloseable {
     }
 
     private TestDaemon start(int index, Path jar) {
-        // The class archive fits the current jar only.
+        // The AOT cache fits the current jar only.
         List<String> command = jar.equals(TestDaemon.jar()) ? List.of() : Program.java("-jar", jar.toString());
         return builders.get(index).quickWith("-Xmx512m").command(command).start();
     }

@@ -43,7 +43,7 @@ final class ProviderClient implements JWKSetSource<SecurityContext> {
     private final KeyProvider provider;
     private final long timeoutMs;
     /** Made at the first fetch, which is not on an event loop. */
-    private HttpClient http;
+    private volatile HttpClient http;
 
     private List<String> loggedWarnings = List.of();
 
@@ -198,6 +198,8 @@ final class ProviderClient implements JWKSetSource<SecurityContext> {
 
     @Override
     public void close() {
-        // The client of Java 17 cannot be closed. Its thread ends when it is collected.
+        if (http != null) {
+            http.shutdownNow();
+        }
     }
 }

@@ -183,7 +183,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 Inspection.RETAINED,
                 wanted -> matching(List.of(wanted.getFilter()), () -> true)
                         .map(found -> RetainedView.page(wanted, found)));
-        bus.answer(Inspection.RETAINED_TOPICS, () -> matching(List.of("#"), () -> true).map(RetainedView::topics));
+        bus.answer(
+                Inspection.RETAINED_TOPICS,
+                () -> matching(List.of("#"), () -> true).map(RetainedView::topics));
         bus.answer(Retention.RESTORE, stored -> Future.succeededFuture(restore(stored.envelopes())));
         bus.answer(
                 Retention.MESSAGES,

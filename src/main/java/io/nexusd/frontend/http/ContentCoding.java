@@ -42,7 +42,7 @@ enum ContentCoding {
         try (InputStream in = this == GZIP ? new GZIPInputStream(encoded) : new InflaterInputStream(encoded)) {
             return Buffer.buffer(in.readNBytes(maxBytes + 1));
         } catch (StackOverflowError e) {
-            // Java 17 reads each empty member of a gzip stream with a further call.
+            // The JDK reads each empty member of a gzip stream with a further call.
             throw new IOException("too many empty members", e);
         }
     }

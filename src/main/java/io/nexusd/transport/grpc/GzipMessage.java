@@ -59,7 +59,7 @@ final class GzipMessage {
                 filled += read;
             }
         } catch (IOException | StackOverflowError e) {
-            // Java 17 reads each empty member of a gzip stream with a further call.
+            // The JDK reads each empty member of a gzip stream with a further call.
             throw new GrpcStatusException(
                     GrpcStatus.INTERNAL,
                     "message cannot be decompressed with gzip: "
