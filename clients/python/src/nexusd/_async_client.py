@@ -1,5 +1,7 @@
 """The client for asyncio. Its connection runs on threads, so leases and pings do not depend on the event loop."""
 
+from __future__ import annotations
+
 import asyncio
 import math
 import sys

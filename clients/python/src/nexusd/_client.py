@@ -1,5 +1,7 @@
 """The client whose methods block."""
 
+from __future__ import annotations
+
 import math
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence

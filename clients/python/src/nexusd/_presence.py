@@ -1,5 +1,7 @@
 """Retained messages that last as long as their client is connected."""
 
+from __future__ import annotations
+
 import contextlib
 import socket
 import uuid

@@ -1,5 +1,7 @@
 """Reading retained messages, and maps that follow them."""
 
+from __future__ import annotations
+
 import asyncio
 import concurrent.futures
 import contextlib
