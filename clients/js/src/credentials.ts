@@ -1,6 +1,8 @@
 import { X509Certificate, createPrivateKey } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { type ChannelCredentials, Metadata, credentials as grpcCredentials } from '@grpc/grpc-js';
+import { isIP } from 'node:net';
+import { type PeerCertificate, checkServerIdentity } from 'node:tls';
+import { type ChannelCredentials, type ChannelOptions, Metadata, credentials as grpcCredentials } from '@grpc/grpc-js';
 
 /** Files with which connections are encrypted, in PEM. They are read again for each connection. */
 export interface TlsOptions {
@@ -39,24 +41,29 @@ export class Credentials {
     return this.#tokenFile !== undefined;
   }
 
-  /** The name that the certificates of the daemons must have, if it is not the one of the address. */
-  get serverName(): string | undefined {
-    return this.#tls?.serverName;
-  }
-
-  /** Returns the credentials of a new connection. */
-  async ofChannel(): Promise<ChannelCredentials> {
+  /** Returns the credentials of a new connection to `host:port`, and the options that they need. */
+  async ofChannel(address: string): Promise<[ChannelCredentials, ChannelOptions]> {
     if (this.#tls === undefined) {
-      return grpcCredentials.createInsecure();
+      return [grpcCredentials.createInsecure(), {}];
     }
-    const { caFile, certFile, keyFile } = this.#tls;
+    const { caFile, certFile, keyFile, serverName } = this.#tls;
     const [ca, key, cert] = await Promise.all([
       readPem('caFile', caFile, 'CERTIFICATE'),
       readPem('keyFile', keyFile, 'PRIVATE KEY'),
       readPem('certFile', certFile, 'CERTIFICATE'),
     ]);
     const chain = cert && key ? withOwnFirst(cert, key.join('')) : cert;
-    return grpcCredentials.createSsl(joined(ca), joined(key), joined(chain));
+    const name = serverName ?? address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+    const isAddress = isIP(name) !== 0;
+    const verify = { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(name, peer) };
+    return [
+      grpcCredentials.createSsl(joined(ca), joined(key), joined(chain), isAddress ? verify : {}),
+      {
+        ...(serverName !== undefined && { 'grpc.ssl_target_name_override': name, 'grpc.default_authority': name }),
+        // The gRPC library always sends a server name, and Node.js refuses an IP address as one.
+        ...(isAddress && { 'grpc.ssl_target_name_override': 'nexusd.invalid' }),
+      },
+    ];
   }
 
   /** A token file is small, and calls are few, so it is read each time. */

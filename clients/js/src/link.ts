@@ -44,8 +44,8 @@ export class Link {
 
   /** Connects to a daemon, or fails with the reason. The signal ends the attempt, or later the connection with all its calls. */
   static async open(address: string, credentials: Credentials, timeoutMs: number, closing: AbortSignal): Promise<Link> {
-    const { serverName } = credentials;
-    const client = new Client(address, await credentials.ofChannel(), {
+    const [channelCredentials, security] = await credentials.ofChannel(address);
+    const client = new Client(address, channelCredentials, {
       // A new connection does not wait for the backoff of an earlier one, and the daemon is not behind a proxy.
       'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_http_proxy': 0,
@@ -53,9 +53,7 @@ export class Link {
       'grpc-node.flow_control_window': WINDOW_BYTES,
       // The daemon limits the size of messages.
       'grpc.max_receive_message_length': -1,
-      ...(serverName === undefined
-        ? {}
-        : { 'grpc.ssl_target_name_override': serverName, 'grpc.default_authority': serverName }),
+      ...security,
     });
     const link = new Link(address, client, credentials, closing);
     try {

@@ -93,6 +93,24 @@ test('should report a daemon whose certificate is not trusted, and try again', a
   await Promise.all([assert.rejects(publish, { code: 'CLOSED' }), trusting.close({ timeoutMs: 0 })]);
 });
 
+test('should check the certificate against an IP address, or the name that is set', async () => {
+  const addresses = [`127.0.0.1:${daemon.address.split(':').at(-1)}`];
+  for (const serverName of [undefined, '127.0.0.1', 'localhost']) {
+    const accepted = client({ addresses, tls: { caFile: file('ca.crt'), serverName }, token: 'first' });
+    await accepted.publish('secured', '');
+    await accepted.close();
+  }
+  for (const serverName of ['192.0.2.1', 'other.invalid']) {
+    const refused = client({ addresses, tls: { caFile: file('ca.crt'), serverName }, token: 'first' });
+    const reasons = [];
+    refused.on('disconnect', ({ reason }) => reasons.push(reason.message));
+    const publish = refused.publish('secured', '');
+    await until('an attempt', () => reasons.length > 0);
+    assert.match(reasons[0], /altnames|ALTNAME/);
+    await Promise.all([assert.rejects(publish, { code: 'CLOSED' }), refused.close({ timeoutMs: 0 })]);
+  }
+});
+
 test('should continue with another token when its file changes', async () => {
   fs.writeFileSync(file('token'), 'first\n');
   const rotating = client({ tokenFile: file('token') });

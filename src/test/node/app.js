@@ -10,7 +10,8 @@ const loader = require('@grpc/proto-loader');
 const [protoDir, address, verb, topic, count] = process.argv.slice(2);
 const definition = loader.loadSync('nexusd/sidecar.proto', { includeDirs: [protoDir], keepCase: true });
 const { SidecarService } = grpc.loadPackageDefinition(definition).nexusd.sidecar;
-const client = new SidecarService(address, credentials());
+// Node.js refuses an IP address as the server name of TLS.
+const client = new SidecarService(address, credentials(), { 'grpc.ssl_target_name_override': 'localhost' });
 
 function credentials() {
   const { NEXUSD_CA: authorities, NEXUSD_TOKEN: token } = process.env;
