@@ -32,6 +32,11 @@ class StartScriptIT {
     }
 
     @Test
+    void shouldStartWithoutSharedClasses() {
+        assertThat(start("NEXUSD_JAVA_OPTS=-Xshare:off")).containsPattern("\\d+\\.\\d+\\.\\d+");
+    }
+
+    @Test
     void shouldStartWithASmallHeapAndTheSerialCollector() {
         assertThat(start("NEXUSD_JAVA_OPTS=-XX:+PrintCommandLineFlags"))
                 .contains("+UseSerialGC", "InitialHeapSize=" + (24 << 20));

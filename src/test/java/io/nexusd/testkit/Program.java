@@ -50,7 +50,7 @@ public final class Program implements AutoCloseable {
     public static List<String> ofJar(List<String> arguments) {
         Path jar = TestDaemon.jar();
         List<String> command = new ArrayList<>(java(
-                "-XX:AOTCache=" + jar.resolveSibling("nexusd-cli.aot"),
+                "-XX:SharedArchiveFile=" + jar.resolveSibling("nexusd-cli.aot"),
                 "-Xshare:auto",
                 "-Xlog:disable",
                 "-Xlog:all=error,cds*=off:stderr",
