@@ -48,7 +48,8 @@ final class CuttableTransport extends NioTransport {
 
         void reset() {
             config().setSoLinger(0);
-            close();
+            // A message that is published after the cut must not find the connection open.
+            close().awaitUninterruptibly();
         }
     }
 }
