@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import * as http2 from "node:http2";
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 // @ts-expect-error plain JavaScript
@@ -74,6 +75,13 @@ function stalledRequest(port: number, line: string, body = "") {
   return socket;
 }
 
+/** Subscribes, and reads nothing. Unlike a stalled socket, an HTTP/2 connection stays open meanwhile. */
+function stalledSubscription(port: number, filter: string) {
+  const session = http2.connect(`http://127.0.0.1:${port}`).on("error", () => undefined);
+  session.request({ ":path": `/v1/subscribe?filter=${encodeURIComponent(filter)}` }).on("error", () => undefined).pause();
+  onTestFinished(() => session.destroy());
+}
+
 async function open(screen: string) {
   const { page, faults } = await openPage(browser, `${SERVER}#/${screen}`);
   onTestFinished(() => page.close());
@@ -81,13 +89,12 @@ async function open(screen: string) {
 }
 
 test.skipIf(SERVER === undefined)("a subscriber of a sidecar whose queue is full in bytes is named, with its drops", async () => {
-  stalledRequest(SHOP.tillPort, "GET /v1/subscribe?filter=video/%23");
-  stalledRequest(SHOP.stockPort, "GET /v1/subscribe?filter=Video/%23");
+  stalledSubscription(SHOP.tillPort, "video/#");
+  stalledSubscription(SHOP.stockPort, "Video/#");
   const { page, faults, show } = await open("explain?topic=video/raw");
   await page.getByText(/on till is streaming/).waitFor();
   await page.getByText("Video/# on stock: upper and lower case differ.").waitFor();
 
-  // A stream that takes nothing is ended after a while, so all views are open before its queue fills.
   const [clients, nodes] = [await open("clients"), await open("nodes")];
   const text = "x".repeat(512 * 1024);
   const fill = async () => {
@@ -95,11 +102,15 @@ test.skipIf(SERVER === undefined)("a subscriber of a sidecar whose queue is full
     return (await (await fetch(`${TILL}api/v1/ledger`)).json()).dropped.queue_full;
   };
   await expect.poll(fill, { timeout: 120_000, interval: 1 }).toBeGreaterThan(0);
+  // A node that is short of memory empties the queue, so the traffic goes on.
+  const video = setInterval(() => void fetch(`http://127.0.0.1:${SHOP.tillPort}/v1/publish/video/raw`, { method: "POST", body: text }).catch(() => undefined), 250);
+  onTestFinished(() => clearInterval(video));
   await Promise.all([
     page.getByText(/on till is behind; its queue is ([5-9]\d|100)% full/).waitFor(),
     clients.page.getByText("1 receiver is behind").waitFor(),
     nodes.page.getByText(/1 slow subscriber: .*video\/#, queue ([5-9]\d|100)% full/).waitFor(),
   ]);
+  clearInterval(video);
   await show("ledger");
   await page.getByRole("table", { name: "Nodes with dropped messages" }).getByRole("row", { name: /till .*queue full/ }).waitFor();
   await page.getByRole("row", { name: /video\/ ?raw till/ }).waitFor();
