@@ -39,7 +39,8 @@ jobs:
           go-version-file: clients/go/go.mod
           cache-dependency-path: clients/go/go.sum
       - name: Install Maven
-        run: echo "$(./mvnw --version | sed -n 's/^Maven home: //p')/bin" >>"$GITHUB_PATH"
+        run: |
+          echo "$(./mvnw --version | sed -n 's/^Maven home: //p')/bin" >>"$GITHUB_PATH"
       - name: Check the libraries of the clients for known vulnerabilities
         run: |
           go -C clients/go run golang.org/x/vuln/cmd/govulncheck@latest ./...

@@ -132,7 +132,7 @@ class ProblemsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             ::1:5671            | '::1:5671' is an IPv6 address without brackets (write [::1]:5671 or [::1:5671]:port)
             fd00:0:0:0:0:0:0:1:5671 | without brackets (write [fd00:0:0:0:0:0:0:1]:5671)
             ::1                 | is an IPv6 address without brackets (write [::1]:port)

@@ -137,7 +137,7 @@ class YamlTest {
             mesh.port: 12:30                       | mesh.port: '12:30' (file F line 1): is not a plain integer
             mesh.port: -1                          | mesh.port: '-1' (file F line 1): is out of range
             discovery.multicast: true              | discovery.multicast: 'true' (file F line 1): is a section
-            discovery.multicast.enabled: yes       | 'yes' (file F line 1): is unknown; must be one of auto, true, false
+            discovery.multicast.enabled: yes       | enabled: 'yes' (file F line 1): is unknown; must be one of auto, true, false
             Mesh.Port: 1                           | Mesh.Port (file F line 1): is not a key; did you mean 'mesh.port'?
             mesh.prot: 1                           | mesh.prot (file F line 1): is not a key; did you mean 'mesh.port'?
             meshh: {port: 1}                       | meshh (file F line 1): is not a key; did you mean 'mesh'?
