@@ -51,7 +51,7 @@ public final class Roaming {
 
     /** A stored session was ended on purpose, so that its copies on other disks end too. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
-    public static final Address<Title> ENDED = new Address<>("roaming.ended");
+    public static final Address<Ended> ENDED = new Address<>("roaming.ended");
 
     /** A session has become one that its principal cannot return to, or the opposite; or a name has lost its stream. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -117,6 +117,14 @@ public final class Roaming {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Query<Storage.Changes, Void> COMMIT = Query.patient("roaming.commit");
 
+    /** These changes to the rows of the sessions are about to be committed on the local disk. If that fails, they are sent again. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<Storage.Changes> COMMITTING = new Address<>("roaming.committing");
+
+    /** The local disk has these changes. The reply follows when the disk of another server has them too, or none can in time. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Query<Void, Void> COMMITTED = Query.patient("roaming.committed");
+
     /** Lists or ends the sessions of all nodes. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<RollCall, GetMqttClientsResponse> CENSUS = Query.patient("roaming.census");
@@ -130,6 +138,13 @@ public final class Roaming {
     public static final Query<RollCall, Roll> CLIENTS = new Query<>("roaming.clients");
 
     private Roaming() {}
+
+    /**
+     * A stored session that has ended.
+     *
+     * @param isFinal whether the original ends too, if this is a copy. A copy also expires while its client is connected to the original
+     */
+    public record Ended(Title epoch, boolean isFinal) {}
 
     /** Whether the keeper has no data directory, although nobody has chosen that. */
     public record KeeperPlace(boolean isLacking) {}

@@ -79,6 +79,8 @@ public final class Storage {
         ENDINGS(20),
         /** The rows of {@link #SESSIONS} of nodes of a lower rank. Each key begins with the id of that node and a slash. */
         SESSION_REPLICAS(21),
+        /** The rows of {@link #SESSIONS} of other servers. Each key begins with the id of a mirror. */
+        SESSION_MIRRORS(27),
         /** The heads of the segments of jobs, by series and index. The key of a series is its name, a space and its group. */
         SEGMENTS(22),
         /** By series, the segments whose jobs have all ended. */
@@ -234,7 +236,7 @@ public final class Storage {
             return switch (table) {
                 case JOBS, SPILLED_JOBS, FAILED_JOBS, DELAYED_JOBS, ORDERED_JOBS -> new Share(Table.JOBS, key);
                 case SEGMENT_JOBS -> new Share(Table.JOBS, key.substring(key.indexOf(' ') + 1));
-                case SEGMENT_REPLICAS -> new Share(Table.JOB_REPLICAS, "");
+                case SEGMENT_REPLICAS, SESSION_MIRRORS -> new Share(Table.JOB_REPLICAS, "");
                 case SESSION_REPLICAS -> new Share(Table.SESSIONS, "");
                 default -> new Share(table, "");
             };

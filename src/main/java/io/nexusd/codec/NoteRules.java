@@ -66,6 +66,7 @@ public final class NoteRules {
             case STORE_RETAINED ->
                 note.getStoreRetained().getVersions().getChangesList().forEach(change -> topic(change.getTopic()));
             case SESSION_CHANGES -> sessionChanges(note.getSessionChanges());
+            case MIRROR_CHANGES -> sessionChanges(note.getMirrorChanges());
             case FULL_SESSIONS ->
                 note.getFullSessions().getFullList().forEach(full -> filters(List.of(full.getFilter())));
             case SEEK -> nodes(note.getSeek().getSilentHoldersList());

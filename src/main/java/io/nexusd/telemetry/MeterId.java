@@ -200,6 +200,10 @@ public enum MeterId {
             "Memory that the requests of all connections hold, and answers that were not read"),
     MQTT_CONNECTIONS("nexusd.mqtt.connections", Kind.GAUGE, "Connected MQTT clients"),
     MQTT_SESSIONS("nexusd.mqtt.sessions", Kind.GAUGE, "MQTT sessions on this node, connected or not"),
+    SESSIONS_SINGLE_DISK(
+            "nexusd.sessions.single.disk",
+            Kind.GAUGE,
+            "1 while this server has stored sessions without a current mirror"),
     SESSIONS_FILL_RATIO(
             "nexusd.sessions.fill.ratio",
             Kind.GAUGE,

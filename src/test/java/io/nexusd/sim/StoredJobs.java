@@ -14,7 +14,7 @@ import java.util.Set;
 final class StoredJobs implements SimDisk.Observer {
     /** Every other table that has messages has jobs. */
     private static final Set<Integer> OTHER_MESSAGES =
-            Set.of(Table.RETAINED.id(), Table.SESSIONS.id(), Table.SESSION_REPLICAS.id());
+            Set.of(Table.RETAINED.id(), Table.SESSIONS.id(), Table.SESSION_REPLICAS.id(), Table.SESSION_MIRRORS.id());
 
     private final Simulation sim;
     private final Map<Publication, Integer> rows = new LinkedHashMap<>();

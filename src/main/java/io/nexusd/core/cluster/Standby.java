@@ -188,7 +188,7 @@ public final class Standby {
     }
 
     /** The standby cannot serve, and is not asked again for some time. */
-    private void decline() {
+    public void decline() {
         declinedUntilNs.put(node, peers.clock().nowNs() + DECLINED_NS);
         abandon();
     }
@@ -246,6 +246,11 @@ public final class Standby {
     /** Whether the standby has the snapshot, and all up to a position of the source. */
     public boolean hasAcknowledged(long through) {
         return isSynced && through <= acknowledged;
+    }
+
+    /** Whether the standby has acknowledged all up to a position of the source, possibly before the end of the snapshot. */
+    public boolean hasReceived(long through) {
+        return through <= acknowledged;
     }
 
     /** Whether a standby has yet to acknowledge a change. */

@@ -51,7 +51,13 @@ public final class Disk {
 
     /** To be called on the event loop of the verticle. */
     public Disk(Vertx vertx, Bus bus, Settings settings) {
-        this(vertx, bus, settings.data().hasDirectory(), changes -> bus.request(Storage.COMMIT, changes));
+        this(vertx, bus, settings, changes -> bus.request(Storage.COMMIT, changes));
+    }
+
+    /** The same with another way to commit, whose result is that of {@link Storage#COMMIT}. */
+    public Disk(
+            Vertx vertx, Bus bus, Settings settings, Function<Storage.Changes, Future<Optional<String>>> committer) {
+        this(vertx, bus, settings.data().hasDirectory(), committer);
         if (isOn) {
             bus.on(Storage.ROOM, this::onRoom);
         }

@@ -4,7 +4,6 @@ import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Range;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
-import io.nexusd.codec.PackedCodec;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -13,8 +12,6 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.session.storage.RecoveredSession;
 import io.nexusd.core.session.storage.SessionImage;
-import io.nexusd.model.Bytes;
-import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.SessionChanges;
@@ -44,7 +41,6 @@ final class KeptSessions {
     /** All replicas together take at most this part of the memory limit. */
     private static final int MEMORY_DIVISOR = 3;
 
-    private static final int RANGE_BYTES = 96;
     /** Begins the id under which the sessions are stored that have left a running holder. */
     private static final String DEPARTED = "left-";
 
@@ -142,27 +138,11 @@ final class KeptSessions {
         transaction.isSnapshot |= note.getFirst();
         transaction.departed.addAll(note.getDepartedList());
         transaction.bytes += (long) RemoteJournal.DEPARTED_BYTES * note.getDepartedCount();
-        for (SessionChanges.Range range : note.getDeletesList()) {
-            transaction.deletes.add(new Range(Table.SESSIONS, range.getKey(), range.getFrom(), range.getTo()));
-            transaction.bytes += RANGE_BYTES + range.getKey().length();
-        }
-        boolean hasMessages = false;
-        for (SessionChanges.Row put : note.getPutsList()) {
-            Optional<Envelope> message = PackedCodec.decode(
-                            put.getMessageList(), peers.clock().nowNs())
-                    .stream()
-                    .findFirst()
-                    .map(Parcels::unpack);
-            Row row = new Row(
-                    Table.SESSIONS,
-                    put.getKey(),
-                    put.getNumber(),
-                    Bytes.wrap(put.getState().toByteArray()),
-                    message);
-            transaction.puts.add(row);
-            transaction.bytes += SessionImage.sizeOf(row);
-            hasMessages |= message.isPresent();
-        }
+        Storage.Changes part = ChangeNotes.decode(note, peers.clock().nowNs());
+        transaction.deletes.addAll(part.deletes());
+        transaction.puts.addAll(part.puts());
+        transaction.bytes += ChangeNotes.bytes(part);
+        boolean hasMessages = part.puts().stream().anyMatch(row -> row.message().isPresent());
         return hasMemory(holder, transaction)
                 && !disk.isFailing()
                 && (!hasMessages || disk.refusal(Table.SESSIONS, "").isEmpty());

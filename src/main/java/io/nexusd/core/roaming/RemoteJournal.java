@@ -2,12 +2,8 @@ package io.nexusd.core.roaming;
 
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Range;
-import io.nexusd.bus.Storage.Row;
-import io.nexusd.codec.EnvelopeEncoder;
-import io.nexusd.codec.PackedCodec;
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.core.cluster.NotePeers;
-import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.BoundedMap;
@@ -25,11 +21,10 @@ import java.util.Set;
  * messages keep flowing, and the next keeper gets a snapshot. Does no I/O. Not thread-safe.
  */
 final class RemoteJournal implements Standby.Source {
-    private static final int RANGE_BYTES = 64;
     private static final int MAX_DEPARTED = 16_384;
     static final int DEPARTED_BYTES = 64;
 
-    private record Part(List<Range> deletes, List<Row> puts, long version, boolean isLast) {}
+    private record Part(Storage.Changes changes, long version, boolean isLast) {}
 
     private record Commit(long version, List<Range> deletes, Runnable onDone) {}
 
@@ -65,7 +60,7 @@ final class RemoteJournal implements Standby.Source {
         if (!standby.exists()) {
             noteDepartures(changes.deletes());
         }
-        queue(changes.deletes(), changes.puts());
+        queue(changes);
     }
 
     private void noteDepartures(List<Range> deletes) {
@@ -79,17 +74,11 @@ final class RemoteJournal implements Standby.Source {
         }
     }
 
-    private void queue(List<Range> deletes, List<Row> puts) {
+    private void queue(Storage.Changes changes) {
         if (standby.exists()) {
-            List<List<Range>> ranges = Parts.of(deletes, range -> RANGE_BYTES, Standby.NOTE_BYTES);
-            List<List<Row>> rows = Parts.of(puts, SessionImage::sizeOf, Standby.NOTE_BYTES);
-            int count = Math.max(1, Math.max(ranges.size(), rows.size()));
-            for (int i = 0; i < count; i++) {
-                unsent.add(new Part(
-                        i < ranges.size() ? ranges.get(i) : List.of(),
-                        i < rows.size() ? rows.get(i) : List.of(),
-                        version,
-                        i == count - 1));
+            List<Storage.Changes> parts = ChangeNotes.split(changes);
+            for (int i = 0; i < parts.size(); i++) {
+                unsent.add(new Part(parts.get(i), version, i == parts.size() - 1));
             }
         }
     }
@@ -177,7 +166,7 @@ final class RemoteJournal implements Standby.Source {
             image.keys().forEach(key -> departed.remove(key.hashCode()));
         }
         unsent.clear();
-        queue(List.of(), image.rows());
+        queue(new Storage.Changes(List.of(), image.rows()));
     }
 
     @Override
@@ -188,24 +177,13 @@ final class RemoteJournal implements Standby.Source {
     @Override
     public Standby.Sent send(NodeId to, long serial, boolean isFirst) {
         Part part = unsent.remove();
-        SessionChanges.Builder note =
-                SessionChanges.newBuilder().setSerial(serial).setFirst(isFirst).setLast(part.isLast());
+        SessionChanges.Builder note = ChangeNotes.encode(
+                        part.changes(), peers.clock().nowNs())
+                .setSerial(serial)
+                .setFirst(isFirst)
+                .setLast(part.isLast());
         if (isFirst) {
             note.addAllDeparted(departed);
-        }
-        part.deletes()
-                .forEach(range -> note.addDeletesBuilder()
-                        .setKey(range.key())
-                        .setFrom(range.from())
-                        .setTo(range.to()));
-        for (Row row : part.puts()) {
-            note.addPutsBuilder()
-                    .setKey(row.key())
-                    .setNumber(row.number())
-                    .setState(EnvelopeEncoder.toProto(row.state()))
-                    .addAllMessage(PackedCodec.encode(
-                            row.message().map(Parcels::pack).stream().toList(),
-                            peers.clock().nowNs()));
         }
         peers.send(to, Note.newBuilder().setSessionChanges(note));
         return new Standby.Sent(part.isLast() ? part.version() : part.version() - 1, part.isLast());

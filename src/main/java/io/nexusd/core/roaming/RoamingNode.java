@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -51,7 +52,7 @@ public final class RoamingNode {
     private static final int MOVE_UP_TICKS = 5;
     /** The part of the memory limit that endings may take. */
     private static final int ENDINGS_DIVISOR = 32;
-    /** Each standby that continues a name lowers its stamp by one. An ending reaches this far beyond its epoch, to void the original too. */
+    /** Each node that continues a copy of a session lowers its stamp by one. An ending reaches this far beyond its epoch, to void the original too. */
     static final int STANDBY_STEPS = 8;
     /** A node of this age has met the members of its mesh, so one that appears later was cut off. */
     private static final long YOUNG_NS = 30_000_000_000L;
@@ -80,7 +81,16 @@ public final class RoamingNode {
 
         /** Runs an action when the sessions that have arrived are on disk, which may be never. */
         default void whenStored(Runnable action) {
-            action.run();
+            afterCommit(isStored -> {
+                if (isStored) {
+                    action.run();
+                }
+            });
+        }
+
+        /** Tells an action whether the commit of the sessions that have arrived has succeeded. */
+        default void afterCommit(Consumer<Boolean> action) {
+            action.accept(true);
         }
 
         /** False while this node stores its sessions at a keeper, and none has their last commit. */
@@ -88,13 +98,23 @@ public final class RoamingNode {
             return true;
         }
 
-        /** The nodes of a lower rank for which this one stores a session. */
+        /** The nodes for which this one stores a session. */
         default List<NodeId> storedFor(Title wanted) {
             return List.of();
         }
 
-        /** Continues the session of such a node. Unlike the other methods, it calls {@link RoamingNode#onRecovered}. */
+        /** Continues the session of such a node. Unlike the other methods, it may call {@link RoamingNode#onRecovered}. */
         default void takeOver(NodeId holder, Title wanted) {}
+
+        /** Whether a session that this node takes over is being read from the disk. */
+        default boolean isReading(String key) {
+            return false;
+        }
+
+        /** Whether this node will soon take over a session with its messages. */
+        default boolean isAboutToContinue(Title session) {
+            return false;
+        }
 
         /** Another node has taken a session. */
         default void onPlaced(Title epoch) {}
@@ -127,7 +147,7 @@ public final class RoamingNode {
         private final Set<NodeId> answered = new HashSet<>(0);
 
         private final Map<NodeId, Testament> spares = new HashMap<>(0);
-        /** By holder of a lower rank, the members that store the session for it. */
+        /** By holder, the members that store the session for it. */
         private final Map<NodeId, Set<NodeId>> keepersByHolder = new HashMap<>(0);
 
         private final Set<NodeId> silentHolders = new LinkedHashSet<>(0);
@@ -192,7 +212,11 @@ public final class RoamingNode {
     private final Map<Long, Search> searches = new LinkedHashMap<>();
 
     private final List<Asked> unanswered = new ArrayList<>();
+    /** The copies of names that continue only if their mirror, which has their messages, cannot. */
+    private final List<Parcel> fallbacks = new ArrayList<>();
+
     private final long startedNs;
+    private Optional<NodeId> mirrorKeeper = Optional.empty();
     private OptionalLong epochsDueNs = OptionalLong.empty();
     private boolean isMoving;
     /** Whether the sessions of this node are stored at a keeper. */
@@ -233,9 +257,10 @@ public final class RoamingNode {
     }
 
     /** A session of this node was ended on purpose. */
-    public void onEnded(Title epoch) {
+    public void onEnded(Roaming.Ended ended) {
+        Title epoch = ended.epoch();
         Title ending = SessionEpochs.of(
-                epoch.getKey(), epoch.getOwner(), epoch.getStamp() + (SessionEpochs.isName(epoch) ? STANDBY_STEPS : 1));
+                epoch.getKey(), epoch.getOwner(), epoch.getStamp() + (ended.isFinal() ? STANDBY_STEPS : 1));
         Title held = holdings.get(epoch.getKey());
         // Its client may have got the next one already.
         rivals.onEnded(
@@ -275,6 +300,14 @@ public final class RoamingNode {
 
     void setHasKeeper(boolean hasKeeper) {
         nameCopies.setSuspended(hasKeeper);
+    }
+
+    /** The copies of names go where their mirror is, or two nodes would continue them. */
+    void setMirrorKeeper(Optional<NodeId> keeper) {
+        mirrorKeeper = keeper;
+        if (nameCopies.standby().exists()) {
+            keeper.ifPresent(nameCopies.standby()::appoint);
+        }
     }
 
     boolean isLeaving(String key) {
@@ -493,7 +526,9 @@ public final class RoamingNode {
     public void tick() {
         wills.tick();
         copies.standby().reconsider();
-        nameCopies.standby().reconsider();
+        if (mirrorKeeper.isEmpty()) {
+            nameCopies.standby().reconsider();
+        }
         rivals.tick();
         if (++ticks % MOVE_UP_TICKS == 0 && searches.isEmpty()) {
             holdings.moveUp();
@@ -545,7 +580,9 @@ public final class RoamingNode {
 
     private void inherit(Parcel copy) {
         String key = copy.epoch().getKey();
-        if (holdings.get(key) == null
+        if (frontend.isAboutToContinue(copy.epoch())) {
+            fallbacks.add(copy);
+        } else if (holdings.get(key) == null
                 && !holdings.isLeaving(key)
                 && endings.after(copy.epoch()).isEmpty()) {
             // This node continues it, or passes it on if it drains.
@@ -571,6 +608,12 @@ public final class RoamingNode {
 
     /** Does what the last inputs allow; returns whether something waits for a timeout. */
     public boolean advance() {
+        List<Parcel> waiting = List.copyOf(fallbacks);
+        fallbacks.clear();
+        waiting.stream()
+                .filter(copy -> holdings.get(copy.epoch().getKey()) == null
+                        && holdings.movedTo(copy.epoch().getKey()).isEmpty())
+                .forEach(this::inherit);
         isMoving = holdings.advance();
         boolean isConfirming = reception.advance();
         noteArrivals();
@@ -636,6 +679,9 @@ public final class RoamingNode {
         if (isComplete) {
             turnToKeepers(search, reachable);
         }
+        if (frontend.isReading(epoch.getKey()) && search.untilNs - peers.clock().nowNs() > 0) {
+            return false;
+        }
         Title held = holdings.get(epoch.getKey());
         Outcome outcome = Outcome.GRANTED;
         if (search.rival > epoch.getStamp()) {
@@ -665,7 +711,7 @@ public final class RoamingNode {
             if (search.claim.isClean() && !search.claim.isAssigned()) {
                 // A keeper continues the new session under a lower stamp, which the ending must not void.
                 endings.add(
-                        isRemote
+                        isRemote || former != null
                                 ? epoch.toBuilder()
                                         .setStamp(epoch.getStamp() - STANDBY_STEPS)
                                         .build()
@@ -758,7 +804,9 @@ public final class RoamingNode {
                         || holdings.hasOtherHolder(wanted.getKey(), asked.seek().getResumer()));
         boolean ends =
                 asked.seek().getClean() || (held != null && !held.getOwner().equals(wanted.getOwner()));
-        if (holdings.isLeaving(wanted.getKey()) || (own != null && precedes(own, wanted, asked.by()))) {
+        if (holdings.isLeaving(wanted.getKey())
+                || frontend.isReading(wanted.getKey())
+                || (own != null && precedes(own, wanted, asked.by()))) {
             return false;
         }
         boolean isLater =

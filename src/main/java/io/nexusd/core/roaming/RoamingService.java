@@ -26,6 +26,9 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +50,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private final Placement placement;
     private final RemoteJournal journal;
     private final KeptSessions kept;
+    private final Mirrors mirrors;
+    private final Mirroring mirroring;
     private final FullFilters full;
     private boolean isStarted;
     private boolean isDeclined;
@@ -58,7 +63,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     private boolean isStored;
 
-    public RoamingService(Bus bus, NoteExchange notes, Disk disk) {
+    /** Creates the service. The id of the data directory is known before {@link #restore}. */
+    public RoamingService(Bus bus, Meters meters, NoteExchange notes, Disk disk, Supplier<String> directory) {
         this.disk = disk;
         endings = new EndingRows(disk);
         this.bus = bus;
@@ -68,6 +74,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         placement = notes.peers().placement();
         journal = new RemoteJournal(notes.peers());
         kept = new KeptSessions(notes.peers(), disk, bus.memory(), node, this);
+        mirrors = new Mirrors(notes.peers(), disk, node, this, notes::wake);
+        mirroring = new Mirroring(bus, meters, notes, disk, directory, mirrors);
         full = new FullFilters(notes.peers());
         census = new ClientCensus(
                 notes.peers(),
@@ -87,6 +95,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     public void listen() {
+        mirroring.listen();
         bus.on(Roaming.CLAIM, claim -> {
             node.onClaim(claim);
             notes.wake();
@@ -110,6 +119,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         bus.on(Roaming.LOADED, loaded -> {
             hasDisk = true;
             node.onLoaded(loaded);
+            mirroring.onLoaded(node.sessions() > 0);
             notes.wake();
         });
         bus.on(Roaming.PROTECTION, node::onProtection);
@@ -145,7 +155,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                 ? Future.succeededFuture()
                 : endings.load().compose(stored -> {
                     node.restoreEndings(stored, bus.memory().limit());
-                    return kept.load();
+                    return kept.load().compose(v -> mirrors.load());
                 });
     }
 
@@ -197,12 +207,27 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     @Override
     public List<NodeId> storedFor(Title wanted) {
-        return kept.holdersOf(wanted);
+        return Stream.concat(kept.holdersOf(wanted).stream(), mirrors.holdersOf(wanted).stream())
+                .toList();
     }
 
     @Override
     public void takeOver(NodeId holder, Title wanted) {
-        kept.takeOver(holder, wanted);
+        if (mirrors.hasOf(holder)) {
+            mirrors.takeOver(holder, wanted.getKey());
+        } else {
+            kept.takeOver(holder, wanted);
+        }
+    }
+
+    @Override
+    public boolean isReading(String key) {
+        return mirrors.isReading(key);
+    }
+
+    @Override
+    public boolean isAboutToContinue(Title session) {
+        return mirrors.isDue(session);
     }
 
     @Override
@@ -273,18 +298,16 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     }
 
     @Override
-    public void whenStored(Runnable action) {
+    public void afterCommit(Consumer<Boolean> action) {
         if (!hasDisk) {
-            action.run();
+            action.accept(true);
             return;
         }
         committing++;
         bus.request(Roaming.STORED).onComplete(commit -> {
             committing--;
             isStored = commit.succeeded();
-            if (isStored) {
-                action.run();
-            }
+            action.accept(isStored);
             notes.wake();
         });
     }
@@ -340,6 +363,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             case ROLL -> census.onRoll(from, note.getRoll());
             case SESSION_CHANGES -> kept.onChanges(from, note.getSessionChanges());
             case SESSIONS_STORED -> journal.onVerdict(from, note.getSessionsStored());
+            case MIRROR_CHANGES, MIRROR_STORED, MIRROR_OFFER -> mirroring.onNote(from, note);
             case FULL_SESSIONS -> full.onNote(from, note.getFullSessions());
             default -> node.onNote(from, note);
         }
@@ -348,6 +372,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     @Override
     public void onUp(NodeIdentity peer) {
         node.onUp(peer);
+        mirroring.onUp(peer.id());
         storeRemotelyIfOutranked();
     }
 
@@ -356,11 +381,13 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         node.onReset(peer);
         journal.standby().onReset(peer);
         kept.onReset(peer);
+        mirroring.onReset(peer);
         full.onReset(peer);
     }
 
     @Override
     public void onDown(Membership.PeerDown down) {
+        mirroring.onDown(down.id());
         node.onDown(down.id(), down.reason());
         kept.onDown(down.id());
         full.onDown(down.id());
@@ -373,15 +400,22 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         reportRoom();
         node.setHasKeeper(journal.standby().exists());
         isWaiting |= kept.advance();
+        isWaiting |= mirroring.advance();
+        node.setMirrorKeeper(mirroring.keeper());
         isWaiting |= node.advance();
-        memory.set(node.willBytes() + journal.heldBytes() + full.heldBytes());
+        charge();
         return isWaiting || isCounting;
+    }
+
+    private void charge() {
+        memory.set(node.willBytes() + journal.heldBytes() + full.heldBytes() + mirroring.heldBytes());
     }
 
     @Override
     public void tick() {
         node.tick();
         kept.tick();
+        mirroring.tick(node.sessions() > 0);
         full.tick();
         journal.standby().reconsider();
         if (hasDisk
@@ -391,7 +425,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             // The disk may have recovered.
             whenStored(() -> {});
         }
-        memory.set(node.willBytes() + journal.heldBytes() + full.heldBytes());
+        charge();
         if (node.uncopiedNames() > 2 * warnedUncopiedNames) {
             warnedUncopiedNames = node.uncopiedNames();
             LOG.warn(

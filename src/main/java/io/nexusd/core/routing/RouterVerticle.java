@@ -159,7 +159,8 @@ public final class RouterVerticle extends VerticleBase {
                 new LocalSubscriptions(vertx, bus, meters, routes, retained, replay.node()::start, jobs);
         UnreachablePeers unreachable = new UnreachablePeers(
                 notes.peers(), new UnreachableReports(meters, replay.node(), subscriptions.interest()));
-        RoamingService roaming = new RoamingService(bus, notes, disk);
+        RoamingService roaming = new RoamingService(
+                bus, meters, notes, disk, jobs.node().replication().servers()::directory);
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
         notes.listen(List.of(jobs, replay, roaming, new CallService(bus, notes), retained, state, unreachable));
         roaming.listen();

@@ -45,6 +45,7 @@ final class ClientSession {
     private long spareMs;
 
     private boolean isDeleted;
+    private boolean isEndedByOperator;
     /** Null unless a will waits for {@link #willNs}. */
     private PlainPublication will;
 
@@ -224,7 +225,8 @@ final class ClientSession {
     /** Disconnects the client and ends the session. */
     void end(Reason reason, String text) {
         disconnect(reason, text);
-        isDeleted = reason == Reason.ADMINISTRATIVE_ACTION;
+        isEndedByOperator = reason == Reason.ADMINISTRATIVE_ACTION;
+        isDeleted = isEndedByOperator;
         finish((reason == Reason.TAKEN_OVER && !isOutdated) || reason == Reason.ADMINISTRATIVE_ACTION);
     }
 
@@ -298,6 +300,10 @@ final class ClientSession {
     /** Whether it has ended as its client or an operator has asked. */
     boolean isDeleted() {
         return isDeleted;
+    }
+
+    boolean isEndedByOperator() {
+        return isEndedByOperator;
     }
 
     /** The downtime of its nodes that does not count towards its expiry: what its client has asked for beyond the limit. */

@@ -182,7 +182,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     private void onEnded(ClientSession session) {
         if (session.isDeleted()) {
-            held.delete(session.epoch(), surrendered);
+            held.delete(session.epoch(), surrendered, session.isEndedByOperator());
             surrendered = Optional.empty();
         } else {
             release(session.epoch(), Optional.empty());

@@ -6,7 +6,6 @@ import io.nexusd.bus.Lifecycle.Flush;
 import io.nexusd.bus.Lifecycle.Flushed;
 import io.nexusd.bus.Lifecycle.ListenerRole;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
-import io.nexusd.core.disk.Disk;
 import io.nexusd.core.flow.DrainWait;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.session.EndReason;
@@ -122,7 +121,7 @@ public final class SidecarVerticle extends VerticleBase {
         socket = new UnixListener(vertx, bus, workers.get(0).serverLoop());
         mqtt.listen();
         return sessions.store()
-                .load(vertx, new Disk(vertx, bus, settings), settings.node())
+                .load(vertx, settings)
                 .compose(
                         v -> listener.open(settings.app().bind(), settings.app().port()))
                 .compose(v ->

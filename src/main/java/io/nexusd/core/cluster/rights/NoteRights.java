@@ -77,6 +77,9 @@ final class NoteRights {
         rule(KindCase.ROLL, PASS, REFUSE);
         rule(KindCase.SESSION_CHANGES, SessionNotes::changesFrom, REFUSE);
         rule(KindCase.SESSIONS_STORED, REFUSE, PASS);
+        rule(KindCase.MIRROR_CHANGES, REFUSE, REFUSE);
+        rule(KindCase.MIRROR_STORED, REFUSE, REFUSE);
+        rule(KindCase.MIRROR_OFFER, REFUSE, REFUSE);
         rule(KindCase.FULL_SESSIONS, SessionNotes::fullFrom, SessionNotes::fullTo);
         rule(KindCase.CALL, SessionNotes::call, SessionNotes::call);
         rule(KindCase.CALL_OUTCOME, SessionNotes::callOutcome, SessionNotes::callOutcome);

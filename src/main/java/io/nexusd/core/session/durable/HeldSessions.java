@@ -156,12 +156,12 @@ public final class HeldSessions<S> {
         }
     }
 
-    /** Removes a session that was ended on purpose, and has its copies on other disks ended too. */
-    public void delete(Title epoch, Optional<Testament> will) {
+    /** Removes a session that was ended on purpose, and has its copies on other disks ended too; see {@link Roaming.Ended}. */
+    public void delete(Title epoch, Optional<Testament> will, boolean isFinal) {
         boolean isStored = store.journal(epoch.getKey()).isOn();
         remove(epoch, Optional.empty(), will);
         if (isStored) {
-            bus.publish(Roaming.ENDED, epoch);
+            bus.publish(Roaming.ENDED, new Roaming.Ended(epoch, isFinal));
         }
     }
 

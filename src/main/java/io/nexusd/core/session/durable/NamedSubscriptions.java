@@ -157,7 +157,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
 
     private void onEnded(NamedSubscription named) {
         if (named.isDeleted()) {
-            held.delete(named.epoch(), Optional.empty());
+            held.delete(named.epoch(), Optional.empty(), true);
         } else {
             held.remove(named.epoch(), Optional.empty(), Optional.empty());
         }

@@ -100,7 +100,9 @@ public final class SessionStore {
     }
 
     /** Opens the stored sessions, and tells the router of them. To be called once, when every kind is registered. */
-    public Future<Void> load(Vertx vertx, Disk from, Settings.Node own) {
+    public Future<Void> load(Vertx vertx, Settings settings) {
+        Disk from = new Disk(vertx, bus, settings, this::commitAndMirror);
+        Settings.Node own = settings.node();
         bus.answer(Roaming.STORED, this::committed);
         if (from.isOn() && (own.role() == Settings.Role.SERVER || own.placement() == Settings.Placement.EQUAL)) {
             return loadAll(vertx, from);
@@ -112,6 +114,15 @@ public final class SessionStore {
                 .compose(v -> keys.stream().allMatch(StoredMessages.KEY::equals)
                         ? Future.succeededFuture()
                         : loadAll(vertx, from));
+    }
+
+    private Future<Optional<String>> commitAndMirror(Storage.Changes changes) {
+        bus.publish(Roaming.COMMITTING, changes);
+        return bus.request(Storage.COMMIT, changes)
+                .compose(problem -> problem.isPresent()
+                        ? Future.succeededFuture(problem)
+                        // The router may have stopped.
+                        : bus.request(Roaming.COMMITTED).otherwiseEmpty().map(problem));
     }
 
     private Future<Void> loadAll(Vertx vertx, Disk from) {

@@ -1,0 +1,243 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.GrpcClient.numbers;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The sessions of a server are on the disk of a second server too, and continue there. */
+@Simulated
+class MirrorSimulationTest {
+    private static Simulation mesh(int size) {
+        return new Simulation(1, size).set("data.dir", "data").set("mqtt.port", 1883);
+    }
+
+    private static SubscribeRequest.Builder durable() {
+        return GrpcClient.awaiting("t").setDurable("index").setAcceptPositions(true);
+    }
+
+    /** Leaves a durable subscription and an MQTT session on node 0. */
+    private static void leaveSessions(Simulation sim) {
+        GrpcClient client = sim.grpc(sim.node(0));
+        client.subscribe(durable());
+        client.kill();
+        MqttDevice device = sim.mqtt(0);
+        device.connect("valve");
+        device.subscribe("t");
+        device.disconnect();
+        sim.run(ofSeconds(2));
+    }
+
+    private static void publish(SimNode node, int from, int to, int bytes) {
+        for (int i = from; i < to; i++) {
+            assertThat(node.client().publish("t", i + " ".repeat(bytes)).getSuccess())
+                    .isTrue();
+        }
+    }
+
+    private static List<String> trimmed(List<String> payloads) {
+        return payloads.stream().map(String::trim).toList();
+    }
+
+    /** Both sessions continue on a node, and get exactly these messages. */
+    private static void assertGets(Simulation sim, int node, List<String> expected) {
+        GrpcClient client = sim.grpc(sim.node(node));
+        GrpcSubscription index = client.subscribe(durable()).awaitMessages(expected.size());
+        MqttDevice valve = sim.mqtt(node);
+        assertThat(valve.connect("valve").isSessionPresent()).isTrue();
+        sim.await("the messages of the device", () -> valve.texts().size() >= expected.size());
+        sim.run(ofSeconds(15));
+        assertThat(trimmed(index.payloads())).isEqualTo(expected);
+        assertThat(trimmed(valve.texts())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest(name = "after {0} s")
+    @ValueSource(ints = {0, 30})
+    void shouldDeliverWhatALostDiskHasConfirmedLast(int seconds) {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 50, 0);
+
+        sim.node(0).loseDisk();
+        publish(sim.node(1), 50, 60, 0);
+        sim.run(ofSeconds(seconds));
+
+        assertGets(sim, 1, numbers(0, 60));
+    }
+
+    @ParameterizedTest(name = "on node {0}")
+    @ValueSource(ints = {1, 2})
+    void shouldContinueOnAnyServerAfterAKill(int node) {
+        Simulation sim = mesh(3).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 50, 0);
+
+        sim.node(0).kill();
+
+        assertGets(sim, node, numbers(0, 50));
+    }
+
+    @Test
+    void shouldCopyABacklogToANewServerWhileItGrows() {
+        Simulation sim = mesh(2).up(0);
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 400, 20_000);
+
+        sim.node(1).disk().setLatency(ofMillis(100));
+        sim.node(1).start();
+        int published = 400;
+        while (sim.node(1).disk().rows(Table.SESSION_MIRRORS) < 3L * published) {
+            publish(sim.node(0), published, ++published, 0);
+            sim.run(ofMillis(20));
+        }
+        sim.run(ofSeconds(1));
+        sim.node(0).loseDisk();
+
+        assertGets(sim, 1, numbers(0, published));
+    }
+
+    @Test
+    void shouldSurviveTheLossOfOneDiskAfterAnother() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        for (int round = 0; round < 4; round++) {
+            publish(sim.node(round % 2), 10 * round, 10 * round + 10, 0);
+            sim.run(ofSeconds(1));
+            sim.node(round % 2).loseDisk();
+            sim.up(round % 2);
+            sim.run(ofSeconds(30));
+        }
+
+        assertGets(sim, 0, numbers(0, 40));
+    }
+
+    @Test
+    void shouldRestoreSessionsWhoseDiskIsLostInAPowerLoss() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 50, 0);
+
+        sim.node(1).vanish();
+        sim.node(0).loseDisk();
+        sim.up();
+        sim.run(ofSeconds(5));
+
+        assertGets(sim, 0, numbers(0, 50));
+    }
+
+    @Test
+    void shouldNotRepeatFromAMirrorThatHasMissedTheDeliveries() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 50, 0);
+        sim.node(1).kill();
+        assertGets(sim, 0, numbers(0, 50));
+        sim.node(0).kill();
+
+        sim.node(1).start();
+        sim.run(ofSeconds(120));
+        MqttDevice valve = sim.mqtt(1);
+        valve.connect("valve");
+        sim.up(0);
+        sim.run(ofSeconds(30));
+
+        assertThat(valve.texts()).isEmpty();
+    }
+
+    @Test
+    void shouldNotRepeatWhenTheKilledServerReturns() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 50, 0);
+        sim.node(0).kill();
+        MqttDevice valve = sim.mqtt(1);
+        valve.connect("valve");
+        sim.await("the backlog", () -> valve.texts().size() == 50);
+
+        sim.up(0);
+        sim.run(ofSeconds(30));
+        publish(sim.node(0), 50, 51, 0);
+        sim.run(ofSeconds(1));
+
+        assertThat(valve.texts()).isEqualTo(numbers(0, 51));
+    }
+
+    @Test
+    void shouldKeepTheSessionOfAConnectedDeviceWhoseCopyExpiresBehindAPartition() {
+        Simulation sim = mesh(2).up();
+        MqttDevice valve = sim.mqtt(0);
+        valve.connect(MqttDevice.session("valve", ofSeconds(10)));
+        valve.subscribe("t");
+
+        sim.isolate(1);
+        sim.run(ofSeconds(45));
+        sim.heal();
+        sim.awaitMesh();
+        sim.run(ofSeconds(5));
+        publish(sim.node(1), 0, 1, 0);
+        sim.run(ofSeconds(1));
+
+        assertThat(valve.texts()).containsExactly("0");
+    }
+
+    @Test
+    void shouldWaitOnceForAFrozenKeeper() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 1, 0);
+        sim.node(1).pause().endAfter(ofSeconds(3));
+
+        Duration before = sim.now();
+        publish(sim.node(0), 1, 10, 0);
+        assertThat(sim.now().minus(before)).isBetween(ofSeconds(1), ofSeconds(2));
+        sim.run(ofSeconds(10));
+        sim.node(0).loseDisk();
+
+        assertGets(sim, 1, numbers(0, 10));
+    }
+
+    @Test
+    void shouldCopyAgainWhenAFullKeeperHasRoom() {
+        Simulation sim = mesh(2).up();
+        leaveSessions(sim);
+        sim.node(1).disk().setFull(true);
+        sim.run(ofSeconds(2));
+        publish(sim.node(0), 0, 50, 0);
+        sim.await("the metric", () -> sim.node(0).metric("nexusd_sessions_single_disk") == 1);
+
+        sim.node(1).disk().setFull(false);
+        sim.await("a mirror", () -> sim.node(0).metric("nexusd_sessions_single_disk") == 0);
+        sim.node(0).loseDisk();
+
+        assertGets(sim, 1, numbers(0, 50));
+    }
+
+    @Test
+    void shouldLeaveOneMirrorAfterRolloutsAndKills() {
+        Simulation sim = mesh(3).up();
+        leaveSessions(sim);
+        publish(sim.node(0), 0, 100, 0);
+        for (int node = 0; node < 3; node++) {
+            sim.node(node).stop();
+            sim.up(node);
+            sim.node(node).kill();
+            sim.up(node);
+        }
+        sim.run(ofSeconds(60));
+
+        assertGets(sim, 0, numbers(0, 100));
+        assertThat(sim.nodes().stream()
+                        .mapToLong(node -> node.disk().rows(Table.SESSION_MIRRORS))
+                        .sum())
+                .isLessThan(20);
+    }
+}
