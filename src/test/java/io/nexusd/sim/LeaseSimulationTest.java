@@ -413,7 +413,10 @@ class LeaseSimulationTest {
         sim.run(ofSeconds(1));
         sim.after(ofSeconds(1), sim.node(1)::start);
 
-        desk.act("MoveJobs", JobDesk.all("w").setTo("target"));
+        // Either server may claim the jobs. An operator repeats a command that is incomplete.
+        while (!desk.act("MoveJobs", JobDesk.all("w").setTo("target")).getComplete()) {
+            assertThat(runs).doesNotContain("end k1");
+        }
 
         assertThat(desk.take("target", "j/#")).isEmpty();
         sim.await("the end of the first job", () -> runs.contains("end k1"));

@@ -13,6 +13,7 @@ import io.nexusd.proto.jobs.JobControl;
 import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ public final class JobOperations {
 
     /** A command that has begun on this node. */
     private static final class Operation {
-        private final int limit;
+        private final JobCommand command;
+        private final Set<NodeId> asked = new HashSet<>();
         private final Set<NodeId> busy = new TreeSet<>();
         private final Map<NodeId, JobProgress> latest = new TreeMap<>();
 
@@ -53,8 +55,8 @@ public final class JobOperations {
         private boolean isAsking;
         private long askedNs;
 
-        Operation(int limit) {
-            this.limit = limit;
+        Operation(JobCommand command) {
+            this.command = command;
         }
     }
 
@@ -110,7 +112,12 @@ public final class JobOperations {
             reply.accept(
                     refusal(MAX_OPEN + " commands on jobs are running on this node, the maximum; try again later"));
         } else {
-            Operation begun = new Operation(command.getLimit());
+            Operation begun = new Operation(wrapped(command)
+                    .setIssued(peers.clock().next())
+                    .clearPauses()
+                    .addAllPauses(
+                            command.getPausesList().stream().map(pauses::stamp).toList())
+                    .build());
             begun.callers.add(reply);
             begun.reports = command.getReports();
             begun.common.setOperation(command.getOperation());
@@ -120,14 +127,7 @@ public final class JobOperations {
             }
             begun.busy.add(peers.self());
             operations.put(command.getOperation(), begun);
-            ask(
-                    begun,
-                    wrapped(command)
-                            .setIssued(peers.clock().next())
-                            .clearPauses()
-                            .addAllPauses(command.getPausesList().stream()
-                                    .map(pauses::stamp)
-                                    .toList()));
+            ask(begun, begun.command.toBuilder());
         }
     }
 
@@ -159,6 +159,7 @@ public final class JobOperations {
 
     private void ask(Operation operation, JobCommand.Builder command) {
         List<NodeId> asked = List.copyOf(operation.busy);
+        operation.asked.addAll(asked);
         operation.busy.clear();
         operation.isAsking = true;
         operation.askedNs = peers.clock().nowNs();
@@ -239,7 +240,7 @@ public final class JobOperations {
             if (!progress.getEnded()) {
                 operation.busy.add(from);
             } else if (before == null || !before.getEnded()) {
-                JobListing.trim(operation.common.addAllListed(progress.getListedList()), operation.limit);
+                JobListing.trim(operation.common.addAllListed(progress.getListedList()), operation.command.getLimit());
             }
             polls.onAnswer(from, poll, true);
         }
@@ -286,9 +287,24 @@ public final class JobOperations {
         return part.task().isEnded();
     }
 
+    /** A server that has joined during the command may own jobs by now, which no other node has visited. */
+    private boolean asksNewcomers(Operation operation) {
+        peers.placement().jobOwners().stream()
+                .filter(node -> !operation.asked.contains(node))
+                .forEach(operation.busy::add);
+        if (operation.busy.isEmpty()) {
+            return false;
+        }
+        ask(operation, operation.command.toBuilder());
+        return true;
+    }
+
     /** Returns whether the operation can be forgotten. */
     private boolean advanceOperation(Operation operation) {
         if (operation.isAsking) {
+            return false;
+        }
+        if (operation.busy.isEmpty() && !operation.callers.isEmpty() && asksNewcomers(operation)) {
             return false;
         }
         boolean isEnded = operation.busy.isEmpty();

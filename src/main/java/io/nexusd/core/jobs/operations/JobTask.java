@@ -79,6 +79,9 @@ final class JobTask {
     /** For the messages of the present step that the owners were asked for, whether the target has them. */
     private final Map<String, Boolean> inTarget = new HashMap<>();
 
+    /** The segments for which this node has waited. The node that gets one of them may have ended its part before. */
+    private final Set<Segment> awaited = new HashSet<>();
+
     private final ErrorKinds errors = new ErrorKinds();
 
     /** What a dry run has counted, if the command is that dry run or is limited to its jobs. */
@@ -148,16 +151,23 @@ final class JobTask {
                 && (isUnsettled
                         ? peers.clock().nowNs() - begunNs < NotePeers.PATIENCE_NS
                         : command.getGroupsList().stream().anyMatch(this::awaitsClaims))) {
+            command.getGroupsList()
+                    .forEach(group ->
+                            awaited.addAll(parts.replication().whereabouts().unsettled(group)));
             return;
         }
         hasSelected = true;
-        isIncomplete = isUnsettled;
+        isIncomplete = isUnsettled
+                || awaited.stream()
+                        .anyMatch(segment ->
+                                segment.hasOpenJobs() && !store.segments().owns(segment));
+        awaited.clear();
         if (!command.getSelection().isEmpty() && selection.isEmpty()) {
             // The selection has expired, or this node has started after the dry run.
             isIncomplete = true;
             return;
         }
-        if (isUnsettled && moves()) {
+        if (isIncomplete && moves()) {
             // The jobs of a key would arrive out of order.
             return;
         }

@@ -116,6 +116,15 @@ public final class Whereabouts {
                                 && !peers.isReachable(bucket.state.owner())));
     }
 
+    /** The segments of a group that this node has claimed and cannot use yet, or is handing over. */
+    public List<Segment> unsettled(String group) {
+        return totals.of(group)
+                .filter(bucket -> isMoving(bucket) && (bucket.state.isOwner() || bucket.state.isInTransit()))
+                .flatMap(bucket -> bucket.segments.stream())
+                .map(sync -> sync.segment)
+                .toList();
+    }
+
     /** Whether jobs with ids under a name are about to come to this node, or are on their way from it. */
     public boolean areIdsMoving(String name) {
         return totals.named(name).stream().anyMatch(bucket -> bucket.state.hasIds() && isMoving(bucket));
