@@ -88,6 +88,7 @@ public final class Interests {
      * @param whenFull the policy that it has chosen
      * @param spreads whether a member wants no preference over those of other nodes, because its publishers are not beside it
      * @param id names it in warnings
+     * @param isStored whether it belongs to a stored session, whose commits the other nodes await
      */
     public record Subscribe(
             long handle,
@@ -97,14 +98,15 @@ public final class Interests {
             Optional<WorkerTerms> terms,
             Optional<Settings.BackpressurePolicy> whenFull,
             boolean spreads,
-            String id) {
+            String id,
+            boolean isStored) {
         public Subscribe {
             filters = List.copyOf(filters);
         }
 
         /** A subscription without acknowledgements. */
         public Subscribe(long handle, List<String> filters, String group, boolean wantsRetained) {
-            this(handle, filters, group, wantsRetained, Optional.empty(), Optional.empty(), false, "");
+            this(handle, filters, group, wantsRetained, Optional.empty(), Optional.empty(), false, "", false);
         }
 
         public boolean acknowledges() {
@@ -144,7 +146,7 @@ public final class Interests {
     }
 
     /**
-     * The distinct filters of this node, those of groups included, in ascending byte order, and their hash.
+     * The distinct filters of this node, those of groups and the marks of stored ones included, in ascending byte order, and their hash.
      *
      * @param revision grows with each change
      */

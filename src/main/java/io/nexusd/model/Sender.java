@@ -8,7 +8,7 @@ package io.nexusd.model;
 public record Sender(String principal, Allowance retained, Allowance jobs, Retaining retaining) {
     public static final Sender UNKNOWN = new Sender("", Allowance.UNLIMITED, Allowance.UNLIMITED);
 
-    /** What becomes of a retained publish that cannot be stored. */
+    /** What becomes of a retained publish that cannot be stored. Only a sender that can be refused learns that a publish is unconfirmed. */
     public enum Retaining {
         /** It is refused. */
         OR_REFUSE,

@@ -5,10 +5,7 @@ import io.nexusd.core.cluster.Parts;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.ClientIdPattern;
 import io.nexusd.model.Envelope;
-import io.nexusd.model.MqttQos;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.PresentValues;
-import io.nexusd.model.Sender;
 import io.nexusd.model.ShellWord;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.FullSessions;
@@ -146,16 +143,9 @@ final class FullFilters {
         if (all == null) {
             index();
         }
-        return all.isEmpty() || !isRefusable(message)
+        return all.isEmpty() || !StoredPromise.covers(message)
                 ? Optional.empty()
                 : reasonsByTopic.computeIfAbsent(message.topic(), this::reason);
-    }
-
-    /** Nobody would repeat a message with QoS 0, a will, or the end of a present value, and their other subscribers need them. */
-    private static boolean isRefusable(Envelope message) {
-        return !MqttQos.isZero(message)
-                && message.sender().retaining() != Sender.Retaining.WILL
-                && !PresentValues.isMarked(message.messageId());
     }
 
     private void index() {

@@ -15,7 +15,7 @@ import io.nexusd.core.disk.Disk;
 import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.disk.SessionRows.MirrorRow;
+import io.nexusd.proto.notes.Wire.MirrorRow;
 import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -9,7 +9,7 @@ import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.model.NodeId;
-import io.nexusd.proto.disk.SessionRows.MirrorRow;
+import io.nexusd.proto.notes.Wire.MirrorRow;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.SessionChanges;
 import io.nexusd.proto.notes.Wire.Verdict;

@@ -13,6 +13,7 @@ import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.Backlogs;
 import io.nexusd.core.retained.RetainedPublishes;
+import io.nexusd.core.roaming.StoredPromise;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
@@ -247,6 +248,11 @@ final class Dispatch {
         }
         latecomers.keep(envelope, receivers, route.sharedFilters(), nowNs);
         batch.forward(index, envelope, receivers);
+        if (!route.storing().isEmpty() && StoredPromise.covers(envelope)) {
+            route.storing()
+                    .forEach(peer -> batch.commitsAt(peer)
+                            .add(index, envelope, route.peers().contains(peer)));
+        }
         if (span != null) {
             span.put("nexusd.subscriptions", subscriptions);
             span.put("nexusd.peers", receivers.size());

@@ -18,6 +18,7 @@ import io.nexusd.core.retained.RetainedPublishes;
 import io.nexusd.model.Copies;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobId;
+import io.nexusd.model.NodeId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class DispatchBatch implements JobBatch {
     /** The retained publishes that are acknowledged also if they are not stored. */
     private final Set<Integer> unrefusable = new HashSet<>(0);
 
+    private Map<NodeId, AwaitedCommit> commits = Map.of();
     private int unstored;
 
     private int deferredJobs;
@@ -270,6 +272,30 @@ final class DispatchBatch implements JobBatch {
                     Routing.Refused.Cause.NO_ROOM);
         }
         return byMessageOfDeliveries(delivered.overflows());
+    }
+
+    /** The publishes that the stored sessions of another node want. */
+    AwaitedCommit commitsAt(NodeId peer) {
+        commits = commits.isEmpty() ? new LinkedHashMap<>() : commits;
+        return commits.computeIfAbsent(peer, first -> new AwaitedCommit());
+    }
+
+    /** Completes after {@code others}, when the stored sessions of other nodes have the publishes or these are reported as unconfirmed. */
+    Future<?> withCommits(Future<?> others, RemoteCommits remote) {
+        if (commits.isEmpty() || receipt != 0) {
+            return others;
+        }
+        Future<?> all = others;
+        for (Map.Entry<NodeId, AwaitedCommit> awaited : commits.entrySet()) {
+            Future<Optional<String>> outcome =
+                    remote.await(awaited.getKey(), awaited.getValue().lastNumber());
+            all = all.compose(v -> outcome).map(problem -> {
+                problem.ifPresent(
+                        text -> fail(awaited.getValue().refusable(), text, Routing.Refused.Cause.UNAVAILABLE));
+                return null;
+            });
+        }
+        return all;
     }
 
     private void fail(Stream<Integer> indexes, String reason, Routing.Refused.Cause cause) {

@@ -4,6 +4,7 @@ import io.nexusd.bus.Interests.InterestRevision;
 import io.nexusd.bus.Interests.LocalInterest;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.StoredFilter;
 import io.nexusd.model.Utf8Order;
 import java.util.HashMap;
 import java.util.List;
@@ -14,19 +15,23 @@ import java.util.TreeMap;
 final class Interest {
     private final TreeMap<String, Integer> subscriptionsByFilter = new TreeMap<>(Utf8Order.INSTANCE);
     private long revision;
+    private int marks;
 
     /** Adds a subscription to a filter; true if the filter is new. */
     boolean add(String filter) {
-        return changed(subscriptionsByFilter.merge(filter, 1, Integer::sum) == 1);
+        return changed(filter, 1, subscriptionsByFilter.merge(filter, 1, Integer::sum) == 1);
     }
 
     /** Removes a subscription from a filter; true if it was the last one. */
     boolean remove(String filter) {
         return changed(
+                filter,
+                -1,
                 subscriptionsByFilter.computeIfPresent(filter, (f, count) -> count == 1 ? null : count - 1) == null);
     }
 
-    private boolean changed(boolean isChanged) {
+    private boolean changed(String filter, int difference, boolean isChanged) {
+        marks += isChanged && StoredFilter.isMark(filter) ? difference : 0;
         revision += isChanged ? 1 : 0;
         return isChanged;
     }
@@ -44,12 +49,16 @@ final class Interest {
     /** The number of subscriptions by filter, where a shared filter counts for its filter. */
     Map<String, Integer> counts() {
         Map<String, Integer> counts = new HashMap<>();
-        subscriptionsByFilter.forEach(
-                (filter, count) -> counts.merge(SharedFilter.filterOf(filter), count, Integer::sum));
+        subscriptionsByFilter.forEach((filter, count) -> {
+            if (!StoredFilter.isMark(filter)) {
+                counts.merge(SharedFilter.filterOf(filter), count, Integer::sum);
+            }
+        });
         return Map.copyOf(counts);
     }
 
+    /** The number of filters, without the marks of stored ones. */
     int size() {
-        return subscriptionsByFilter.size();
+        return subscriptionsByFilter.size() - marks;
     }
 }

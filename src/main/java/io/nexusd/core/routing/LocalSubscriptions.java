@@ -10,14 +10,17 @@ import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.StoredFilter;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -36,6 +39,9 @@ final class LocalSubscriptions {
     private final AnnouncementThrottle announcements = new AnnouncementThrottle();
     /** For each subscription that waits for retained messages, its last request for them. */
     private final Map<Long, Future<Void>> scanning = new HashMap<>();
+
+    /** The handles of the subscriptions of stored sessions. */
+    private final Set<Long> stored = new HashSet<>();
 
     /** Read by metrics scrapes on other threads. */
     private final AtomicInteger filters = new AtomicInteger();
@@ -95,7 +101,10 @@ final class LocalSubscriptions {
             }
             jobs.onJoined(subscribe, added);
         }
-        changeInterest(added, List.of());
+        if (subscribe.isStored()) {
+            stored.add(subscribe.handle());
+        }
+        changeInterest(subscribe.handle(), added, List.of());
         Position position = start.get();
         if (!subscribe.wantsRetained() || isMember) {
             return Future.succeededFuture(new Subscribed(List.of(), position));
@@ -110,7 +119,7 @@ final class LocalSubscriptions {
         if (!change.filters().isEmpty()) {
             routes.addSubscription(change.handle(), change.filters());
         }
-        changeInterest(change.filters(), before);
+        changeInterest(change.handle(), change.filters(), before);
         Position position = start.get();
         return retainedOf(change.handle(), change.retainedOf(), () -> {})
                 .map(messages -> new Subscribed(messages, position));
@@ -142,7 +151,19 @@ final class LocalSubscriptions {
         scanning.remove(handle);
         retained.onUnsubscribe(handle);
         jobs.onLeft(handle);
-        changeInterest(List.of(), routes.removeSubscription(handle));
+        changeInterest(handle, List.of(), routes.removeSubscription(handle));
+        stored.remove(handle);
+    }
+
+    private static List<String> marks(List<String> filters) {
+        return filters.stream().map(StoredFilter::markOf).toList();
+    }
+
+    private void changeInterest(long handle, List<String> added, List<String> removed) {
+        changeInterest(added, removed);
+        if (stored.contains(handle)) {
+            changeInterest(marks(added), marks(removed));
+        }
     }
 
     private void changeInterest(List<String> added, List<String> removed) {

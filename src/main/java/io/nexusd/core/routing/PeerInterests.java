@@ -15,6 +15,7 @@ import io.nexusd.core.memory.Holder;
 import io.nexusd.core.replay.ReplayNode;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.StoredFilter;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ final class PeerInterests {
     private final NoteExchange notes;
     private final ReplayNode replay;
     private final JobService jobs;
+    private final RemoteCommits commits;
     private final Account memory;
     /** The members with an origin log whose interest is not applied yet. They get no message before the greeting. */
     private final Set<NodeId> unrouted = new HashSet<>();
@@ -62,7 +64,8 @@ final class PeerInterests {
             Forwarder forwarder,
             NoteExchange notes,
             ReplayNode replay,
-            JobService jobs) {
+            JobService jobs,
+            RemoteCommits commits) {
         this.bus = bus;
         this.meters = meters;
         this.routes = routes;
@@ -71,6 +74,7 @@ final class PeerInterests {
         this.notes = notes;
         this.replay = replay;
         this.jobs = jobs;
+        this.commits = commits;
         memory = bus.memory().open(Holder.SUBSCRIPTIONS);
     }
 
@@ -93,10 +97,16 @@ final class PeerInterests {
                 wait -> Future.succeededFuture(new Interests.Barred(notes.gate().barredFrom(wait.filters()))));
         bus.on(Gossip.NEIGHBOURS, routes::setNeighbours);
         bus.on(Membership.PEER_INTEREST, changed -> {
+            List<String> filters = StoredFilter.withoutMarks(changed.filters());
             if (notes.gate().isRestricted(changed.id())) {
-                announced.put(changed.id(), changed.filters());
+                announced.put(changed.id(), filters);
             }
-            onInterest(changed.id(), notes.gate().interest(changed.id(), changed.filters()));
+            commits.onFilters(
+                    changed.id(),
+                    StoredFilter.markedIn(changed.filters()).stream()
+                            .filter(filter -> notes.gate().mayRead(changed.id(), filter))
+                            .toList());
+            onInterest(changed.id(), notes.gate().interest(changed.id(), filters));
         });
         bus.on(Membership.INTEREST_AWAITED, awaited -> {
             unconfirmed.put(awaited.id(), awaited.revision());

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 public final class RouteTable implements JobRoutes {
     private final TopicTrie<Long> subscriptions = new TopicTrie<>();
     private final TopicTrie<NodeId> peers = new TopicTrie<>();
+    private final StoringPeers storing = new StoringPeers();
     private final GroupAssignment groups = new GroupAssignment();
     /** By handle: filters, or shared filters for a member of a group. */
     private final Map<Long, List<String>> interestBySubscription = new HashMap<>();
@@ -37,7 +38,7 @@ public final class RouteTable implements JobRoutes {
     private final RouteCache cache;
 
     /** Many topics have the same receivers, and then share the route. */
-    private Route lastRoute = new Route(List.of(), List.of(), List.of());
+    private Route lastRoute = new Route(List.of(), List.of(), List.of(), List.of());
 
     private long peerInterestBytes;
     private BiPredicate<NodeId, String> mayRead = (id, topic) -> true;
@@ -47,12 +48,17 @@ public final class RouteTable implements JobRoutes {
      * The receivers of a topic. The lists are immutable.
      *
      * @param sharedFilters the matching shared filters; one member of each gets a message
+     * @param storing the nodes whose stored sessions may want a message
      * @param receivers the peers as receivers of a message that is neither retained nor for a group
      */
     public record Route(
-            List<Long> subscriptions, List<NodeId> peers, List<String> sharedFilters, List<Receiver> receivers) {
-        Route(List<Long> subscriptions, List<NodeId> peers, List<String> sharedFilters) {
-            this(subscriptions, peers, sharedFilters, new ReceiverList(peers).receivers());
+            List<Long> subscriptions,
+            List<NodeId> peers,
+            List<String> sharedFilters,
+            List<NodeId> storing,
+            List<Receiver> receivers) {
+        Route(List<Long> subscriptions, List<NodeId> peers, List<String> sharedFilters, List<NodeId> storing) {
+            this(subscriptions, peers, sharedFilters, storing, new ReceiverList(peers).receivers());
         }
     }
 
@@ -78,11 +84,16 @@ public final class RouteTable implements JobRoutes {
         peers.match(topic, matchedPeers);
         Set<String> matchedSharedFilters = new LinkedHashSet<>();
         groups.match(topic, matchedSharedFilters);
+        List<NodeId> matchedStoring = storing.match(topic);
         if (!areSame(matchedSubscriptions, lastRoute.subscriptions())
+                || !matchedStoring.equals(lastRoute.storing())
                 || !areSame(matchedPeers, lastRoute.peers())
                 || !areSame(matchedSharedFilters, lastRoute.sharedFilters())) {
             lastRoute = new Route(
-                    List.copyOf(matchedSubscriptions), List.copyOf(matchedPeers), List.copyOf(matchedSharedFilters));
+                    List.copyOf(matchedSubscriptions),
+                    List.copyOf(matchedPeers),
+                    List.copyOf(matchedSharedFilters),
+                    matchedStoring);
         }
         return lastRoute;
     }
@@ -191,6 +202,11 @@ public final class RouteTable implements JobRoutes {
         invalidate(changed);
     }
 
+    /** Replaces the filters of the stored sessions of a node, which may have left. */
+    void setStoredFilters(NodeId id, List<String> filters) {
+        invalidate(storing.set(id, filters));
+    }
+
     /** The distinct filters in byte order. Nodes send them so, in which case the list is returned unchanged. */
     private static List<String> ordered(List<String> filters) {
         for (int i = 1; i < filters.size(); i++) {
@@ -260,7 +276,7 @@ public final class RouteTable implements JobRoutes {
 
     /** The memory of the filters of all peers. */
     long peerInterestBytes() {
-        return peerInterestBytes;
+        return peerInterestBytes + storing.bytes();
     }
 
     int subscriptionCount() {

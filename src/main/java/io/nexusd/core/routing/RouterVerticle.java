@@ -7,6 +7,7 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retirement;
+import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.NodeReceipt;
@@ -84,6 +85,8 @@ public final class RouterVerticle extends VerticleBase {
     private PublishGate gate;
     private HeldPublishes held;
     private RetainedDrain retainedDrain;
+    private RemoteCommits commits;
+    private CommitReports commitReports;
 
     private Confirmations confirmations;
     private GroupMessages groupMessages;
@@ -162,7 +165,18 @@ public final class RouterVerticle extends VerticleBase {
         RoamingService roaming = new RoamingService(
                 bus, meters, notes, disk, jobs.node().replication().servers()::directory);
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
-        notes.listen(List.of(jobs, replay, roaming, new CallService(bus, notes), retained, state, unreachable));
+        commits = new RemoteCommits(notes.peers(), routes::setStoredFilters);
+        commitReports = new CommitReports(notes.peers(), () -> bus.request(Roaming.STORED));
+        notes.listen(List.of(
+                jobs,
+                replay,
+                roaming,
+                new CallService(bus, notes),
+                retained,
+                state,
+                unreachable,
+                commits,
+                commitReports));
         roaming.listen();
         jobs.listen(bus);
         replay.listen(vertx);
@@ -210,7 +224,8 @@ public final class RouterVerticle extends VerticleBase {
                 new Departure(notes, List.of(new JobDrain(jobs), roaming, replay, retainedDrain), disk, meters);
         bus.answer(
                 Lifecycle.FLUSH_ROUTES,
-                flush -> DrainWait.until(vertx, () -> held.size() + forwarder.inFlight(), flush.withinMs())
+                flush -> DrainWait.until(
+                                vertx, () -> held.size() + forwarder.inFlight() + commits.size(), flush.withinMs())
                         .andThen(left -> held.abandon())
                         .eventually(disk::committed)
                         .map(Lifecycle.Flushed::new));
@@ -269,7 +284,7 @@ public final class RouterVerticle extends VerticleBase {
 
     private void listenToMembership() {
         PeerInterests interests =
-                new PeerInterests(bus, meters, routes, startupReplay, forwarder, notes, replay.node(), jobs);
+                new PeerInterests(bus, meters, routes, startupReplay, forwarder, notes, replay.node(), jobs, commits);
         interests.listen();
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
             if (sidecars.apply(changed.security().access())) {
@@ -391,7 +406,7 @@ public final class RouterVerticle extends VerticleBase {
                         .otherwise(batch::failRetained)
                         .andThen(any -> meters.retainedUnstored(batch.unstored()))
                 : Future.succeededFuture();
-        Future<?> safe = replay.whenWitnessed(jobs.confirmed(batch));
+        Future<?> safe = batch.withCommits(replay.whenWitnessed(jobs.confirmed(batch)), commits);
         if (safe.succeeded() && stored.succeeded() && atLinks.succeeded()) {
             return atSubscribers.map(here -> batch.published(here, atLinks.result()));
         }
@@ -435,10 +450,11 @@ public final class RouterVerticle extends VerticleBase {
         if (!batch.unassigned().isEmpty()) {
             redeliver(batch.unassigned());
         }
-        if (messages.expectReceipts()) {
-            return deliver(batch, true).map(overflows -> batch.received(messages.messages(), overflows));
-        }
-        return deliver(batch, false).map(Received.WITHOUT_RECEIPTS);
+        Future<Received> received = messages.expectReceipts()
+                ? deliver(batch, true).map(overflows -> batch.received(messages.messages(), overflows))
+                : deliver(batch, false).map(Received.WITHOUT_RECEIPTS);
+        commitReports.onDelivered(messages.messages());
+        return received;
     }
 
     private void redeliver(List<Redelivery> messages) {

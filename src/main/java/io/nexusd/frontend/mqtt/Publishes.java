@@ -130,7 +130,7 @@ final class Publishes {
                         System.currentTimeMillis(),
                         System.nanoTime(),
                         (message, span) -> onAccepted(
-                                message.retain() && !hasAnswer(qos)
+                                (message.retain() || qos > 0) && !hasAnswer(qos)
                                         ? message.sentBy(message.sender().with(Sender.Retaining.IF_POSSIBLE))
                                         : message,
                                 span));

@@ -8,6 +8,7 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.FetchAttempts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
+import io.nexusd.model.StoredFilter;
 import io.nexusd.proto.mesh.GossipFrame.Alive;
 import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.List;
@@ -324,7 +325,7 @@ final class RemoteMember {
                 suspected ? State.SUSPECTED : State.ALIVE,
                 isNeighbour || suspected ? heardWallMs : Math.max(heardWallMs, rumouredWallMs),
                 interest.hash(),
-                interest.filters(),
+                StoredFilter.withoutMarks(interest.filters()),
                 linked,
                 linked ? Optional.of(encrypted) : Optional.empty(),
                 Optional.ofNullable(reachedAt),

@@ -80,6 +80,8 @@ final class NoteRights {
         rule(KindCase.MIRROR_CHANGES, REFUSE, REFUSE);
         rule(KindCase.MIRROR_STORED, REFUSE, REFUSE);
         rule(KindCase.MIRROR_OFFER, REFUSE, REFUSE);
+        rule(KindCase.AWAIT_COMMIT, PASS, PASS);
+        rule(KindCase.COMMITTED, PASS, PASS);
         rule(KindCase.FULL_SESSIONS, SessionNotes::fullFrom, SessionNotes::fullTo);
         rule(KindCase.CALL, SessionNotes::call, SessionNotes::call);
         rule(KindCase.CALL_OUTCOME, SessionNotes::callOutcome, SessionNotes::callOutcome);

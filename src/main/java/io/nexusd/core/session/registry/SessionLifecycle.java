@@ -128,7 +128,8 @@ public final class SessionLifecycle {
                                 options.acknowledgement().map(AcknowledgementRules::terms),
                                 options.backpressure(),
                                 registry.isHeld(session),
-                                session.id()))
+                                session.id(),
+                                session.mailbox().journal().isOn()))
                 .andThen(added -> {
                     if (added.succeeded()) {
                         session.mailbox().begin(added.result().start());

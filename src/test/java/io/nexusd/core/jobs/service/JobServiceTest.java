@@ -250,7 +250,8 @@ class JobServiceTest {
                         Optional.of(WorkerTerms.getDefaultInstance()).filter(terms -> acknowledges),
                         Optional.empty(),
                         true,
-                        "s" + handle),
+                        "s" + handle,
+                        false),
                 List.of(group)));
     }
 

@@ -1,0 +1,195 @@
+package io.nexusd.sim;
+
+import static io.nexusd.sim.GrpcClient.numbers;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttVersion;
+import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A publish that a stored session wants is confirmed when the disks of that session have it, whichever node took it. */
+@Simulated
+class RemoteCommitSimulationTest {
+    /** Servers, followed by sidecars. */
+    private static Simulation mesh(int servers, int sidecars) {
+        Simulation sim = new Simulation(1, servers + sidecars).set("mqtt.port", 1883);
+        sim.nodes().subList(0, servers).forEach(node -> node.set("data.dir", "data"));
+        sim.nodes().subList(servers, servers + sidecars).forEach(node -> node.set("node.role", "sidecar"));
+        return sim.up();
+    }
+
+    private static SubscribeRequest.Builder durable() {
+        return GrpcClient.awaiting("t").setDurable("index").setAcceptPositions(true);
+    }
+
+    private static void leaveDurable(Simulation sim, int node) {
+        GrpcClient client = sim.grpc(sim.node(node));
+        client.subscribe(durable());
+        client.kill();
+        sim.run(ofSeconds(2));
+    }
+
+    private static Duration timeOfPublish(Simulation sim, int node, String topic) {
+        Duration begun = sim.now();
+        assertThat(sim.node(node).client().publish(topic, "x").getSuccess()).isTrue();
+        return sim.now().minus(begun);
+    }
+
+    private static void assertUnconfirmed(GrpcClient publisher, String payload) {
+        assertThatThrownBy(() -> publisher.publish("t", payload))
+                .hasMessageContainingAll("UNAVAILABLE", "unconfirmed", "'n0'");
+    }
+
+    @ParameterizedTest(name = "of a subscription on node {0}")
+    @ValueSource(ints = {0, 3})
+    void shouldKeepWhatWasConfirmedRightBeforeAPowerLoss(int home) {
+        Simulation sim = mesh(2, 2);
+        leaveDurable(sim, home);
+        sim.select(0, 1).forEach(server -> server.disk().setLatency(ofMillis(50)));
+        sim.slow(sim.select(2), sim.select(0, 1, 3), ofMillis(100));
+
+        sim.node(2).client().publishNumbers("t", 0, 5);
+        sim.nodes().forEach(SimNode::vanish);
+        sim.heal();
+        sim.up(0, 1);
+
+        assertThat(sim.grpc(sim.node(1)).subscribe(durable()).awaitMessages(5).payloads())
+                .isEqualTo(numbers(0, 5));
+    }
+
+    @Test
+    void shouldKeepThatForADeviceToo() {
+        Simulation sim = mesh(1, 1);
+        MqttDevice absent = sim.mqtt(0);
+        absent.connect("valve");
+        absent.subscribe("t");
+        absent.disconnect();
+        MqttDevice sensor = sim.mqtt(1);
+        sensor.connect("sensor");
+        sim.run(ofSeconds(2));
+        sim.node(0).disk().setLatency(ofMillis(200));
+
+        sensor.publish("t", "open");
+        sim.nodes().forEach(SimNode::vanish);
+        sim.up(0);
+
+        MqttDevice valve = sim.mqtt(0);
+        valve.connect("valve");
+        sim.untilAsserted(() -> assertThat(valve.texts()).containsExactly("open"));
+    }
+
+    @Test
+    void shouldLetOtherTopicsWaitForNoDisk() {
+        Simulation sim = mesh(1, 1);
+        leaveDurable(sim, 0);
+        GrpcSubscription plain = sim.grpc(sim.node(0)).subscribe(GrpcClient.awaiting("other"));
+        sim.node(0).disk().setLatency(ofSeconds(2));
+        sim.grpc(sim.node(1)).flood("t", 200, 100);
+        sim.run(ofMillis(500));
+
+        Duration begun = sim.now();
+        timeOfPublish(sim, 1, "other");
+        plain.awaitMessages(1);
+
+        assertThat(sim.now().minus(begun)).isLessThan(ofSeconds(1));
+        assertThat(timeOfPublish(sim, 1, "t")).isGreaterThanOrEqualTo(ofSeconds(2));
+    }
+
+    @Test
+    void shouldWaitNoLongerWhenTheSessionHasEnded() {
+        Simulation sim = mesh(1, 1);
+        MqttDevice device = sim.mqtt(0);
+        device.connect("valve");
+        device.subscribe("t");
+        device.disconnect();
+        sim.run(ofSeconds(1));
+        sim.mqtt(0).connect(MqttDevice.session("valve", Duration.ZERO).cleanSession(true));
+        sim.run(ofSeconds(2));
+
+        sim.node(0).kill();
+
+        timeOfPublish(sim, 1, "t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kill", "stop", "vanish"})
+    void shouldReportAPublishAsUnconfirmedWhileNoServerIsInReach(String how) {
+        Simulation sim = mesh(1, 1);
+        leaveDurable(sim, 0);
+        GrpcSubscription live = sim.grpc(sim.node(1)).subscribe(GrpcClient.awaiting("t"));
+        GrpcClient publisher = sim.node(1).client();
+
+        switch (how) {
+            case "kill" -> sim.node(0).kill();
+            case "stop" -> sim.node(0).stop();
+            default -> sim.node(0).vanish();
+        }
+        assertUnconfirmed(publisher, "0");
+        sim.run(ofSeconds(40));
+        assertUnconfirmed(publisher, "1");
+        assertThat(publisher.publish("other", "x").getSuccess()).isTrue();
+        assertThat(live.awaitMessages(2).payloads()).isEqualTo(numbers(0, 2));
+
+        sim.up(0).awaitMesh();
+        sim.run(ofSeconds(2));
+        timeOfPublish(sim, 1, "t");
+    }
+
+    @Test
+    void shouldSilenceNoDeviceOfVersion3Meanwhile() {
+        Simulation sim = mesh(1, 1);
+        leaveDurable(sim, 0);
+        MqttDevice sensor = sim.mqtt(1);
+        sensor.connect(
+                MqttDevice.session("sensor", Duration.ZERO).cleanSession(true).protocolVersion(MqttVersion.MQTT_3_1_1));
+        sim.node(0).kill();
+
+        assertThat(sensor.publish("t", "open").fixedHeader().messageType()).isEqualTo(MqttMessageType.PUBACK);
+        assertThat(sensor.isOpen()).isTrue();
+    }
+
+    @Test
+    void shouldReportAPublishAsUnconfirmedWhileTheDiskOfTheSessionFails() {
+        Simulation sim = mesh(1, 1);
+        leaveDurable(sim, 0);
+
+        sim.node(0).disk().setFailing(true);
+        assertUnconfirmed(sim.node(1).client(), "0");
+
+        sim.node(0).disk().setFailing(false);
+        sim.run(ofSeconds(10));
+        timeOfPublish(sim, 1, "t");
+    }
+
+    @Test
+    void shouldWaitOnceForAFrozenServerThatHasAMirror() {
+        Simulation sim = mesh(2, 1);
+        leaveDurable(sim, 0);
+        sim.node(0).pause();
+
+        assertThat(timeOfPublish(sim, 2, "t")).isGreaterThan(ofSeconds(1));
+        assertThat(timeOfPublish(sim, 2, "t")).isLessThan(ofMillis(100));
+
+        sim.heal();
+        sim.node(0).disk().setLatency(ofMillis(200));
+        sim.run(ofSeconds(10));
+        assertThat(timeOfPublish(sim, 2, "t")).isGreaterThanOrEqualTo(ofMillis(200));
+    }
+
+    @Test
+    void shouldShowOperatorsNoMark() {
+        Simulation sim = mesh(1, 1);
+        leaveDurable(sim, 0);
+
+        assertThat(sim.node(1).view("/peerz").encode()).contains("\"t\"").doesNotContain("$stored");
+        assertThat(sim.node(0).metric("nexusd_active_topics")).isEqualTo(1);
+    }
+}
