@@ -73,6 +73,28 @@ class HostTest(unittest.TestCase):
         """)
         self.assertEqual(output, "-15\n7\n")
 
+    def test_lets_sigterm_end_a_busy_child_of_a_handler(self) -> None:
+        output = self.run_program("""
+            import os, signal, sys, nexusd
+            def work(job):
+                reader, writer = os.pipe()
+                if (child := os.fork()) == 0:
+                    signal.alarm(30)
+                    os.write(writer, b"started")
+                    while True:
+                        pass
+                os.read(reader, 7)
+                os.kill(child, signal.SIGTERM)
+                print(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
+                client.drain()
+            with nexusd.Client() as client:
+                signal.signal(signal.SIGTERM, lambda *_: client.drain())
+                jobs = client.subscribe(sys.argv[1], work, acknowledge=True)
+                client.publish(sys.argv[1], "job")
+                jobs.wait()
+        """)
+        self.assertEqual(output, "-15\n")
+
     def test_publishes_in_a_child_if_grpc_was_imported_first(self) -> None:
         first = "\n    import os; os.environ.pop('GRPC_ENABLE_FORK_SUPPORT', None); import grpc"
         self.assertEqual(self.run_program(first + _FORKING), "published\ngoes on\n")

@@ -212,6 +212,11 @@ def _at_exit() -> None:
         core.at_exit()
 
 
+def _before_fork() -> None:
+    _inherited_signal.before_fork()
+    _host.before_fork()
+
+
 def _after_fork() -> None:
     _host.after_fork()
     _log.after_fork()
@@ -224,6 +229,4 @@ def _after_fork() -> None:
 
 
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(
-        before=_host.before_fork, after_in_child=_after_fork, after_in_parent=_host.after_fork_in_parent
-    )
+    os.register_at_fork(before=_before_fork, after_in_child=_after_fork, after_in_parent=_host.after_fork_in_parent)

@@ -6,9 +6,15 @@ so the same handler would make it ignore the signal, and `Process.terminate` or 
 
 import contextlib
 import signal
+import threading
 from types import FrameType
 
 _closings = 0
+_forking = threading.local()
+
+
+def before_fork() -> None:
+    _forking.is_main = threading.current_thread() is threading.main_thread()
 
 
 def on_closing() -> None:
@@ -18,7 +24,7 @@ def on_closing() -> None:
 
 
 def after_fork() -> None:
-    """Lets the signal end this process if the inherited handler closes such a client and returns."""
+    """Lets the signal end this process if the inherited handler closes such a client, or might never run."""
     inherited = signal.getsignal(signal.SIGTERM)
     if not callable(inherited):
         return
@@ -32,4 +38,5 @@ def after_fork() -> None:
 
     # A thread that Python has not started is not the main thread of the child.
     with contextlib.suppress(ValueError):
-        signal.signal(signal.SIGTERM, handle)
+        # In the child of another thread, Python runs a handler only if the signal interrupts a system call.
+        signal.signal(signal.SIGTERM, handle if _forking.is_main else signal.SIG_DFL)
