@@ -1,5 +1,7 @@
 package io.nexusd.sim;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
@@ -73,6 +75,13 @@ public final class GrpcClient {
 
     public void publishNumbers(String topic, int from, int to) {
         numbers(from, to).forEach(number -> publish(topic, number));
+    }
+
+    /** Publishes messages that a stored session wants, while no server of that session is in reach. */
+    public void publishUnconfirmed(String topic, List<String> payloads) {
+        for (String payload : payloads) {
+            assertThatThrownBy(() -> publish(topic, payload)).hasMessageContaining("the message is unconfirmed");
+        }
     }
 
     /** The progress of {@link #flood}. */

@@ -168,7 +168,7 @@ class MessageOverlapSimulationTest {
         sim.node(2).kill();
         sim.node(0).drain();
         sim.run(ofSeconds(2));
-        sim.node(1).client().publish("t", "during the drain");
+        sim.node(1).client().publishUnconfirmed("t", List.of("during the drain"));
 
         MqttDevice after = sim.mqtt(1);
 
@@ -394,7 +394,7 @@ class MessageOverlapSimulationTest {
         before.subscribe("t");
         sim.node(0).kill();
         sim.run(ofSeconds(7));
-        sim.node(1).client().publish("t", "during the outage");
+        sim.node(1).client().publishUnconfirmed("t", List.of("during the outage"));
 
         sim.node(1).drain();
         sim.run(ofSeconds(3));
@@ -756,8 +756,9 @@ class MessageOverlapSimulationTest {
         sim.run(ofSeconds(7));
         sim.node(1).kill();
         sim.run(ofSeconds(6));
-        sim.node(2).client().publish("t", "in the log");
+        sim.node(2).client().publishUnconfirmed("t", List.of("in the log"));
         sim.node(1).start();
+        sim.await("the server", () -> sim.node(2).connections(sim.node(1)) > 1);
         sim.run(ofSeconds(1));
         sim.node(2).client().publish("t", "stored");
         sim.slow(sim.select(0), sim.select(2), Duration.ofMillis(20));

@@ -271,8 +271,9 @@ class OutageSimulationTest {
         assertThat(sim.node(1).log()).as("a pause is no stall").noneMatch(line -> line.contains("stalled"));
         sim.node(1).disk().stall();
 
-        sim.node(0).client().publishNumbers("t/a", 0, 200);
+        GrpcClient.Flood flood = sim.node(0).client().flood("t/a", 200, 1000);
         plain.awaitMessages(200);
+        assertThat(flood.accepted()).as("confirmations before the commit").isZero();
         assertThat(sim.node(1).metric("nexusd_data_stalled"))
                 .as("the messages did not wait for the alert")
                 .isZero();

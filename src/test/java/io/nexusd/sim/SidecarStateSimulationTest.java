@@ -529,7 +529,7 @@ class SidecarStateSimulationTest {
         Simulation sim = mesh().up(0, 2);
         Visits visits = new Visits(sim).come(0).leave();
         sim.node(0).stop();
-        sim.node(2).client().publishNumbers("t/a", 0, 5);
+        sim.node(2).client().publishUnconfirmed("t/a", numbers(0, 5));
 
         sim.node(2).drain();
         sim.run(ofSeconds(1));

@@ -21,7 +21,7 @@ class RouteTableTest {
         routes.addPeer(PEER);
         routes.setPeerInterest(PEER, List.of("a/#", "+/b"));
 
-        assertThat(route("a/b")).isEqualTo(new RouteTable.Route(List.of(1L), List.of(PEER), List.of()));
+        assertThat(route("a/b")).isEqualTo(new RouteTable.Route(List.of(1L), List.of(PEER), List.of(), List.of()));
     }
 
     @Test
@@ -149,7 +149,7 @@ class RouteTableTest {
 
     /** Checks the route twice; the second time it comes from the cache. */
     private void assertAnswers(String topic, List<Long> subscriptions, List<NodeId> peers, List<String> shares) {
-        RouteTable.Route expected = new RouteTable.Route(subscriptions, peers, shares);
+        RouteTable.Route expected = new RouteTable.Route(subscriptions, peers, shares, List.of());
         assertThat(route(topic)).isEqualTo(expected);
         assertThat(route(topic)).isEqualTo(expected);
     }
