@@ -18,7 +18,8 @@ final class FormerMembers {
     /** The time for which the origin log is kept for the sessions of members that are down. */
     private static final long PEAK_NS = TimeUnit.DAYS.toNanos(1);
 
-    private static final long MEETING_NS = 250_000_000L;
+    /** A sidecar may hear of a returning server only with a later round of gossip. */
+    private static final long MEETING_NS = 2_000_000_000L;
 
     private final NotePeers peers;
     private final long startedNs;
