@@ -63,10 +63,12 @@ class ShopIT {
                 Path.of(TestDaemon.jar().toString()));
         String numbers = ports.stream().map(String::valueOf).collect(Collectors.joining(" "));
 
-        // The other tests have compiled the libraries of Go with the race detector.
+        // The other tests have compiled the libraries of Go with the race detector. A released example gets the
+        // libraries of this client.
+        String goFlags = examples.equals(Path.of("examples")) ? "GOFLAGS=-race" : "GOFLAGS=-race -mod=mod";
         try (Program shop =
-                new Program(List.of("env", "SHOP_PORTS=" + numbers, "GOFLAGS=-race", clone + "/examples/shop/run"))) {
-            await().atMost(BUILD_LIMIT).until(() -> !shop.output().matches("(building\\n)?"));
+                new Program(List.of("env", "SHOP_PORTS=" + numbers, goFlags, clone + "/examples/shop/run"))) {
+            await().atMost(BUILD_LIMIT).until(() -> shop.output().contains("the shop is open") || !shop.isAlive());
             shop.awaitLines("the shop is open", 1);
             shop.awaitLines("display | fridge: ", 1);
 

@@ -64,6 +64,10 @@ public final class Program implements AutoCloseable {
         input.println(line);
     }
 
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
     public long pid() {
         return process.pid();
     }
