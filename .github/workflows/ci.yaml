@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   run:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
       # Debian 12 with git and Node.js. The tests create network namespaces.
@@ -54,7 +54,7 @@ jobs:
           path: '**/target/*-reports'
 
   coverage:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5

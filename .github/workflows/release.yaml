@@ -9,7 +9,7 @@ permissions:
 
 jobs:
   files:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     outputs:
       version: ${{ steps.names.outputs.version }}
@@ -75,6 +75,10 @@ jobs:
       - uses: actions/checkout@v5
       - run: docker build --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --tag "$TAG" .
       - run: docker run --rm "$TAG" --version
+      - name: Check that the image has the console
+        run: |
+          docker run --rm --entrypoint cat "$TAG" /app/nexusd.jar >image.jar
+          unzip -l image.jar console/index.html
       - name: Push the image
         env:
           GH_TOKEN: ${{ github.token }}
@@ -84,7 +88,7 @@ jobs:
 
   publish:
     needs: [files, image]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
       contents: write

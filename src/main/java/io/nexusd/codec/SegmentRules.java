@@ -31,7 +31,9 @@ final class SegmentRules {
         for (FinishedSeries finished : note.getCompare().getFinishedList()) {
             series(finished.getGroup(), finished.getSeries());
             try {
-                new RoaringBitmap().deserialize(finished.getIndexes().asReadOnlyByteBuffer());
+                RoaringBitmap indexes = new RoaringBitmap();
+                indexes.deserialize(finished.getIndexes().asReadOnlyByteBuffer());
+                NoteRules.require(indexes.validate(), "the indexes of finished segments are malformed");
             } catch (IOException | RuntimeException e) {
                 throw new NoteRules.Invalid("the indexes of finished segments are malformed");
             }

@@ -71,7 +71,9 @@ final class Snapshot {
         LogPairing.check(directory);
         boolean hasLog = Files.exists(directory.resolve(DataDirectory.LOG_FILE));
         // SQLite would create the files that are missing. Without them no daemon runs, and no lock is needed.
-        String query = isLocked ? "?readonly_shm=1" : hasLog ? "?vfs=unix-none" : "?immutable=1";
+        String withoutLocks =
+                System.getProperty("os.name").startsWith("Windows") ? "?vfs=win32-none" : "?vfs=unix-none";
+        String query = isLocked ? "?readonly_shm=1" : hasLog ? withoutLocks : "?immutable=1";
         Connection connection = Format.connect(directory.resolve(DataDirectory.DATABASE), true, query);
         try (Statement sql = connection.createStatement()) {
             if (!isLocked) {

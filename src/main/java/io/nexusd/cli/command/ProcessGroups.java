@@ -30,11 +30,11 @@ final class ProcessGroups implements AutoCloseable {
                 -) leaders="${leaders%% $pid *} ${leaders#* $pid }" ;;
               esac
             done
-            for pid in $leaders; do kill -s "$signal" -- "-$pid" || kill -s "$signal" "$pid"; done
+            for pid in $leaders; do kill "-$signal" "-$pid" || kill -s "$signal" "$pid"; done
             for file in /proc/[0-9]*/stat; do
               read -r status <"$file" || continue
               set -- ${status##*) }
-              case $leaders in *" $4 "*) [ "$3" = "$4" ] || kill -s "$signal" -- "-$3" ;; esac
+              case $leaders in *" $4 "*) [ "$3" = "$4" ] || kill "-$signal" "-$3" ;; esac
             done
             """;
 

@@ -84,6 +84,7 @@ final class HttpRoutes {
                 .add(HttpMethod.POST, "/v1/leases/{lease}/extend", Requirement.SUBSCRIBE, jobs::extend)
                 .add(HttpMethod.POST, "/v1/leases/{lease}/reject", Requirement.SUBSCRIBE, jobs::reject)
                 .add(HttpMethod.GET, "/v1/retained/{topic}", Requirement.SUBSCRIBE, state::get)
+                .add(HttpMethod.HEAD, "/v1/retained/{topic}", Requirement.SUBSCRIBE, state::get)
                 .add(HttpMethod.GET, "/v1/retained", Requirement.SUBSCRIBE, state::list)
                 .add(HttpMethod.GET, "/v1/watch", Requirement.SUBSCRIBE, state::watch)
                 .add(HttpMethod.PUT, "/v1/presence/{topic}", Requirement.PUBLISH, state::announce)

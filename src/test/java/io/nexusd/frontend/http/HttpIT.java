@@ -117,6 +117,11 @@ class HttpIT {
         assertThat(kept.body()).isEqualTo("<b>1</b>");
         assertThat(kept.headers().firstValue("content-type")).hasValue("text/html");
         assertThat(kept.headers().firstValue("nexusd-header-unit")).hasValue("C");
+        HttpResponse<String> head = send(request(daemon, "/v1/retained/kept/1").HEAD());
+        assertThat(head.headers().firstValue("nexusd-header-unit")).hasValue("C");
+        assertThat(head.body()).isEmpty();
+        assertThat(send(request(daemon, "/v1/retained/kept/2").HEAD()).statusCode())
+                .isEqualTo(404);
         // A browser must not run what an application has published.
         assertThat(kept.headers().firstValue("content-security-policy"))
                 .hasValueSatisfying(policy -> assertThat(policy).contains("sandbox"));
