@@ -3317,6 +3317,150 @@ func (x *AnnounceResponse) GetMessageId() string {
 	return ""
 }
 
+// Extension.
+type BacklogRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Group string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
+	// The filter of the workers, compared as text.
+	Filter        string `protobuf:"bytes,2,opt,name=filter,proto3" json:"filter,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BacklogRequest) Reset() {
+	*x = BacklogRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BacklogRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BacklogRequest) ProtoMessage() {}
+
+func (x *BacklogRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BacklogRequest.ProtoReflect.Descriptor instead.
+func (*BacklogRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *BacklogRequest) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *BacklogRequest) GetFilter() string {
+	if x != nil {
+		return x.Filter
+	}
+	return ""
+}
+
+// Extension. All counts are 0 for a group that does not exist.
+type BacklogResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The jobs that a free worker would get.
+	Waiting int64 `protobuf:"varint,1,opt,name=waiting,proto3" json:"waiting,omitempty"`
+	// The jobs that are not due yet.
+	Delayed int64 `protobuf:"varint,2,opt,name=delayed,proto3" json:"delayed,omitempty"`
+	// The jobs that workers have, prefetched ones included.
+	Running int64 `protobuf:"varint,3,opt,name=running,proto3" json:"running,omitempty"`
+	// The jobs that were given up and are kept.
+	Failed  int64 `protobuf:"varint,4,opt,name=failed,proto3" json:"failed,omitempty"`
+	Workers int32 `protobuf:"varint,5,opt,name=workers,proto3" json:"workers,omitempty"`
+	// A node did not answer. Its jobs are not counted, and may not be purged.
+	Partial       bool `protobuf:"varint,6,opt,name=partial,proto3" json:"partial,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *BacklogResponse) Reset() {
+	*x = BacklogResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *BacklogResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*BacklogResponse) ProtoMessage() {}
+
+func (x *BacklogResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use BacklogResponse.ProtoReflect.Descriptor instead.
+func (*BacklogResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *BacklogResponse) GetWaiting() int64 {
+	if x != nil {
+		return x.Waiting
+	}
+	return 0
+}
+
+func (x *BacklogResponse) GetDelayed() int64 {
+	if x != nil {
+		return x.Delayed
+	}
+	return 0
+}
+
+func (x *BacklogResponse) GetRunning() int64 {
+	if x != nil {
+		return x.Running
+	}
+	return 0
+}
+
+func (x *BacklogResponse) GetFailed() int64 {
+	if x != nil {
+		return x.Failed
+	}
+	return 0
+}
+
+func (x *BacklogResponse) GetWorkers() int32 {
+	if x != nil {
+		return x.Workers
+	}
+	return 0
+}
+
+func (x *BacklogResponse) GetPartial() bool {
+	if x != nil {
+		return x.Partial
+	}
+	return false
+}
+
 var File_nexusd_generated_sidecar_proto protoreflect.FileDescriptor
 
 const file_nexusd_generated_sidecar_proto_rawDesc = "" +
@@ -3577,7 +3721,17 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"1\n" +
 	"\x10AnnounceResponse\x12\x1d\n" +
 	"\n" +
-	"message_id\x18\x01 \x01(\tR\tmessageId*0\n" +
+	"message_id\x18\x01 \x01(\tR\tmessageId\">\n" +
+	"\x0eBacklogRequest\x12\x14\n" +
+	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
+	"\x06filter\x18\x02 \x01(\tR\x06filter\"\xab\x01\n" +
+	"\x0fBacklogResponse\x12\x18\n" +
+	"\awaiting\x18\x01 \x01(\x03R\awaiting\x12\x18\n" +
+	"\adelayed\x18\x02 \x01(\x03R\adelayed\x12\x18\n" +
+	"\arunning\x18\x03 \x01(\x03R\arunning\x12\x16\n" +
+	"\x06failed\x18\x04 \x01(\x03R\x06failed\x12\x18\n" +
+	"\aworkers\x18\x05 \x01(\x05R\aworkers\x12\x18\n" +
+	"\apartial\x18\x06 \x01(\bR\apartial*0\n" +
 	"\aWaitFor\x12\x11\n" +
 	"\rWAIT_ACCEPTED\x10\x00\x12\x12\n" +
 	"\x0eWAIT_DELIVERED\x10\x01*l\n" +
@@ -3602,8 +3756,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0eCHANGE_CLEARED\x10\x02\x12\x12\n" +
 	"\x0eCHANGE_EXPIRED\x10\x03\x12\x12\n" +
 	"\x0eCHANGE_EVICTED\x10\x04\x12\x0f\n" +
-	"\vCHANGE_LEFT\x10\x052\xba\n" +
-	"\n" +
+	"\vCHANGE_LEFT\x10\x052\xd6\v\n" +
 	"\x0eSidecarService\x12H\n" +
 	"\aPublish\x12\x1d.nexusd.client.PublishRequest\x1a\x1e.nexusd.client.PublishResponse\x12K\n" +
 	"\tSubscribe\x12\x1f.nexusd.client.SubscribeRequest\x1a\x1b.nexusd.client.MessageEvent0\x01\x12W\n" +
@@ -3621,7 +3774,10 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\vGetRetained\x12!.nexusd.client.GetRetainedRequest\x1a\".nexusd.client.GetRetainedResponse\x12W\n" +
 	"\fListRetained\x12\".nexusd.client.ListRetainedRequest\x1a#.nexusd.client.ListRetainedResponse\x12\\\n" +
 	"\rWatchRetained\x12#.nexusd.client.WatchRetainedRequest\x1a$.nexusd.client.WatchRetainedResponse0\x01\x12M\n" +
-	"\bAnnounce\x12\x1e.nexusd.client.AnnounceRequest\x1a\x1f.nexusd.client.AnnounceResponse0\x01B\x1b\n" +
+	"\bAnnounce\x12\x1e.nexusd.client.AnnounceRequest\x1a\x1f.nexusd.client.AnnounceResponse0\x01\x12K\n" +
+	"\n" +
+	"GetBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponse\x12M\n" +
+	"\fPurgeBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponseB\x1b\n" +
 	"\x17io.nexusd.proto.sidecarP\x01b\x06proto3"
 
 var (
@@ -3637,7 +3793,7 @@ func file_nexusd_generated_sidecar_proto_rawDescGZIP() []byte {
 }
 
 var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 43)
+var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
 var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(WaitFor)(0),                   // 0: nexusd.client.WaitFor
 	(ReceiptOutcome)(0),            // 1: nexusd.client.ReceiptOutcome
@@ -3682,21 +3838,23 @@ var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(*RetainedChange)(nil),         // 40: nexusd.client.RetainedChange
 	(*AnnounceRequest)(nil),        // 41: nexusd.client.AnnounceRequest
 	(*AnnounceResponse)(nil),       // 42: nexusd.client.AnnounceResponse
-	nil,                            // 43: nexusd.client.PublishRequest.HeadersEntry
-	nil,                            // 44: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	nil,                            // 45: nexusd.client.Message.HeadersEntry
-	nil,                            // 46: nexusd.client.GetTopicsResponse.TopicsEntry
-	nil,                            // 47: nexusd.client.AnnounceRequest.HeadersEntry
+	(*BacklogRequest)(nil),         // 43: nexusd.client.BacklogRequest
+	(*BacklogResponse)(nil),        // 44: nexusd.client.BacklogResponse
+	nil,                            // 45: nexusd.client.PublishRequest.HeadersEntry
+	nil,                            // 46: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	nil,                            // 47: nexusd.client.Message.HeadersEntry
+	nil,                            // 48: nexusd.client.GetTopicsResponse.TopicsEntry
+	nil,                            // 49: nexusd.client.AnnounceRequest.HeadersEntry
 }
 var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
-	43, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
+	45, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
 	0,  // 1: nexusd.client.PublishRequest.wait_for:type_name -> nexusd.client.WaitFor
 	1,  // 2: nexusd.client.NodeReceipt.outcome:type_name -> nexusd.client.ReceiptOutcome
 	8,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
 	2,  // 4: nexusd.client.SubscribeRequest.ack_mode:type_name -> nexusd.client.AckMode
 	3,  // 5: nexusd.client.SubscribeRequest.backpressure:type_name -> nexusd.client.Backpressure
 	10, // 6: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
-	44, // 7: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	46, // 7: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
 	13, // 8: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
 	14, // 9: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
 	14, // 10: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
@@ -3706,21 +3864,21 @@ var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
 	23, // 14: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
 	25, // 15: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
 	25, // 16: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
-	45, // 17: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	47, // 17: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
 	14, // 18: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
 	17, // 19: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
 	19, // 20: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
 	7,  // 21: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
 	9,  // 22: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
 	14, // 23: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
-	46, // 24: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	48, // 24: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
 	33, // 25: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
 	14, // 26: nexusd.client.GetRetainedResponse.message:type_name -> nexusd.client.Message
 	14, // 27: nexusd.client.ListRetainedResponse.messages:type_name -> nexusd.client.Message
 	40, // 28: nexusd.client.WatchRetainedResponse.changes:type_name -> nexusd.client.RetainedChange
 	4,  // 29: nexusd.client.RetainedChange.kind:type_name -> nexusd.client.ChangeKind
 	14, // 30: nexusd.client.RetainedChange.message:type_name -> nexusd.client.Message
-	47, // 31: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
+	49, // 31: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
 	7,  // 32: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
 	10, // 33: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
 	11, // 34: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
@@ -3737,24 +3895,28 @@ var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
 	36, // 45: nexusd.client.SidecarService.ListRetained:input_type -> nexusd.client.ListRetainedRequest
 	38, // 46: nexusd.client.SidecarService.WatchRetained:input_type -> nexusd.client.WatchRetainedRequest
 	41, // 47: nexusd.client.SidecarService.Announce:input_type -> nexusd.client.AnnounceRequest
-	9,  // 48: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
-	12, // 49: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
-	12, // 50: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
-	28, // 51: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
-	30, // 52: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
-	32, // 53: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
-	9,  // 54: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
-	22, // 55: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
-	20, // 56: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
-	20, // 57: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
-	16, // 58: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
-	6,  // 59: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
-	35, // 60: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
-	37, // 61: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
-	39, // 62: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
-	42, // 63: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
-	48, // [48:64] is the sub-list for method output_type
-	32, // [32:48] is the sub-list for method input_type
+	43, // 48: nexusd.client.SidecarService.GetBacklog:input_type -> nexusd.client.BacklogRequest
+	43, // 49: nexusd.client.SidecarService.PurgeBacklog:input_type -> nexusd.client.BacklogRequest
+	9,  // 50: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	12, // 51: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	12, // 52: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	28, // 53: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	30, // 54: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	32, // 55: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	9,  // 56: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	22, // 57: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	20, // 58: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	20, // 59: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	16, // 60: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
+	6,  // 61: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
+	35, // 62: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
+	37, // 63: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
+	39, // 64: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
+	42, // 65: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
+	44, // 66: nexusd.client.SidecarService.GetBacklog:output_type -> nexusd.client.BacklogResponse
+	44, // 67: nexusd.client.SidecarService.PurgeBacklog:output_type -> nexusd.client.BacklogResponse
+	50, // [50:68] is the sub-list for method output_type
+	32, // [32:50] is the sub-list for method input_type
 	32, // [32:32] is the sub-list for extension type_name
 	32, // [32:32] is the sub-list for extension extendee
 	0,  // [0:32] is the sub-list for field type_name
@@ -3783,7 +3945,7 @@ func file_nexusd_generated_sidecar_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)),
 			NumEnums:      5,
-			NumMessages:   43,
+			NumMessages:   45,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -2,6 +2,7 @@
 
 from . import _host  # noqa: F401
 from ._async_client import AsyncClient, AsyncPendingPublish, AsyncSubscription
+from ._backlog import Backlog
 from ._client import Client, PendingPublish, Subscription
 from ._errors import (
     ClosedError,
@@ -29,6 +30,7 @@ __all__ = [
     "AsyncPresence",
     "AsyncRetainedMap",
     "AsyncSubscription",
+    "Backlog",
     "Change",
     "Client",
     "ClientOptions",

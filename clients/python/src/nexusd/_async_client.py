@@ -9,9 +9,10 @@ from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, 
 from time import monotonic
 from typing import TYPE_CHECKING
 
+from . import _backlog, _retained, _tracing
 from . import _checks as checks
-from . import _retained, _tracing
 from ._async_workers import Turn, Workers
+from ._backlog import Backlog
 from ._consumer import Consumer
 from ._core import Core
 from ._errors import ClosedError
@@ -109,6 +110,14 @@ class AsyncClient:
         consumer.drains = True
         Workers(consumer, answer, self._core.traces).start()
         return AsyncSubscription(self._core, consumer)
+
+    async def get_backlog(self, group: str, topic_filter: str) -> Backlog:
+        """Counts the jobs of a group in the mesh. It needs the right of a worker of that group."""
+        return await run_async(_backlog.ask(self._core.standing, "GetBacklog", group, topic_filter))
+
+    async def purge_backlog(self, group: str, topic_filter: str) -> Backlog:
+        """Deletes the waiting and the delayed jobs of a group, and returns the counts from before."""
+        return await run_async(_backlog.ask(self._core.standing, "PurgeBacklog", group, topic_filter))
 
     async def get_retained(self, topic: str) -> Message | None:
         """Returns the retained message of a topic, or None if the mesh has none."""

@@ -9,8 +9,9 @@ from concurrent.futures import Future
 from time import monotonic
 from typing import TYPE_CHECKING
 
+from . import _backlog, _retained, _tracing
 from . import _checks as checks
-from . import _retained, _tracing
+from ._backlog import Backlog
 from ._consumer import Consumer, check_result, enter_trace
 from ._core import Core
 from ._errors import ClosedError, NexusdError
@@ -103,6 +104,14 @@ class Client:
         consumer.drains = True
         _serve(consumer, answer, self._core.traces)
         return Subscription(self._core, consumer)
+
+    def get_backlog(self, group: str, topic_filter: str) -> Backlog:
+        """Counts the jobs of a group in the mesh. It needs the right of a worker of that group."""
+        return run(_backlog.ask(self._core.standing, "GetBacklog", group, topic_filter))
+
+    def purge_backlog(self, group: str, topic_filter: str) -> Backlog:
+        """Deletes the waiting and the delayed jobs of a group, and returns the counts from before."""
+        return run(_backlog.ask(self._core.standing, "PurgeBacklog", group, topic_filter))
 
     def get_retained(self, topic: str) -> Message | None:
         """Returns the retained message of a topic, or None if the mesh has none."""

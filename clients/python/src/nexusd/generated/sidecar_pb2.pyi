@@ -596,3 +596,27 @@ class AnnounceResponse(_message.Message):
     MESSAGE_ID_FIELD_NUMBER: _ClassVar[int]
     message_id: str
     def __init__(self, message_id: _Optional[str] = ...) -> None: ...
+
+class BacklogRequest(_message.Message):
+    __slots__ = ("group", "filter")
+    GROUP_FIELD_NUMBER: _ClassVar[int]
+    FILTER_FIELD_NUMBER: _ClassVar[int]
+    group: str
+    filter: str
+    def __init__(self, group: _Optional[str] = ..., filter: _Optional[str] = ...) -> None: ...
+
+class BacklogResponse(_message.Message):
+    __slots__ = ("waiting", "delayed", "running", "failed", "workers", "partial")
+    WAITING_FIELD_NUMBER: _ClassVar[int]
+    DELAYED_FIELD_NUMBER: _ClassVar[int]
+    RUNNING_FIELD_NUMBER: _ClassVar[int]
+    FAILED_FIELD_NUMBER: _ClassVar[int]
+    WORKERS_FIELD_NUMBER: _ClassVar[int]
+    PARTIAL_FIELD_NUMBER: _ClassVar[int]
+    waiting: int
+    delayed: int
+    running: int
+    failed: int
+    workers: int
+    partial: bool
+    def __init__(self, waiting: _Optional[int] = ..., delayed: _Optional[int] = ..., running: _Optional[int] = ..., failed: _Optional[int] = ..., workers: _Optional[int] = ..., partial: _Optional[bool] = ...) -> None: ...

@@ -3,6 +3,7 @@ package io.nexusd.frontend.admin;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.inspect.Inspector;
+import io.nexusd.frontend.admin.operation.BacklogCalls;
 import io.nexusd.frontend.admin.operation.Operations;
 import io.nexusd.proto.admin.WatchRequest;
 import io.nexusd.security.Access;
@@ -17,6 +18,7 @@ import io.vertx.core.Vertx;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The methods of the AdminService on the application port. The unary methods have no state and run on the event loop of their connection;
@@ -48,7 +50,7 @@ public final class AdminCalls {
     }
 
     /**
-     * The unary methods, for one event loop.
+     * The unary methods, and those of the SidecarService that count or purge jobs, for one event loop.
      *
      * @param readiness the readiness as that event loop knows it
      */
@@ -56,10 +58,10 @@ public final class AdminCalls {
         Inspector inspector = new Inspector(vertx, bus, meters, readiness);
 
         GrpcService admin = new GrpcService(ServiceNames.ADMIN, Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, false);
-        return new Operations(inspector, audit)
-                .methods().stream()
-                        .map(operation -> operation.in(admin, access))
-                        .toList();
+        Stream<GrpcMethod> operations =
+                new Operations(inspector, audit).methods().stream().map(operation -> operation.in(admin, access));
+        return Stream.concat(operations, new BacklogCalls(bus, access, audit).methods().stream())
+                .toList();
     }
 
     /** The method that streams messages. */

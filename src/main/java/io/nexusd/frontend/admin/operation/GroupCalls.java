@@ -132,7 +132,7 @@ record GroupCalls(Bus bus, Audit audit) {
                 });
     }
 
-    private Future<GroupTotals> apply(Caller caller, Census order) {
+    Future<GroupTotals> apply(Caller caller, Census order) {
         return bus.request(Jobs.CENSUS, order).onSuccess(totals -> {
             for (Figures group : totals.groups()) {
                 long jobs = group.getWaiting()
