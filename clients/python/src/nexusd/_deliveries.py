@@ -146,6 +146,7 @@ class Deliveries(Inbox):
         self._arrived = Signal(self.lock)
         self._finished = Signal(self.lock)
         self._over = Latch()
+        self._on_ready: Callable[[], object] | None = None
         start_thread("leases", self._watch)
         if self.time_limit.limit_s < math.inf or self.time_limit.lease_s < math.inf:
             start_thread("limits", self._keep_leases)
@@ -190,6 +191,25 @@ class Deliveries(Inbox):
                 self._items.extend([Received(raw, Delivery(self, raw, reports, now)) for raw in messages])
                 self._available.wake_one()
                 self._arrived.wake_all()
+                self._tell_poller()
+
+    def poll_with(self, on_ready: Callable[[], object]) -> None:
+        """For a reader that only polls. `on_ready` says that it may get a message or the end, and must not block.
+
+        Such a reader may be busy although it has free places, so the leases of waiting deliveries are renewed too.
+        """
+        self._on_ready = on_ready
+
+    def _tell_poller(self) -> None:
+        if self._on_ready is not None:
+            self._on_ready()
+
+    def set_concurrency(self, concurrency: int) -> None:
+        """Changes the number of deliveries that may be running. With 0, the daemon sends no more."""
+        with self.lock:
+            if concurrency != self._concurrency:
+                self._concurrency = concurrency
+                self._state(self._slots())
 
     def _continues(self, raw: pb.Message, reports: Reports) -> bool:
         """Whether a delivery answers a claim. If so, it gets the last report about its job, and all later ones."""
@@ -320,6 +340,7 @@ class Deliveries(Inbox):
                 self._release(self._waiting(), 0)
                 self._arrived.wake_all()
             super().end(reason)
+            self._tell_poller()
 
     def stop(self, reason: NexusdError) -> None:
         with self.lock:
@@ -346,6 +367,7 @@ class Deliveries(Inbox):
         self._unwritten_s = 0
         if self._items:
             self._available.wake_one()
+            self._tell_poller()
 
     def _start(self, delivery: Delivery) -> bool:
         if delivery.message_id in self._acknowledged:
@@ -391,6 +413,9 @@ class Deliveries(Inbox):
                 now = monotonic()
                 for delivery in [delivery for delivery in self._running if not delivery.is_reported]:
                     self._check(delivery, now)
+                if self._on_ready is not None:
+                    for message in self._waiting():
+                        self._renew_if_due(_delivery(message))
 
     def _check(self, delivery: Delivery, now: float) -> None:
         """Renews the lease of a running delivery, or takes the next step after its time limit."""
@@ -418,7 +443,12 @@ class Deliveries(Inbox):
             request.still_running = delivery.is_overdue = True
             self._return(delivery, request)
             self._count_overdue(1)
-        elif rules.lease_s < math.inf and delivery.lease_left_s() < rules.lease_s - rules.renewal_s:
+        else:
+            self._renew_if_due(delivery)
+
+    def _renew_if_due(self, delivery: Delivery) -> None:
+        rules = self.time_limit
+        if rules.lease_s < math.inf and delivery.lease_left_s() < rules.lease_s - rules.renewal_s:
             delivery.renew()
 
     def _count_overdue(self, change: int) -> None:

@@ -67,7 +67,15 @@ final class ClientBuilds {
                     "python",
                     Files.createDirectories(wheels).toString());
             run(python, "-m", "pip", "uninstall", "--yes", "nexusd");
-            run(python, "-m", "pip", "install", wheelIn(directory).toString(), "gevent", "pytest", "opentelemetry-api");
+            run(
+                    python,
+                    "-m",
+                    "pip",
+                    "install",
+                    wheelIn(directory) + "[celery]",
+                    "gevent",
+                    "pytest",
+                    "opentelemetry-api");
         });
     }
 

@@ -1,0 +1,157 @@
+"""Exclusive, auto-delete and expiring queues. They live in the memory of a process, and so end with it."""
+
+import math
+import threading
+from collections import OrderedDict, deque
+from collections.abc import Callable
+from functools import partial
+from time import monotonic
+
+from .. import _log
+from .._client import Client, Subscription
+from .._errors import ClosedError, fresh
+from .._events import Ended, Event, Resumed
+from .._message import Message
+from ._envelope import Envelope
+from ._topics import Binding, Topics, level
+
+_MAX_BYTES = 64 * 1024 * 1024
+_REMEMBERED_IDS = 4096
+
+
+class TemporaryQueue:
+    """Collects the messages of one plain subscription for each binding. For any number of threads."""
+
+    def __init__(self, client: Client, topics: Topics, name: str) -> None:
+        self.name = name
+        self.owner: object = None
+        """The connection with which an exclusive queue ends."""
+        self.is_auto_delete = False
+        self.expires_s = math.inf
+        self.message_ttl_s = math.inf
+        self._client = client
+        self._topics = topics
+        self._group: str | None = None
+        self._subscribing = threading.RLock()
+        self._subscriptions: dict[Binding, Subscription] = {}
+        self._lock = threading.Lock()
+        # Each with the time at which it expires.
+        self._messages: deque[tuple[Message, float]] = deque()
+        self._bytes = 0
+        # Several bindings may match one message.
+        self._seen: OrderedDict[str, None] = OrderedDict()
+        self._listeners: list[Callable[[], object]] = []
+        self._used_at = monotonic()
+        self._end: Ended | None = None
+
+    @property
+    def consumers(self) -> int:
+        return len(self._listeners)
+
+    @property
+    def is_over(self) -> bool:
+        return self._end is not None or (not self._listeners and monotonic() - self._used_at > self.expires_s)
+
+    def touch(self) -> None:
+        self._used_at = monotonic()
+
+    def takes(self, envelope: Envelope) -> bool:
+        with self._subscribing:
+            bindings = list(self._subscriptions)
+        return any(each.exchange == envelope.exchange and each.matches(envelope.routing_key) for each in bindings)
+
+    def bind(self, binding: Binding) -> None:
+        with self._subscribing:
+            if binding not in self._subscriptions:
+                self._subscriptions[binding] = self._subscribe(binding)
+
+    def unbind(self, exchange: str, key: str) -> None:
+        with self._subscribing:
+            for binding in [each for each in self._subscriptions if (each.exchange, each.key) == (exchange, key)]:
+                self._subscriptions.pop(binding).close()
+
+    def share(self) -> None:
+        """From now on, takes turns with the other processes that share a queue of this name."""
+        with self._subscribing:
+            if self._group is None:
+                self._group = level(self.name)
+                for binding, plain in list(self._subscriptions.items()):
+                    self._subscriptions[binding] = self._subscribe(binding)
+                    plain.drain()
+
+    def listen(self, on_ready: Callable[[], object]) -> None:
+        with self._lock:
+            self._listeners.append(on_ready)
+
+    def leave(self, on_ready: Callable[[], object]) -> None:
+        with self._lock:
+            self._listeners.remove(on_ready)
+        self.touch()
+
+    def take(self) -> Message | None:
+        self.touch()
+        with self._lock:
+            while self._messages:
+                message, expires_at = self._messages.popleft()
+                self._bytes -= len(message.payload)
+                if monotonic() < expires_at:
+                    return message
+        if self._end is not None:
+            raise fresh(self._end.error)
+        return None
+
+    def put_back(self, message: Message) -> None:
+        with self._lock:
+            self._messages.appendleft((message, math.inf))
+            self._bytes += len(message.payload)
+            self._notify()
+
+    def size(self) -> int:
+        return len(self._messages)
+
+    def purge(self) -> int:
+        with self._lock:
+            count = len(self._messages)
+            self._messages.clear()
+            self._bytes = 0
+            return count
+
+    def close(self) -> None:
+        self._end = self._end or Ended(ClosedError(f"the queue {self.name} was deleted"))
+        with self._subscribing:
+            while self._subscriptions:
+                self._subscriptions.popitem()[1].close()
+        self.purge()
+
+    def _subscribe(self, binding: Binding) -> Subscription:
+        handler = partial(self._on_message, binding)
+        return self._client.subscribe(self._topics.filter(binding), handler, group=self._group, on_event=self._on_event)
+
+    def _on_message(self, binding: Binding, message: Message) -> None:
+        envelope = Envelope.decode(message.payload)
+        if binding.exchange and not binding.matches(envelope.routing_key):
+            return
+        with self._lock:
+            if message.id in self._seen:
+                return
+            self._seen[message.id] = None
+            if len(self._seen) > _REMEMBERED_IDS:
+                self._seen.popitem(last=False)
+            self._messages.append((message, monotonic() + min(self.message_ttl_s, envelope.ttl_s or math.inf)))
+            self._bytes += len(message.payload)
+            while self._bytes > _MAX_BYTES:
+                self._bytes -= len(self._messages.popleft()[0].payload)
+                _log.warn("the queue %s has 64 MiB of unread messages, and drops the oldest; read it", self.name)
+            self._notify()
+
+    def _on_event(self, event: Event) -> None:
+        if isinstance(event, Ended):
+            with self._lock:
+                self._end = event
+                self._notify()
+        elif not isinstance(event, Resumed):
+            _log.warn("the queue %s reports %s", self.name, event)
+
+    def _notify(self) -> None:
+        for listener in self._listeners:
+            listener()
