@@ -31,7 +31,7 @@ class RecipesIT {
         List<MatchResult> blocks = BLOCK.matcher(Files.readString(Path.of("docs/clients/recipes.md")))
                 .results()
                 .toList();
-        assertThat(blocks).filteredOn(block -> block.group(1).equals("text")).hasSize(12);
+        assertThat(blocks).filteredOn(block -> block.group(1).equals("text")).hasSize(16);
         try (Program shell = shell(dir)) {
             int scripts = 0;
             int start = 0;
