@@ -95,6 +95,24 @@ class HostTest(unittest.TestCase):
         """)
         self.assertEqual(output, "0 True\n")
 
+    def test_leaves_grpc_usable_in_the_children_of_a_parent_that_is_sending(self) -> None:
+        output = self.run_program("""
+            import os, sys, threading, time, nexusd
+            def send():
+                while True:
+                    parent.enqueue(sys.argv[1], "")
+                    time.sleep(0.0002)
+            parent = nexusd.Client()
+            parent.publish(sys.argv[1], "")
+            threading.Thread(target=send, daemon=True).start()
+            for _ in range(8):
+                if os.fork() == 0:
+                    nexusd.Client().publish(sys.argv[1], "")
+                    os._exit(0)
+                print(os.wait()[1], end="", flush=True)
+        """)
+        self.assertEqual(output, "0" * 8)
+
     def test_holds_little_of_an_unread_subscription_and_serves_others(self) -> None:
         # A burst that is read lets gRPC enlarge its windows, unless they are fixed.
         read = self.client.subscribe(f"read/{self.topic}")

@@ -9,6 +9,7 @@ from time import sleep
 from types import ModuleType
 from typing import Any
 
+from . import _fork_gate
 from ._errors import ClosedError
 
 _FORK_SUPPORT = "GRPC_ENABLE_FORK_SUPPORT"
@@ -88,6 +89,8 @@ def add_link(link: object) -> None:
     if _has_gevent:
         pool = importlib.import_module("gevent").get_hub().threadpool
         pool.maxsize = max(pool.maxsize, _OWN_THREADS + _THREADS_PER_LINK * len(links))
+    else:
+        _fork_gate.install()
 
 
 def _breaks_children() -> bool:

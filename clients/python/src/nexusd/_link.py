@@ -8,7 +8,7 @@ from typing import NamedTuple, Protocol, cast
 import grpc
 from grpc import StatusCode
 
-from . import _host
+from . import _fork_gate, _host
 from ._credentials import Credentials, Metadata
 from ._direct import DirectCall
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
@@ -176,7 +176,8 @@ class Link:
     def exchange(self, method: str, requests: Iterator[bytes], metadata: Metadata | None = None) -> Stream:
         """Begins a call whose requests a thread of gRPC takes from the iterator."""
         begin: grpc.StreamStreamMultiCallable[bytes, bytes] = self._channel.stream_stream(_SERVICE + method)
-        return self._renewal.open(lambda named: self._watched(begin(requests, metadata=(*named, HEARTBEATS))), metadata)
+        gated = _fork_gate.gated(requests)
+        return self._renewal.open(lambda named: self._watched(begin(gated, metadata=(*named, HEARTBEATS))), metadata)
 
     def direct(self, method: str) -> DirectCall:
         return DirectCall(self._channel, _SERVICE + method, self._credentials.of_call())
