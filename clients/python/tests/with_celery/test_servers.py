@@ -43,14 +43,14 @@ class ServersTest(unittest.TestCase):
         held = shop.send("hold", "held")
         until(lambda: shop.starts() == ["held"])
         names = [f"task-{number}" for number in range(60)]
-        results = [shop.send("mark", name, countdown=2) for name in names[:20]]
-        results += [shop.send("mark", name) for name in names[20:40]]
+        for number, name in enumerate(names[:40]):
+            shop.send("mark", name, countdown=2 if number < 20 else None)
         self.first.kill()
-        results += [shop.send("mark", name) for name in names[40:]]
-        for result in results:
+        # The last results before the kill may be only on the disk of that server, so those tasks count by starts.
+        for result in [shop.send("mark", name) for name in names[40:]]:
             self.assertIsInstance(result.get(LIMIT_S), float)
+        until(lambda: set(shop.starts()) == {"held", *names})
         shop.release("held")
         self.assertIs(held.get(LIMIT_S), False)
-        self.assertEqual(set(shop.starts()), {"held", *names})
         self.assertEqual(shop.starts().count("held"), 1)
         self.assertEqual(shop.app.control.ping(limit=1, timeout=LIMIT_S), [{"one@test": {"ok": "pong"}}])

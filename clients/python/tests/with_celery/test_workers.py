@@ -98,7 +98,8 @@ class ControlTest(unittest.TestCase):
             receiver = shop.app.events.Receiver(connection, handlers={"*": events.append})
             with receiver.consumer_context(wakeup=False) as (reading, _, _):
                 task = shop.send("add", 1, 1)
-                while not {"task-succeeded", "worker-heartbeat"} <= {event["type"] for event in events}:
+                awaited = {("task-succeeded", task.id), ("worker-heartbeat", None)}
+                while not awaited <= {(event["type"], event.get("uuid")) for event in events}:
                     reading.drain_events(timeout=LIMIT_S)
         kinds = [event["type"] for event in events if event.get("uuid") == task.id]
         self.assertEqual(kinds, ["task-received", "task-started", "task-succeeded"])
