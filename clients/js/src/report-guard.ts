@@ -5,7 +5,8 @@ import * as shared from './report-protocol.js';
 import { type Assignment, HANDLED, REPEATED, type Route, STAND_IN, WRITTEN } from './report-protocol.js';
 import type { sidecar } from './rpc.js';
 
-const EXIT_WITHIN_MS = 2000;
+// On a busy machine, the thread may need seconds to start.
+const EXIT_WITHIN_MS = 10_000;
 
 const CLOCK_OFFSET_MS = shared.sharedNowMs() - performance.now();
 

@@ -77,7 +77,7 @@ final class Deliveries {
 
     /** The stream has ended. Its unstarted deliveries are discarded. */
     synchronized void detach() {
-        if (stream != Acknowledger.NONE) {
+        if (!stream.equals(Acknowledger.NONE)) {
             releaseAll();
             stream = Acknowledger.NONE;
         }
@@ -154,7 +154,7 @@ final class Deliveries {
      * @return whether deliveries wait that a later call may release
      */
     synchronized boolean releaseStale(long nowMs) {
-        if (concurrency == 0 || stream == Acknowledger.NONE || stopped) {
+        if (concurrency == 0 || stream.equals(Acknowledger.NONE) || stopped) {
             return false;
         }
         // Without a group nobody else can start them, but their time must not run while they wait.
@@ -171,14 +171,14 @@ final class Deliveries {
     private int slots() {
         return concurrency
                 - (int) running.values().stream()
-                        .filter(message -> message.acknowledger() != stream || message.isReported())
+                        .filter(message -> !stream.equals(message.acknowledger()) || message.isReported())
                         .count();
     }
 
     private List<ReceivedMessage> waitingAfter(int first) {
         return waiting.keySet().stream()
                 .skip(first)
-                .filter(message -> message.acknowledger() == stream)
+                .filter(message -> stream.equals(message.acknowledger()))
                 .toList();
     }
 

@@ -29,7 +29,7 @@ final class OpenTelemetryContext implements TraceContext {
         }
         Map<String, String> headers = new HashMap<>();
         W3CTraceContextPropagator.getInstance().inject(Context.current(), headers, Map::put);
-        return headers;
+        return Map.copyOf(headers);
     }
 
     @Override

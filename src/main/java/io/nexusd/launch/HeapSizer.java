@@ -157,7 +157,7 @@ final class HeapSizer {
     /** An array that exceeds the young generation is allocated in the old one. Collections would otherwise pause for those page faults. */
     private void touchOldGeneration() {
         if (runtime.maxMemory() - runtime.totalMemory() > 4L * TOUCHED_BYTES) {
-            byte[] unused = new byte[TOUCHED_BYTES];
+            var _ = new byte[TOUCHED_BYTES];
         }
     }
 

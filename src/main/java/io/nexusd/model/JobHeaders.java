@@ -1,5 +1,6 @@
 package io.nexusd.model;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,6 @@ public final class JobHeaders {
         if (!resendId.isEmpty()) {
             all.put(RESEND_ID, resendId);
         }
-        return all;
+        return Collections.unmodifiableMap(all);
     }
 }

@@ -30,6 +30,7 @@ import io.vertx.grpc.health.v1.HealthCheckRequest;
 import io.vertx.grpc.reflection.v1.ServerReflectionRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -84,7 +85,7 @@ class LargestInputsIT {
         }
     };
 
-    private record Route(String method, int port, String path, List<String> parameters) {}
+    record Route(String method, int port, String path, List<String> parameters) {}
 
     private static TestDaemon daemon;
     private static ForeignClient application;
@@ -328,7 +329,7 @@ class LargestInputsIT {
         String request = method + " " + url
                 + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Type: application/json\r\nContent-Length: "
                 + body.length() + "\r\n\r\n" + body;
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(LIMIT_S * 1000);
             new Thread(() -> write(socket, request)).start();
             return socket.getInputStream().readNBytes(bytes);

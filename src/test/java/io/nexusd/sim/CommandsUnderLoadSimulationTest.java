@@ -46,7 +46,7 @@ class CommandsUnderLoadSimulationTest {
     /** Outlasts a test, so only a command can make such a job due. */
     private static final Duration LONG_DELAY = Duration.ofDays(1);
 
-    private enum Option {
+    enum Option {
         NONE,
         DEDUP_ID,
         ORDER_KEY,
@@ -54,7 +54,7 @@ class CommandsUnderLoadSimulationTest {
         DELIVER_AT
     }
 
-    private enum Removal {
+    enum Removal {
         PURGE,
         DELETE_GROUP,
         DELETE_WAITING

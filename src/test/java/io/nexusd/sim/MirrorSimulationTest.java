@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -144,7 +145,7 @@ class MirrorSimulationTest {
         sim.node(0).kill();
 
         sim.node(1).start();
-        sim.run(ofSeconds(120));
+        sim.run(ofMinutes(2));
         MqttDevice valve = sim.mqtt(1);
         valve.connect("valve");
         sim.up(0);

@@ -432,7 +432,8 @@ class NamesSimulationTest {
             List<SimNode> ended = new ArrayList<>(List.of(sim.node(at)));
             sim.run(ofMillis(random.nextInt(random.nextBoolean() ? 300 : 7000)));
             if (random.nextBoolean()) {
-                ended.add(sim.node(others.remove(random.nextInt(others.size()))).drain());
+                ended.add(sim.node(others.remove(/* index */ random.nextInt(others.size())))
+                        .drain());
                 sim.run(ofMillis(random.nextInt(500)));
             }
             at = others.get(random.nextInt(others.size()));

@@ -238,7 +238,7 @@ class StoredSessionsSimulationTest {
                     open.add(id(packet));
                     received.add(message.payload().toString(UTF_8));
                 } else if (type == PUBREL) {
-                    open.remove((Integer) id(packet));
+                    open.remove(/* element */ (Integer) id(packet));
                 }
                 if (type != CONNACK) {
                     receiver.send(answer(type == PUBREL ? PUBCOMP : PUBREC, id(packet)));

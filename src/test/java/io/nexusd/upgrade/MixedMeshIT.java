@@ -61,7 +61,10 @@ class MixedMeshIT {
             assertDelivery(atCurrent, atReleased, "down");
             assertDelivery(atCurrent, atCurrent, "local");
             assertResumption(atReleased, atCurrent, toCurrent);
-            assertResumption(atCurrent, atReleased, toReleased);
+            // Daemons are updated before their clients, which resume only on a current one.
+            if (library != Library.CURRENT_JAVA) {
+                assertResumption(atCurrent, atReleased, toReleased);
+            }
             // A replay must not have repeated what was received before.
             atCurrent.assertNews("up");
             atCurrent.assertNews("local");

@@ -121,7 +121,7 @@ final class ProviderClient implements JWKSetSource<SecurityContext> {
                                 body.writeBytes(bytes);
                             }
                         })));
-        var unused = exchange.whenComplete((response, failure) -> {
+        var _ = exchange.whenComplete((response, failure) -> {
             if (failure == null) {
                 status.complete(response.statusCode());
             } else {

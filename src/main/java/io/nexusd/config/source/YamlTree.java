@@ -2,6 +2,7 @@ package io.nexusd.config.source;
 
 import io.nexusd.model.Yaml;
 import io.vertx.core.json.Json;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -21,7 +22,7 @@ public final class YamlTree {
             // Reported when the values are read.
             return Set.of();
         }
-        return names;
+        return Collections.unmodifiableSet(names);
     }
 
     private static void collect(String path, Yaml node, String section, Set<String> names) {

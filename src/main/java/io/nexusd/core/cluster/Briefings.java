@@ -3,6 +3,7 @@ package io.nexusd.core.cluster;
 import io.nexusd.model.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -62,7 +63,7 @@ public final class Briefings<K, V> {
                 .filter(item -> item.serial() > known)
                 .forEach(item -> news.computeIfAbsent(item.key(), same -> new LinkedHashSet<>())
                         .addAll(item.elements()));
-        return news;
+        return Collections.unmodifiableMap(news);
     }
 
     /** Notes for a member may have been lost. */

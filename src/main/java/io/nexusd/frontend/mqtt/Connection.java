@@ -274,16 +274,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof Violation violation) {
-            fail(violation.reason(), violation.getMessage());
-        } else if (cause instanceof DecoderException) {
-            fail(Reason.MALFORMED, describe(cause));
-        } else if (cause instanceof IOException) {
+        switch (cause) {
+            case Violation violation -> fail(violation.reason(), violation.getMessage());
+            case DecoderException _ -> fail(Reason.MALFORMED, describe(cause));
             // A write can fail while the core is calling the sink.
-            node.later(wire::abort);
-        } else {
-            LOG.error("MQTT connection failed from={}", wire.channel().remoteAddress(), cause);
-            node.later(() -> close(Reason.UNSPECIFIED, ""));
+            case IOException _ -> node.later(wire::abort);
+            default -> {
+                LOG.error("MQTT connection failed from={}", wire.channel().remoteAddress(), cause);
+                node.later(() -> close(Reason.UNSPECIFIED, ""));
+            }
         }
     }
 

@@ -248,16 +248,17 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     @Override
     public void onWanted(ClientSession session, Roaming.Release release) {
-        if (release.cause() == Roaming.Cause.TAKEOVER_WITH_WILL) {
-            session.surrender(will -> surrendered = Optional.of(will), false);
-        } else if (release.cause() == Roaming.Cause.ENDED) {
-            session.surrender(will -> {}, false);
-        } else if (release.cause() == Roaming.Cause.OUTDATED) {
-            session.surrender(will -> {}, true);
-            if (!release.moves() && session.filters().waiting() > 0) {
-                session.warn("its session ends with " + session.filters().waiting()
-                        + " messages, because it has got a new one while this node was out of reach");
+        switch (release.cause()) {
+            case TAKEOVER_WITH_WILL -> session.surrender(will -> surrendered = Optional.of(will), false);
+            case ENDED -> session.surrender(will -> {}, false);
+            case OUTDATED -> {
+                session.surrender(will -> {}, true);
+                if (!release.moves() && session.filters().waiting() > 0) {
+                    session.warn("its session ends with " + session.filters().waiting()
+                            + " messages, because it has got a new one while this node was out of reach");
+                }
             }
+            default -> {}
         }
         if (release.moves()) {
             send(session, Reason.TAKEN_OVER, TAKEN_OVER);

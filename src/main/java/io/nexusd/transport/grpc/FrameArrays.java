@@ -67,6 +67,7 @@ public final class FrameArrays {
     }
 
     /** Notes the frames that were built in an array. */
+    @SuppressWarnings("ReferenceEquality") // Arrays are lent, not compared.
     void onBuilt(byte[] array, Buffer frames) {
         if (array.length == arrayBytes) {
             for (Lent one : lent) {

@@ -81,7 +81,7 @@ public final class TlsFailures {
             return failure;
         }
         String reason = text(failure);
-        if (reason.startsWith("No supported CertificateVerify")) {
+        if (reason.contains("No supported CertificateVerify")) {
             return new SSLException(UNVERIFIABLE_KEY, failure);
         }
         if (reason.startsWith("No subject alternative") || reason.startsWith("No name matching")) {

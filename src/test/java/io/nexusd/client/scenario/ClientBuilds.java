@@ -103,7 +103,7 @@ final class ClientBuilds {
     }
 
     private static synchronized Path once(String name, Path sources, Build build) {
-        return BUILT.computeIfAbsent(name, unused -> {
+        return BUILT.computeIfAbsent(name, _ -> {
             Path directory = Path.of("target", name).toAbsolutePath();
             Path stamp = directory.resolve("sources.txt");
             try (FileChannel lock = FileChannel.open(Path.of("target", name + ".lock"), CREATE, WRITE)) {

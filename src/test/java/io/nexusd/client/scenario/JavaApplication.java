@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -272,7 +271,7 @@ final class JavaApplication {
 
     private void publish() {
         AtomicInteger next = new AtomicInteger();
-        Future<?> unused = publishing.scheduleAtFixedRate(
+        var _ = publishing.scheduleAtFixedRate(
                 () -> {
                     int number = next.getAndIncrement();
                     client.publishAsync(Message.of(options.get("topic"), name + " " + number))

@@ -92,7 +92,7 @@ class NamedSubscriptionsIT {
 
     /** Returns the id of the last job. */
     private String publish(int count, String action) {
-        IntStream.range(0, count).forEach(unused -> {
+        IntStream.range(0, count).forEach(_ -> {
             String id = String.valueOf(published.size());
             published.add(id);
             publisher.publish(topic, id + " " + action);

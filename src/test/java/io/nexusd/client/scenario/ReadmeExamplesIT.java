@@ -81,17 +81,14 @@ class ReadmeExamplesIT {
     /** Returns the command of the program. */
     private List<String> build(Manual manual) throws IOException {
         String source = source(manual);
-        switch (manual.language()) {
-            case "python" -> {
-                return python(source);
-            }
-            case "js" -> {
-                // The template imports the client from its own directory.
-                return List.of(
+        return switch (manual.language()) {
+            case "python" -> python(source);
+            // The template imports the client from its own directory.
+            case "js" ->
+                List.of(
                         "node",
                         Files.writeString(ClientBuilds.node().resolve("readme-examples.mjs"), source)
                                 .toString());
-            }
             case "go" -> {
                 ClientBuilds.go();
                 String main = ClientBuilds.GO.resolve("internal/readme/main.go").toString();
@@ -114,16 +111,15 @@ class ReadmeExamplesIT {
                         "-o",
                         program,
                         "./internal/readme");
-                return List.of(program);
+                yield List.of(program);
             }
-            default -> {
-                return Program.java(
+            default ->
+                Program.java(
                         "-cp",
                         System.getProperty("java.class.path"),
                         Files.writeString(files.resolve("Examples.java"), source)
                                 .toString());
-            }
-        }
+        };
     }
 
     private List<String> python(String source) throws IOException {

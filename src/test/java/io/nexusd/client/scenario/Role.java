@@ -21,7 +21,7 @@ final class Role {
     }
 
     synchronized void add(String event, String value) {
-        events.computeIfAbsent(event, unused -> new ArrayList<>()).add(value);
+        events.computeIfAbsent(event, _ -> new ArrayList<>()).add(value);
     }
 
     synchronized List<String> events(String event) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Adds the parts that give jobs to workers, and one other server. */
+@SuppressWarnings("this-escape") // No test overrides a method of the fixture.
 public abstract class DispatchFixture extends JobFixture {
     protected final NodeId peer = server("peer");
     protected final Attempts attempts = new Attempts(peers, groups, store);

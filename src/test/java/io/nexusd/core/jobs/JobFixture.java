@@ -56,6 +56,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The store and the groups of one node, with a clock, a disk and a standby that the test controls. Durations are in milliseconds. */
+@SuppressWarnings("this-escape") // No test overrides a method of the fixture.
 public abstract class JobFixture {
     public static final String GROUP = "$share/w/j/#";
     public static final String OTHER = "$share/o/j/#";

@@ -130,17 +130,23 @@ class HostileHttpIT {
 
     @Test
     void shouldTellAStreamThatWasNotReadHowMuchItHasLost() throws Exception {
-        try (Socket sleeper = connect()) {
+        // The short keepalive of the other tests would end a stream that is not read.
+        try (TestDaemon patient = TestDaemon.onLoopback("unread-http")
+                        .environment("NEXUSD_DELIVERY_SUBSCRIBER_QUEUE_LIMIT", "5")
+                        .start()
+                        .awaitReady();
+                Socket sleeper = new Socket(InetAddress.getLoopbackAddress(), patient.appPort())) {
+            sleeper.setSoTimeout((int) LIMIT.toMillis());
             sleeper.getOutputStream()
                     .write("GET /v1/subscribe?filter=much HTTP/1.1\r\nHost: a\r\n\r\n"
                             .getBytes(StandardCharsets.US_ASCII));
             InputStream input = sleeper.getInputStream();
             assertThat(input.read()).isEqualTo('H');
-            await().atMost(LIMIT).until(() -> daemon.client().topics().containsKey("much"));
+            await().atMost(LIMIT).until(() -> patient.client().topics().containsKey("much"));
             // More than the queue and the buffers of both sockets hold.
             String payload = "x".repeat(1_000_000);
             for (int i = 0; i < 40; i++) {
-                daemon.client().publish("much", payload);
+                patient.client().publish("much", payload);
             }
             BufferedReader lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
             String line = lines.readLine();

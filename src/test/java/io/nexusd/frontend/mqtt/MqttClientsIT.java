@@ -34,7 +34,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(ShowLogs.class)
 class MqttClientsIT {
     private static final int PAGE_PORT = FreePort.tcp();
-    private static final String PAGE = """
+
+    private static String page(int port) {
+        return """
             <script src="mqtt.js"></script>
             <script>
             for (const protocolVersion of [4, 5]) {
@@ -43,7 +45,8 @@ class MqttClientsIT {
               client.subscribe('page/in', { qos: 2 }, () => client.publish('page/out', 'ready', { qos: 1 }));
             }
             </script>
-            """;
+            """.formatted(port);
+    }
 
     private static MqttMesh mesh;
 
@@ -102,7 +105,7 @@ class MqttClientsIT {
                     .add("Content-Type", (isLibrary ? "text/javascript" : "text/html") + "; charset=utf-8");
             exchange.sendResponseHeaders(200, 0);
             try (OutputStream body = exchange.getResponseBody()) {
-                body.write(isLibrary ? library : PAGE.formatted(mesh.port(0)).getBytes(UTF_8));
+                body.write(isLibrary ? library : page(mesh.port(0)).getBytes(UTF_8));
             }
         });
         pages.start();

@@ -6,8 +6,10 @@ import java.util.stream.IntStream;
 
 /** The mesh of {@code k8s/} with a volume for each pod, and the group {@code workers}. Closing deletes the volumes that it has provided. */
 final class StoredMesh implements AutoCloseable {
+
     /** Kubernetes does not apply fsGroup to a hostPath volume, so a container of root stands in for that. */
-    private static final String OVERLAY = """
+    private static String overlay(int pods) {
+        return """
             replicas: [{name: nexusd, count: %d}]
             patches:
               - target: {kind: Namespace}
@@ -28,9 +30,11 @@ final class StoredMesh implements AutoCloseable {
                         containers:
                           - name: nexusd
                             env: [{name: NEXUSD_JOBS_GROUPS, value: workers/jobs}]
-            """;
+            """.formatted(pods);
+    }
 
-    private static final String VOLUME = """
+    private static String volume(String volumes, int pod, String namespace, int serial) {
+        return """
             apiVersion: v1
             kind: PersistentVolume
             metadata: {name: %1$s-%4$d, labels: {test: %1$s}}
@@ -39,7 +43,8 @@ final class StoredMesh implements AutoCloseable {
               accessModes: [ReadWriteOnce]
               claimRef: {namespace: %3$s, name: data-nexusd-%2$d}
               hostPath: {path: /var/lib/%1$s-%4$d, type: DirectoryOrCreate}
-            """;
+            """.formatted(volumes, pod, namespace, serial);
+    }
 
     private final String volumes = "nexusd-" + UUID.randomUUID();
     private final Kube kube;
@@ -52,7 +57,7 @@ final class StoredMesh implements AutoCloseable {
     /** Installs the mesh, and beside it a deployment in which programs can be started. */
     void install(int pods, String deployment) throws IOException {
         IntStream.range(0, pods).forEach(this::provideVolume);
-        Workloads.installMesh(kube, OVERLAY.formatted(pods));
+        Workloads.installMesh(kube, overlay(pods));
         Workloads.install(kube, deployment);
         kube.run("kubectl rollout status --timeout=4m deployment " + deployment);
         kube.awaitPods("nexusd", pods);
@@ -61,7 +66,7 @@ final class StoredMesh implements AutoCloseable {
     /** Provides an empty volume for the next claim of a pod, unless the cluster does. */
     void provideVolume(int pod) {
         if (!kube.run("kubectl get storageclasses").contains("(default)")) {
-            kube.apply(VOLUME.formatted(volumes, pod, kube.namespace(), ++provided));
+            kube.apply(volume(volumes, pod, kube.namespace(), ++provided));
         }
     }
 

@@ -176,7 +176,7 @@ public final class MqttRace implements Callable<Integer> {
                 deliveries += shape.copies();
                 Waiting.acquire("deliveries", ahead, shape.copies());
                 Waiting.acquire("confirmations", unconfirmed, 1);
-                var unused = clients.get(i % shape.publishers())
+                var _ = clients.get(i % shape.publishers())
                         .publish(messages.get(i % shape.topics()))
                         .whenComplete((sent, failure) -> unconfirmed.release());
             }

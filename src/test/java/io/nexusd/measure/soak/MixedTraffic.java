@@ -69,7 +69,7 @@ final class MixedTraffic implements AutoCloseable {
         // A thread for each, since a client may block while its daemon is away.
         publishers = Executors.newScheduledThreadPool(ticks.size());
         ticks.forEach(tick -> {
-            var unused = publishers.scheduleWithFixedDelay(tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+            var _ = publishers.scheduleWithFixedDelay(tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
         });
     }
 
@@ -102,7 +102,7 @@ final class MixedTraffic implements AutoCloseable {
     public void close() {
         publishers.shutdownNow();
         clients.forEach(NexusdClient::close);
-        var unused = mqtt.disconnect();
+        var _ = mqtt.disconnect();
     }
 
     private void plain(int origin, int ratePerSecond) {
@@ -205,7 +205,7 @@ final class MixedTraffic implements AutoCloseable {
                 int number = next.getAndIncrement();
                 unanswered.incrementAndGet();
                 // As a stage, so that an exception of the call counts as a failure.
-                var unused = CompletableFuture.completedFuture(number)
+                var _ = CompletableFuture.completedFuture(number)
                         .thenCompose(publish::apply)
                         .whenComplete((result, failure) -> {
                             ledger.onResult(number, failure == null);

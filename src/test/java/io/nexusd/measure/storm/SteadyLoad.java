@@ -62,7 +62,7 @@ final class SteadyLoad implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(INTERVAL_MS);
             tally.onEnd(job, "");
         });
-        var unused = timer.scheduleAtFixedRate(this::publish, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleAtFixedRate(this::publish, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
     private void publish() {

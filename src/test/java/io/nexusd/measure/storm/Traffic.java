@@ -93,7 +93,7 @@ final class Traffic implements AutoCloseable {
         Message plain = Message.of(Site.TOPIC, payload);
         Message message =
                 !keyOf(job).isEmpty() ? plain.orderKey(keyOf(job)) : delay.isZero() ? plain : plain.delay(delay);
-        var unused = publisher.publishAsync(message).whenComplete((receipt, failure) -> {
+        var _ = publisher.publishAsync(message).whenComplete((receipt, failure) -> {
             tally.onAnswer(job, failure == null, System.nanoTime());
             window.release();
         });

@@ -174,7 +174,7 @@ final class JetStreamWriter {
         }
         String text = new String(answer.getData(), StandardCharsets.ISO_8859_1);
         if (!text.startsWith("{\"stream\":\"") || text.contains("\"error\"")) {
-            PublishAck unused = new PublishAck(answer);
+            var _ = new PublishAck(answer);
         } else if (text.contains("\"seq\":0,")) {
             throw new SpentIdException();
         }

@@ -130,7 +130,7 @@ class BridgeConfigTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             to: "x.{1}"       | to: "x.{2}"          | {2} stands for a wildcard that 'from' does not have
-            from: a/+         | from: a/#/b          | '#' is only allowed as the last level
+            from: a/+         | from: a/#/b          | '''#'' is only allowed as the last level'
             from: a/+         | form: a/+            | has an entry that is not such a rule
             topics:           | topic:               | did you mean 'routes.out.topics'?
             out:              | 'my out:'            | is not

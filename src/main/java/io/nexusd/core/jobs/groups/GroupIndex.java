@@ -4,6 +4,7 @@ import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.TopicTrie;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,7 +51,7 @@ final class GroupIndex {
         for (OfFilter of : byTopic.computeIfAbsent(topic, this::match)) {
             found.addAll(of.groups);
         }
-        return found;
+        return Collections.unmodifiableList(found);
     }
 
     private List<OfFilter> match(String topic) {

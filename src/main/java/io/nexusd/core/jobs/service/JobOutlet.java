@@ -40,8 +40,6 @@ public final class JobOutlet implements JobEffects {
     private static final int MAX_LINES = 20;
     private static final int MAX_FAILURE_LINES = 10;
 
-    /** A full group may miss messages for days. */
-
     /** The receipts of publishers that wait for their jobs. */
     public interface Receipts {
         void onJobSettled(long receipt, NodeId node, boolean isDelivered);

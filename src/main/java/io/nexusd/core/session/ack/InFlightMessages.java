@@ -9,6 +9,7 @@ import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -411,7 +412,7 @@ public final class InFlightMessages {
                 && expired.add(waiting.message()));
         parked.view().removeIf(message -> message.envelope().expiredAt(nowNs) && expired.add(message));
         expired.forEach(this::uncount);
-        return expired;
+        return Collections.unmodifiableList(expired);
     }
 
     /** Returns the memory of messages that have left. */

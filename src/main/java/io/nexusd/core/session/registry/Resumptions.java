@@ -103,7 +103,7 @@ public final class Resumptions {
         lifecycle
                 .route(session)
                 .onSuccess(subscribed -> {
-                    if (session.sink() == sink || session.sink() == null) {
+                    if (sink.equals(session.sink()) || session.sink() == null) {
                         // At once, so that the position outlasts a stream that breaks meanwhile.
                         session.continueFrom(request.position());
                     }

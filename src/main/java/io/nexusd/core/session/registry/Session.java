@@ -34,7 +34,6 @@ public final class Session {
     private final SessionOutlet outlet;
     private final Runnable onRoom;
 
-    private final Meters meters;
     private final long createdMs = System.currentTimeMillis();
     private SessionState state = new SessionState.Inactive();
     private OptionalLong resumedNs = OptionalLong.empty();
@@ -55,7 +54,6 @@ public final class Session {
             Settings.Delivery limits,
             Meters meters,
             SessionOutlet outlet) {
-        this.meters = meters;
         this.outlet = outlet;
         subscriber = new Subscriber(id, caller, options);
         onRoom = () -> flush(outlet.nowNs());

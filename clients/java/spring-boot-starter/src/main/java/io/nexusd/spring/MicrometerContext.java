@@ -42,7 +42,7 @@ final class MicrometerContext implements TraceContext, NexusdClientCustomizer, O
         }
         Map<String, String> headers = new HashMap<>();
         propagator.get().inject(span.context(), headers, Map::put);
-        return headers;
+        return Map.copyOf(headers);
     }
 
     @Override
