@@ -14,6 +14,7 @@ import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.LedgerCheck;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
+import io.nexusd.testkit.OwnThread;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.nio.ByteBuffer;
@@ -95,7 +96,8 @@ class RecoveryIT {
         ResumeSubscribeRequest.Builder resume = away("busy");
         publishAtFullSpeed("busy", 0, missed);
         Iterator<MessageEvent> events = resumeWithoutAGap(resume);
-        CompletableFuture<Void> publisher = CompletableFuture.runAsync(() -> publishAtFullSpeed("busy", missed, all));
+        CompletableFuture<Void> publisher =
+                CompletableFuture.runAsync(() -> publishAtFullSpeed("busy", missed, all), OwnThread::start);
         for (int received = 0; received < all; ) {
             MessageEvent event = events.next();
             assertThat(event.hasGap() || event.hasBackpressureWarning()).isFalse();

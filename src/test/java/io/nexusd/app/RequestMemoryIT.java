@@ -16,6 +16,7 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.OwnThread;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import java.io.ByteArrayOutputStream;
@@ -167,13 +168,15 @@ class RequestMemoryIT {
         byte[] block = join(RawHttp2.call(SIDECAR + "Publish"), repeated());
         for (int connection = 0; connection < 20; connection++) {
             RawHttp2 client = abuser(daemon.appPort());
-            CompletableFuture<Integer> end = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return client.awaitGoAway();
-                } catch (IOException e) {
-                    return -1;
-                }
-            });
+            CompletableFuture<Integer> end = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return client.awaitGoAway();
+                        } catch (IOException e) {
+                            return -1;
+                        }
+                    },
+                    OwnThread::start);
             for (int i = 0; i < 200 && !end.isDone(); i++) {
                 try {
                     client.write(RawHttp2.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 1 + 2 * i, block));
@@ -314,13 +317,15 @@ class RequestMemoryIT {
                 SIDECAR + "Subscribe",
                 SIDECAR + "None")) {
             RawHttp2 client = abuser(daemon.appPort());
-            CompletableFuture<Void> drained = CompletableFuture.runAsync(() -> {
-                try {
-                    client.awaitClosed();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            CompletableFuture<Void> drained = CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            client.awaitClosed();
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    OwnThread::start);
             for (int stream = 1; stream < 4000; stream += 10) {
                 // Cancelled during, after or before a message; ended without a response; ended during a message.
                 begin(client, stream, path);
@@ -413,15 +418,17 @@ class RequestMemoryIT {
         await().atMost(LIMIT).until(() -> daemon.metric("nexusd_connections_request_bytes", "") >= 1_000 * 4096);
         byte[] headers = ("x: " + "x".repeat(15_000) + "\r\n").repeat(10).getBytes(StandardCharsets.US_ASCII);
         daemon.freeze();
-        CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> {
-            for (RawHttp2 client : abusers) {
-                try {
-                    client.write(headers);
-                } catch (IOException e) {
-                    // Closed.
-                }
-            }
-        });
+        CompletableFuture<Void> sent = CompletableFuture.runAsync(
+                () -> {
+                    for (RawHttp2 client : abusers) {
+                        try {
+                            client.write(headers);
+                        } catch (IOException e) {
+                            // Closed.
+                        }
+                    }
+                },
+                OwnThread::start);
         // With small buffers in the kernel, the writer needs the daemon.
         sent.copy().completeOnTimeout(null, 5, TimeUnit.SECONDS).join();
         daemon.thaw();

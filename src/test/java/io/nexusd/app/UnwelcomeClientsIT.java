@@ -15,6 +15,7 @@ import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.OwnThread;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.transport.grpc.GrpcFrames;
@@ -182,13 +183,15 @@ class UnwelcomeClientsIT {
                 frames.writeBytes(RawHttp2.frame(RawHttp2.RST_STREAM, 0, stream, new byte[4]));
                 frames.writeBytes(RawHttp2.frame(RawHttp2.DATA, 0, stream, new byte[5]));
             }
-            CompletableFuture<RawHttp2.Frame> answer = CompletableFuture.supplyAsync(() -> {
-                try {
-                    return client.read(RawHttp2.PING);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            CompletableFuture<RawHttp2.Frame> answer = CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return client.read(RawHttp2.PING);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    OwnThread::start);
             client.write(frames.toByteArray());
             client.write(RawHttp2.frame(RawHttp2.PING, 0, 0, new byte[8]));
             assertThat(answer.get(LIMIT.toSeconds(), TimeUnit.SECONDS).stream()).isZero();

@@ -3,6 +3,7 @@ package io.nexusd.certs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.security.Pem;
+import io.nexusd.testkit.OwnThread;
 import io.nexusd.testkit.Rounds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -102,11 +103,13 @@ class CertsCommandTest {
     void shouldShowReadersCompleteFilesDuringRenewals()
             throws IOException, CertificateException, InvalidKeySpecException {
         createNode("n1");
-        CompletableFuture<Void> renewals = CompletableFuture.runAsync(() -> {
-            for (int i = 0; i < 30; i++) {
-                succeeds("node", "n1", "--dir", directory.toString(), "--force");
-            }
-        });
+        CompletableFuture<Void> renewals = CompletableFuture.runAsync(
+                () -> {
+                    for (int i = 0; i < 30; i++) {
+                        succeeds("node", "n1", "--dir", directory.toString(), "--force");
+                    }
+                },
+                OwnThread::start);
         while (!renewals.isDone()) {
             assertThat(Pem.certificates(read("n1.crt"))).hasSize(1);
             assertThat(Pem.privateKey(read("n1.key")).getAlgorithm()).isEqualTo("EC");

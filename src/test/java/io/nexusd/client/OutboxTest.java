@@ -10,6 +10,7 @@ import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.codec.ProtoFieldWriter;
 import io.nexusd.proto.sidecar.PublishBatch;
 import io.nexusd.proto.sidecar.PublishRequest;
+import io.nexusd.testkit.OwnThread;
 import io.nexusd.transport.grpc.GrpcFrames;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -80,7 +81,8 @@ class OutboxTest {
     void shouldWakeWaitingThreadsWhenClosed() {
         Outbox outbox = outbox(1, 1000, WhenFull.BLOCK);
         add(outbox, 3);
-        CompletableFuture<PendingPublish> waiting = CompletableFuture.supplyAsync(() -> add(outbox, 3));
+        CompletableFuture<PendingPublish> waiting =
+                CompletableFuture.supplyAsync(() -> add(outbox, 3), OwnThread::start);
         outbox.close();
         assertThatThrownBy(waiting::join).hasRootCauseMessage("the client is closed");
     }

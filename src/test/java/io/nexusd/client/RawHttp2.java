@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import io.nexusd.testkit.OwnThread;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -245,13 +246,15 @@ public final class RawHttp2 implements AutoCloseable {
 
     /** As {@link #awaitGoAway()}, on another thread. */
     public CompletableFuture<Integer> goAway() {
-        return CompletableFuture.supplyAsync(() -> {
-            try {
-                return awaitGoAway();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return awaitGoAway();
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                OwnThread::start);
     }
 
     /** Reads until the connection is closed; returns the error code of the last GOAWAY, or -1. */

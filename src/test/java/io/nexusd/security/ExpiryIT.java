@@ -23,6 +23,7 @@ import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
 import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.OwnThread;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.nexusd.transport.grpc.ServiceNames;
@@ -156,12 +157,14 @@ class ExpiryIT {
         connect(brief);
         String events = "127.0.0.1:" + NODES.get(0).appPort() + "/v1/subscribe?filter=open/a";
         CompletableFuture<HttpResponse<String>> page = get(events, brief);
-        CompletableFuture<PublishResponse> waiting = CompletableFuture.supplyAsync(() -> at(0, brief)
-                .publish(PublishRequest.newBuilder()
-                        .setTopic("open/slow")
-                        .setWaitFor(WaitFor.WAIT_DELIVERED)
-                        .setWaitTimeoutMs(60_000)
-                        .build()));
+        CompletableFuture<PublishResponse> waiting = CompletableFuture.supplyAsync(
+                () -> at(0, brief)
+                        .publish(PublishRequest.newBuilder()
+                                .setTopic("open/slow")
+                                .setWaitFor(WaitFor.WAIT_DELIVERED)
+                                .setWaitTimeoutMs(60_000)
+                                .build()),
+                OwnThread::start);
         assertThat(renew(0, fresh, "here")).isTrue();
         assertThat(renew(1, fresh, "there")).isTrue();
         assertThat(renew(0, token("other", LONG_S), "ending")).isFalse();
@@ -191,7 +194,8 @@ class ExpiryIT {
                         HttpResponse.BodyHandlers.ofLines())
                 .join()
                 .body()) {
-            assertThat(CompletableFuture.supplyAsync(() -> resumed.anyMatch(line -> line.contains("later"))))
+            assertThat(CompletableFuture.supplyAsync(
+                            () -> resumed.anyMatch(line -> line.contains("later")), OwnThread::start))
                     .succeedsWithin(LIMIT)
                     .isEqualTo(true);
         }

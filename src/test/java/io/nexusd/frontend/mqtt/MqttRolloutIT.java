@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.hivemq.client.mqtt.lifecycle.MqttDisconnectSource;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.LoopbackMesh;
+import io.nexusd.testkit.OwnThread;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TcpProxy;
 import java.util.ArrayList;
@@ -45,15 +46,17 @@ class MqttRolloutIT {
             once.subscribe("numbers", 2);
             atLeastOnce.subscribe("numbers", 1);
             sleeper.subscribe("numbers", 1).close();
-            CompletableFuture<List<String>> published = CompletableFuture.supplyAsync(() -> {
-                List<String> numbers = new ArrayList<>();
-                while (isRolling.get()) {
-                    numbers.add(String.valueOf(numbers.size()));
-                    publisher.publish("numbers", numbers.get(numbers.size() - 1), 2);
-                    LockSupport.parkNanos(10_000_000);
-                }
-                return numbers;
-            });
+            CompletableFuture<List<String>> published = CompletableFuture.supplyAsync(
+                    () -> {
+                        List<String> numbers = new ArrayList<>();
+                        while (isRolling.get()) {
+                            numbers.add(String.valueOf(numbers.size()));
+                            publisher.publish("numbers", numbers.get(numbers.size() - 1), 2);
+                            LockSupport.parkNanos(10_000_000);
+                        }
+                        return numbers;
+                    },
+                    OwnThread::start);
             for (int node = 0; node < 3; node++) {
                 int before = once.waiting().size();
                 await().atMost(LoopbackMesh.LIMIT).until(() -> once.waiting().size() > before + 20);
