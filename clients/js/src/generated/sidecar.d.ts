@@ -1049,5 +1049,55 @@ export namespace nexusd {
             }
             type $Shape = nexusd.sidecar.AnnounceResponse.$Properties;
         }
+
+        interface IBacklogRequest extends nexusd.sidecar.BacklogRequest.$Properties {
+        }
+
+        class BacklogRequest {
+            constructor(properties?: nexusd.sidecar.BacklogRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            group: string;
+            filter: string;
+            static encode(message: nexusd.sidecar.BacklogRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.BacklogRequest & nexusd.sidecar.BacklogRequest.$Shape;
+        }
+
+        namespace BacklogRequest {
+            interface $Properties {
+                group?: (string|null);
+                filter?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.BacklogRequest.$Properties;
+        }
+
+        interface IBacklogResponse extends nexusd.sidecar.BacklogResponse.$Properties {
+        }
+
+        class BacklogResponse {
+            constructor(properties?: nexusd.sidecar.BacklogResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            waiting: Long;
+            delayed: Long;
+            running: Long;
+            failed: Long;
+            workers: number;
+            partial: boolean;
+            static encode(message: nexusd.sidecar.BacklogResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.BacklogResponse & nexusd.sidecar.BacklogResponse.$Shape;
+        }
+
+        namespace BacklogResponse {
+            interface $Properties {
+                waiting?: (Long|null);
+                delayed?: (Long|null);
+                running?: (Long|null);
+                failed?: (Long|null);
+                workers?: (number|null);
+                partial?: (boolean|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.BacklogResponse.$Properties;
+        }
     }
 }
