@@ -102,13 +102,13 @@ test.skipIf(SERVER === undefined)("a subscriber of a sidecar whose queue is full
     return (await (await fetch(`${TILL}api/v1/ledger`)).json()).dropped.queue_full;
   };
   await expect.poll(fill, { timeout: 120_000, interval: 1 }).toBeGreaterThan(0);
-  // A node that is short of memory empties the queue, so the traffic goes on.
+  // The memory of this node is what limits the queue, and it counts as full for as long as it drops.
   const video = setInterval(() => void fetch(`http://127.0.0.1:${SHOP.tillPort}/v1/publish/video/raw`, { method: "POST", body: text }).catch(() => undefined), 250);
   onTestFinished(() => clearInterval(video));
   await Promise.all([
-    page.getByText(/on till is behind; its queue is ([5-9]\d|100)% full/).waitFor(),
+    page.getByText(/on till is behind; its queue is ([89]\d|100)% full/).waitFor(),
     clients.page.getByText("1 receiver is behind").waitFor(),
-    nodes.page.getByText(/1 slow subscriber: .*video\/#, queue ([5-9]\d|100)% full/).waitFor(),
+    nodes.page.getByText(/1 slow subscriber: .*video\/#, queue ([89]\d|100)% full/).waitFor(),
   ]);
   clearInterval(video);
   await show("ledger");

@@ -8,6 +8,7 @@ import io.nexusd.core.session.Notice.BackpressureWarning;
 import io.nexusd.core.session.Notice.BackpressureWarning.Cause;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.storage.Journal;
+import io.nexusd.model.QueueFill;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
 import java.util.List;
@@ -21,6 +22,9 @@ import java.util.function.Predicate;
 public final class DeliveryQueue implements BackpressureMonitor.Receiver {
     private static final long WARNING_INTERVAL_NS = 1_000_000_000L;
 
+    /** How long the size at which the queue was shed counts as its limit. Encoded forms take memory too, so that size can be far below the share. */
+    private static final long SHED_LIMIT_NS = 10_000_000_000L;
+
     private final BoundedQueue<QueuedMessage> queue;
     private final ProducerThrottle throttle;
     private final Meters meters;
@@ -31,6 +35,8 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
     private final BoundedQueue.Recovery<QueuedMessage> recovery;
     private Predicate<QueuedMessage> isAdmitted = message -> true;
     private long warnedNs;
+    private long shedAtBytes;
+    private long shedNs;
     private boolean lostWhileStalled;
 
     /**
@@ -204,7 +210,13 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
 
     /** Drops messages until at most this {@link #weight} is left; returns their number. */
     public int shedTo(long bytes, Settings.BackpressurePolicy policy) {
-        return queue.shed(policy, () -> weight() <= bytes);
+        long before = queue.bytes();
+        int dropped = queue.shed(policy, () -> weight() <= bytes);
+        if (dropped > 0) {
+            shedAtBytes = before;
+            shedNs = System.nanoTime();
+        }
+        return dropped;
     }
 
     /** Counts a message that the subscriber has lost before or after this queue, and adds it to the next warning. */
@@ -258,11 +270,12 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
     }
 
     public long effectiveByteLimit() {
-        return queue.effectiveByteLimit();
+        boolean wasShed = shedAtBytes > 0 && System.nanoTime() - shedNs < SHED_LIMIT_NS;
+        return Math.min(queue.effectiveByteLimit(), wasShed ? shedAtBytes : Long.MAX_VALUE);
     }
 
     public double fill() {
-        return queue.fill();
+        return QueueFill.of(queue.size(), queue.limit(), queue.bytes(), effectiveByteLimit());
     }
 
     public long byteLimit() {
