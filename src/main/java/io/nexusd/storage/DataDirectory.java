@@ -2,9 +2,9 @@ package io.nexusd.storage;
 
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.SafeText;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -197,7 +197,7 @@ final class DataDirectory {
         String tables = UpgradeRoom.TABLES.stream()
                 .map(table -> String.valueOf(table.id()))
                 .collect(Collectors.joining(", "));
-        FileStore volume = Files.getFileStore(path);
+        File volume = path.toFile();
         try (Connection reader = Format.connect(file(), true)) {
             long unusedBytes =
                     Format.number(reader, "PRAGMA freelist_count") * Format.number(reader, "PRAGMA page_size");

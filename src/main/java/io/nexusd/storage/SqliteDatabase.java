@@ -1,8 +1,8 @@
 package io.nexusd.storage;
 
 import io.nexusd.bus.Storage;
+import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.sql.Connection;
@@ -52,7 +52,9 @@ final class SqliteDatabase implements Database {
     private final DataDirectory directory;
     private final Format.Content content;
     private final Connection connection;
-    private final FileStore fileSystem;
+    /** Tells the room of the volume. A FileStore would need the mount point, which a chroot may not show. */
+    private final File fileSystem;
+
     private final Object fileKey;
     private final long pageBytes;
     private final Statements statements;
@@ -68,7 +70,7 @@ final class SqliteDatabase implements Database {
         this.directory = directory;
         this.content = content;
         cluster = content.cluster();
-        fileSystem = Files.getFileStore(directory.file());
+        fileSystem = directory.file().toFile();
         fileKey = fileKey();
         connection = Format.connect(directory.file(), false);
         try {
@@ -340,7 +342,7 @@ final class SqliteDatabase implements Database {
                     unused + fileSystem.getUsableSpace(),
                     fileSystem.getTotalSpace(),
                     Tallies.largest(statements));
-        } catch (SQLException | IOException e) {
+        } catch (SQLException e) {
             throw new StorageException(e.getMessage(), e);
         }
     }
