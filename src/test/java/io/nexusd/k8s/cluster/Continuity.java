@@ -16,7 +16,12 @@ final class Continuity {
 
     /** Makes a change while messages flow and jobs of the declared group {@code workers} wait. */
     static void assertNothingLost(Kube kube, String address, Runnable change) throws IOException {
-        Workloads.install(kube, "traffic");
+        assertNothingLost(kube, Kube.IMAGE, address, change);
+    }
+
+    /** The same with the client library of an image. Daemons are updated before their clients. */
+    static void assertNothingLost(Kube kube, String image, String address, Runnable change) throws IOException {
+        Workloads.installFrom(image, kube, "traffic");
         kube.run("kubectl rollout status --timeout=4m deployment traffic");
         kube.run(command(JobPublisher.class, address));
         try (Program traffic = kube.start(command(CountedTraffic.class, address))) {

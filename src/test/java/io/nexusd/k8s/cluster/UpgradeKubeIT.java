@@ -26,15 +26,16 @@ class UpgradeKubeIT {
             Workloads.storePrograms(kube);
             kube.awaitMesh("nexusd", 3);
 
-            Continuity.assertNothingLost(kube, "nexusd-lb:5672", () -> {
+            Continuity.assertNothingLost(kube, RELEASED_IMAGE, "nexusd-lb:5672", () -> {
                 // The steps of the manual for a StatefulSet without claims.
                 kube.run("kubectl delete statefulset nexusd --cascade=orphan");
                 kube.run("kubectl apply -k k8s");
                 kube.run("kubectl set env statefulset nexusd NEXUSD_JOBS_GROUPS=workers/jobs");
                 for (int pod = 0; pod < 3; pod++) {
                     kube.run("kubectl delete pod nexusd-" + pod);
-                    kube.awaitMesh("nexusd", 3);
+                    kube.run("until kubectl wait --for=condition=ready pod/nexusd-" + pod + "; do sleep 2; done");
                 }
+                kube.awaitMesh("nexusd", 3);
             });
         }
     }
@@ -48,7 +49,7 @@ class UpgradeKubeIT {
             Workloads.storePrograms(kube);
             kube.awaitMesh("nexusd", 3);
 
-            Continuity.assertNothingLost(kube, "nexusd-lb:5672", () -> {
+            Continuity.assertNothingLost(kube, RELEASED_IMAGE, "nexusd-lb:5672", () -> {
                 String upgraded = kube.run(helm(".", Kube.IMAGE) + " --reuse-values --set config.data.dir=memory");
                 assertThat(clusterId(upgraded)).isEqualTo(clusterId(installed));
                 kube.awaitMesh("nexusd", 3);

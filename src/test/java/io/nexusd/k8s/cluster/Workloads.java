@@ -30,6 +30,11 @@ final class Workloads {
 
     /** Applies a file of {@code src/test/resources/k8s/cluster}, with sidecars where it has their label, and these further lines of their configuration. */
     static void install(Kube kube, String name, String... settings) throws IOException {
+        installFrom(Kube.IMAGE, kube, name, settings);
+    }
+
+    /** As {@link #install}, with the client library of an image. */
+    static void installFrom(String image, Kube kube, String name, String... settings) throws IOException {
         String workload = Kube.read("src/test/resources/k8s/cluster/" + name + ".yaml");
         if (workload.contains("nexusd.io/sidecar")) {
             awaitSeed(kube);
@@ -43,7 +48,7 @@ final class Workloads {
         Files.writeString(directory(kube).resolve("workload.yaml"), workload);
         Files.writeString(
                 directory(kube).resolve("pod.yaml"),
-                Kube.read("src/test/resources/k8s/cluster/pod.yaml").replace("IMAGE", Kube.IMAGE));
+                Kube.read("src/test/resources/k8s/cluster/pod.yaml").replace("IMAGE", image));
         apply(kube, """
                 resources: [workload.yaml]
                 components: [../../k8s/components/sidecar]
