@@ -1,6 +1,6 @@
 # Three daemons, each with its own application port on the Docker host, and Prometheus and Grafana:
 #   docker compose up --build --wait
-# Grafana: http://127.0.0.1:3000, Prometheus: http://127.0.0.1:9090. See docs/operating/docker.md.
+# Grafana: http://127.0.0.1:3000, Prometheus: http://127.0.0.1:9090. See docs/start/install.md#docker.
 # For MQTT, add: -f compose.yaml -f deploy/compose/mqtt.yaml
 x-node: &node
   image: nexusd:0.6.0

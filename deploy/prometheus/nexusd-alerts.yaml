@@ -1,4 +1,4 @@
-# Alert rules for NexusD. Each describes the effect and the first place to look; docs/operating/operations.md has the remedies.
+# Alert rules for NexusD. Each describes the effect and the first place to look; docs/operating/monitoring.md has the remedies.
 # All daemons must be scraped under one job name. If it does not contain "nexusd", change it in NexusdDown. The targets of sidecars have
 # the label mesh_role="sidecar". Bridges have a job of their own, "nexusd-bridge".
 groups:
@@ -78,7 +78,7 @@ groups:
           severity: critical
         annotations:
           summary: "Subscribers of {{ $labels.instance }} have missed messages that cannot be recovered ({{ $labels.reason }})"
-          description: "They were told of the gap. The section Gaps of docs/reference/delivery.md explains the reasons."
+          description: "They were told of the gap. docs/concepts/subscriptions.md#gaps explains the reasons."
       - alert: NexusdOriginLogShort
         # 30 s is the default of history.linger-ms; change both together.
         expr: nexusd_origin_log_covered_seconds < 30
@@ -102,7 +102,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is short of memory ({{ $labels.action }})"
-          description: "The subscribers that hold the most lose messages or their streams, or new work is refused. See docs/operating/memory.md."
+          description: "The subscribers that hold the most lose messages or their streams, or new work is refused. See docs/operating/storage.md#memory."
       - alert: NexusdJobsOld
         expr: max by (job, group, filter) (nexusd_jobs_oldest_age_seconds and nexusd_jobs_waiting > 0) > 900 unless max by (job, group, filter) (nexusd_jobs_paused_seconds) > 0
         for: 5m

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- The JUnit extension that starts a mesh in the JVM of tests. See docs/clients/java.md for its use and
-     docs/adr/0085-the-testkit-contains-the-daemon.md for the reasons. -->
+     docs/adr/README.md#smaller-decisions for the reasons. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

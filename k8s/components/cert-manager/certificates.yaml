@@ -20,7 +20,7 @@ spec:
   privateKey:
     algorithm: ECDSA
     size: 256
-    # With a new key, renewed and older certificates would not trust each other. docs/operating/migration.md has the steps for one.
+    # With a new key, renewed and older certificates would not trust each other. docs/operating/security.md#a-new-authority-with-cert-manager has the steps for one.
     rotationPolicy: Never
   issuerRef:
     name: nexusd-selfsigned

@@ -1,4 +1,4 @@
-# Lets links, probes and scrapes bypass the proxy of Linkerd, see docs/operating/platforms.md. For the mesh and for applications with sidecars.
+# Lets links, probes and scrapes bypass the proxy of Linkerd, see docs/operating/kubernetes.md#service-meshes-and-openshift. For the mesh and for applications with sidecars.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

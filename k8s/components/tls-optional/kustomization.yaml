@@ -1,5 +1,5 @@
 # After tls or sidecar-tls, while a running mesh changes to TLS: it still accepts nodes and applications without TLS and credentials.
-# That protects nothing, so remove it afterwards. See docs/operating/migration.md.
+# That protects nothing, so remove it afterwards. See docs/operating/security.md#securing-a-running-mesh.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

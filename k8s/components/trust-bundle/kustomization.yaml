@@ -1,5 +1,5 @@
 # After tls or sidecar-tls: the daemons trust the authorities in ca.crt of the ConfigMap nexusd-trust, instead of the one that cert-manager
-# writes into their Secret. An authority can then get a new key. See docs/operating/migration.md#with-cert-manager.
+# writes into their Secret. An authority can then get a new key. See docs/operating/security.md#a-new-authority-with-cert-manager.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,5 +1,5 @@
 # Has trust-manager copy ca.crt of the ConfigMap nexusd-authorities, in its own namespace, to the ConfigMap nexusd-trust of each namespace
-# with the label. The component trust-bundle mounts it. See docs/operating/migration.md#with-cert-manager.
+# with the label. The component trust-bundle mounts it. See docs/operating/security.md#a-new-authority-with-cert-manager.
 apiVersion: trust.cert-manager.io/v1alpha1
 kind: Bundle
 metadata:

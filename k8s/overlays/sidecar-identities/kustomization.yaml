@@ -1,6 +1,6 @@
 # kubectl apply -k k8s/overlays/sidecar-identities
 # A mesh with TLS and the access rules of the Secret nexusd-access, whose authority also certifies the sidecars of other namespaces.
-# It needs Kubernetes 1.30, and cert-manager in the namespace cert-manager. See docs/operating/sidecar.md#rights.
+# It needs Kubernetes 1.30, and cert-manager in the namespace cert-manager. See docs/operating/security.md#rights-of-sidecars.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-// Makes the pictures of docs/operating/console.md. Usage, while `bin/nexusd demo --stay` runs: npm run pictures -- http://127.0.0.1:9090/ [SECONDS]
+// Makes the pictures of docs/operating/monitoring.md#the-console. Usage, while `bin/nexusd demo --stay` runs: npm run pictures -- http://127.0.0.1:9090/ [SECONDS]
 // The page stays open for SECONDS before, so that the charts have lines.
 import { mkdirSync } from "node:fs";
 import { dirname, resolve } from "node:path";

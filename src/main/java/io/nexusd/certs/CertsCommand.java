@@ -270,7 +270,7 @@ public final class CertsCommand {
                 .toInstant();
         if (caEnd.isBefore(Instant.now().plus(validity).minus(Duration.ofDays(1)))) {
             out.println("# The CA expires at " + caEnd + ", so the certificate lasts less than " + options.days
-                    + " days; replace the CA before then (docs/operating/migration.md)");
+                    + " days; replace the CA before then (docs/operating/security.md)");
         }
         return ca;
     }

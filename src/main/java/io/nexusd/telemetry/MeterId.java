@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * The catalogue of this project's meters: name, kind, help text and labels of each. A test compares it with the table in
- * {@code docs/operating/operations.md}. The meters of the JVM, the process and Vert.x are not in it.
+ * {@code docs/reference/metrics.md}. The meters of the JVM, the process and Vert.x are not in it.
  */
 public enum MeterId {
     MESSAGES_PUBLISHED("nexusd.messages.published", Kind.COUNTER, "Publishes accepted from applications"),

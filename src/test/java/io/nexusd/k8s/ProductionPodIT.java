@@ -173,7 +173,7 @@ class ProductionPodIT {
     /** Runs a block of the manual. Its lines for the shop are left to the test, which has other programs. */
     private String migrate(String text) {
         return mesh.run("namespace=\n"
-                + Kube.documented("docs/operating/migration.md", text)
+                + Kube.documented("docs/operating/security.md", text)
                         .replaceAll("(?m)^.*/shop$", "")
                         .replace("~/", dir + "/"));
     }

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
-/** The limits of the promises in docs/concepts/subscriptions.md and docs/clients/mqtt.md, judged by the daemons that held a message and by the faults between them. */
+/** The limits of the promises in docs/concepts/safety.md and docs/clients/mqtt.md, judged by the daemons that held a message and by the faults between them. */
 final class Causes {
     private static final long LINGER_NS = 30 * SECOND;
 

@@ -7,15 +7,12 @@ enum Excuse {
     RECOVERY_BEFORE_SUBACK_REORDERS(
             "operating/failures.md",
             "A message that was published before the SUBACK may be recovered after newer messages."),
-    PUBLISHER_CHANGED_NODES(
-            "concepts/subscriptions.md", "during a failure or over a slow link can overtake its own messages"),
-    NO_GAP_BEHIND_PARTITION("concepts/subscriptions.md", "unless the publisher's node dies behind a partition"),
-    GAP_WITHOUT_LOSS("reference/delivery.md", "A gap does not always mean a loss."),
-    LOG_LOST(
-            "concepts/subscriptions.md",
-            "Killing the publisher's node or sidecar loses the messages that only it had."),
-    LOG_OUT_OF_REACH("concepts/subscriptions.md", "no interruption exceeds 30 seconds"),
-    LOG_FULL("concepts/subscriptions.md", "The log is bounded."),
+    PUBLISHER_CHANGED_NODES("concepts/safety.md", "during a failure or over a slow link can overtake its own messages"),
+    NO_GAP_BEHIND_PARTITION("concepts/safety.md", "unless the publisher's node dies behind a partition"),
+    GAP_WITHOUT_LOSS("concepts/subscriptions.md", "A gap does not always mean a loss."),
+    LOG_LOST("concepts/safety.md", "Killing the publisher's node or sidecar loses the messages that only it had."),
+    LOG_OUT_OF_REACH("concepts/safety.md", "no interruption exceeds `history.linger-ms`"),
+    LOG_FULL("concepts/safety.md", "The log is bounded."),
     RETAINED_MESSAGE_LOST(
             "operating/failures.md",
             "A retained message is lost if every node that has it ends before another node has fetched it, and no disk with it returns."),
@@ -23,20 +20,19 @@ enum Excuse {
             "operating/failures.md", "The messages that were on their way to the old session are lost with it."),
     SESSION_LOST("clients/mqtt.md", "a session without `data.dir` is lost"),
     SESSION_OUT_OF_REACH("clients/mqtt.md", "The client then gets a new session"),
-    DURABLE_BUFFER_LOST(
-            "concepts/durable-subscriptions.md",
-            "A server's own buffers need [persistence](persistence.md) to survive a kill."),
+    DURABLE_BUFFER_LOST("concepts/safety.md", "a server's own buffers need a data directory to survive a kill."),
     ERROR_OF_DISK("operating/failures.md", "The node logs an error that names `data.dir`"),
     ERROR_OF_DRAIN("operating/failures.md", "The node logs an error with what it could not hand over"),
     OPTIONS_IN_PARTITION(
-            "concepts/job-options.md", "The exceptions are a network partition, a node that is frozen for 5 s"),
+            "concepts/safety.md",
+            "The exceptions are a network partition, a node that is frozen for `discovery.peer-timeout-ms`"),
     DUPLICATE_IN_PARTITION(
             "operating/failures.md",
             "Each side may accept the same deduplication id, so a publish that is answered as a duplicate may still run on the other side."),
     OPTIONS_WITHOUT_SUCCESSOR(
             "operating/failures.md",
             "A server that ends with neither a working disk nor a server to succeed it forgets its deduplication ids, pauses and the order of its keys."),
-    OPTIONS_ON_EMPTY_DISK("concepts/job-options.md", "with an outdated or empty disk"),
+    OPTIONS_ON_EMPTY_DISK("concepts/safety.md", "with an outdated or empty disk"),
     OPTIONS_ON_OUTDATED_DISK(
             "operating/failures.md",
             "Of two servers that are killed in turn, the first cannot know what the second did."),

@@ -33,7 +33,7 @@ class MeterIdTest {
     @Test
     void shouldDocumentEveryMeterWithItsLabelsAndNoOther() throws IOException {
         Set<String> documented = new TreeSet<>();
-        for (String line : Files.readAllLines(Path.of("docs/operating/operations.md"))) {
+        for (String line : Files.readAllLines(Path.of("docs/reference/metrics.md"))) {
             // The rows of the table, and the sentence on topics below it.
             if (line.startsWith("| `nexusd_") || line.contains("`nexusd_topic_")) {
                 DOCUMENTED

@@ -40,7 +40,7 @@ class MetricsIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Path RULES = Path.of("deploy/prometheus/nexusd-alerts.yaml");
     private static final Path DASHBOARD = Path.of("deploy/grafana/nexusd.json");
-    private static final Path DOCUMENTATION = Path.of("docs/operating/operations.md");
+    private static final Path DOCUMENTATION = Path.of("docs/reference/metrics.md");
     private static final Path DOCUMENTATION_OF_BRIDGES = Path.of("docs/operating/bridges.md");
     private static final Pattern NAME = Pattern.compile("\\b(?:nexusd|jvm|process|system|vertx)_[a-z0-9_]+");
 

@@ -99,7 +99,7 @@ class HttpWorkersIT {
     }
 
     private static Program recipe(String language, TcpProxy balancer, String pipe) throws IOException {
-        String page = Files.readString(Path.of("docs/clients/http-workers.md"));
+        String page = Files.readString(Path.of("docs/clients/http.md"));
         String code = page.split("```" + language + "\n", 2)[1].split("```", 2)[0].replace(
                 "localhost:5672", "127.0.0.1:" + balancer.port());
         return new Program(List.of(

@@ -21,7 +21,7 @@ class InstallationKubeIT {
             mesh.awaitOutput(Kube.documented(PAGE, "MESH PEERS"), "nexusd-1", "nexusd-2", "alive");
             assertThat(mesh.run(Kube.documented(PAGE, "PUB greetings"))).contains("hello from nexusd-0");
 
-            shop.run(Kube.documented("docs/operating/sidecar.md", "kubectl apply"));
+            shop.run(Kube.documented(PAGE, "kubectl apply -k k8s/examples/sidecar"));
             shop.awaitOutput("kubectl logs deployment/display", "prices/apple", "0.40");
             assertThat(shop.run("kubectl logs job/set-price -c nexusd"))
                     .contains("listener=app address=127.0.0.1:")

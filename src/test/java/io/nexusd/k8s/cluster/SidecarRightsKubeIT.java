@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/** The sidecars of two namespaces, as docs/operating/sidecar.md sets them up. The test issues their certificates in place of cert-manager. */
+/** The sidecars of two namespaces, as docs/operating/security.md sets them up. The test issues their certificates in place of cert-manager. */
 class SidecarRightsKubeIT {
     private static final String POLICY = "k8s/overlays/sidecar-identities/issuer.yaml";
     private static final String CLI = "kubectl exec deployment/display -c display -- /app/nexusd-cli ";
@@ -109,7 +109,7 @@ class SidecarRightsKubeIT {
                 resources: [deployment.yaml]
                 components: [../../k8s/components/sidecar, ../../k8s/components/sidecar-cert-manager]
                 """
-                        + Kube.documented("docs/operating/sidecar.md", "/spec/uris/0")
+                        + Kube.documented("docs/operating/security.md", "/spec/uris/0")
                                 .replace("shop", name));
         team.run("kubectl apply -k " + kustomization.getParent());
     }

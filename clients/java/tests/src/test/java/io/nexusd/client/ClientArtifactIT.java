@@ -231,7 +231,7 @@ class ClientArtifactIT {
                 .contains("```java\n" + Files.readString(EXAMPLE.resolve(EXAMPLE_SOURCE)) + "```")
                 .contains("```java\n" + Files.readString(EXAMPLE.resolve(EXAMPLE_TEST)) + "```")
                 .contains("<version>" + version() + "</version>");
-        assertThat(Files.readString(Path.of("docs/clients/spring.md")))
+        assertThat(Files.readString(Path.of("docs/clients/java.md")))
                 .contains(Files.readString(EXAMPLE.resolveSibling("spring-example/src/main/java/example/Billing.java")))
                 .contains(
                         Files.readString(EXAMPLE.resolveSibling("spring-example/src/test/java/example/WithMesh.java")))
