@@ -9,6 +9,7 @@ import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.admin.GetGroupsResponse;
 import io.nexusd.proto.jobs.GroupLoad;
 import io.nexusd.proto.jobs.JobCommand;
+import io.nexusd.proto.jobs.JobData;
 import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseToken;
@@ -17,12 +18,17 @@ import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Figures;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The jobs that the workers of this node have. A worker is a member of a group that acknowledges messages. */
 public final class Jobs {
     /** Jobs for workers. Credit bounds them. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Leased> LEASED = new Address<>("jobs.leased");
+
+    /** The leases whose jobs are cancelled. They follow those leases, and are repeated until the leases end. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<Cancelled> CANCELLED = new Address<>("jobs.cancelled");
 
     /** Changes of credit, and the ends of leases. Every lease is reported, and once more if its acknowledgement comes late. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -103,6 +109,16 @@ public final class Jobs {
         }
     }
 
+    /** Leases whose handlers are to stop. */
+    public record Cancelled(List<Stop> stops) {
+        public Cancelled {
+            stops = List.copyOf(stops);
+        }
+    }
+
+    /** A lease, and the worker that has it. */
+    public record Stop(long lease, long handle) {}
+
     /** Jobs in the order of their delivery. */
     public record Leased(List<Lease> leases) {
         public Leased {
@@ -154,8 +170,20 @@ public final class Jobs {
         RUNNING
     }
 
-    /** The end of a lease, or with the result RUNNING its extension by the delay. The other components concern returned and failed jobs. */
-    public record LeaseEnd(long lease, Result result, int deliveries, long delayMs, String error, Handler handler) {
+    /**
+     * The end of a lease, or with the result RUNNING its extension by the delay. The other components concern returned and failed jobs.
+     *
+     * @param data the result of a job that is done, or with RUNNING the progress
+     */
+    public record LeaseEnd(long lease, Result result, int deliveries, long delayMs, String error, Handler handler, Optional<JobData> data) {
+        public LeaseEnd(long lease, Result result, int deliveries, long delayMs, String error, Handler handler) {
+            this(lease, result, deliveries, delayMs, error, handler, Optional.empty());
+        }
+
+        public LeaseEnd(long lease, Result result, Optional<JobData> data) {
+            this(lease, result, 0, 0, "", Handler.ENDED, data);
+        }
+
         public LeaseEnd(long lease, Result result, int deliveries, long delayMs, String error) {
             this(lease, result, deliveries, delayMs, error, Handler.ENDED);
         }

@@ -231,6 +231,9 @@ public final class Storage {
 
     /** What has a share of the directory: the jobs of a group, or with an empty group all rows of another table. */
     public record Share(Table table, String group) {
+        /** The room beyond the share of outcomes, for the results of tracked jobs that are accepted already. */
+        public static final Share RESULTS = new Share(Table.JOBS, "");
+
         /** The share to which a row belongs. */
         public static Share of(Table table, String key) {
             return switch (table) {

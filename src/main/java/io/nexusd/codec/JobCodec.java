@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Jobs and their outcomes in notes, with times as in {@link PackedCodec}. */
 public final class JobCodec {
@@ -84,6 +85,7 @@ public final class JobCodec {
             if (status.hasLease()) {
                 stated.setLease(encodeLease(status.lease()));
             }
+            outcome.data().ifPresent(stated::setData);
             out.addOutcomes(stated);
             last = job;
         }
@@ -130,7 +132,8 @@ public final class JobCodec {
                     result == Result.FAILED || in.hasFailedMs()
                             ? JobStatus.failed(in.getDeliveries(), in.getFailedMs(), error, nowNs)
                             : JobStatus.due(in.getDeliveries(), in.getDelayMs(), error, nowNs)
-                                    .with(decodeLease(in.getLease()))));
+                                    .with(decodeLease(in.getLease())),
+in.hasData() ? Optional.of(in.getData()) : Optional.empty()));
         }
         return out;
     }

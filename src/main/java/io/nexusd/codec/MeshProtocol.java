@@ -23,7 +23,7 @@ public final class MeshProtocol {
 
     /** The same for the answer that precedes the hello. */
     public static Optional<String> problemWith(NodeState state) {
-        return state.getProtocolVersion() >= NodeIdentity.PROTOCOL_VERSION
+        return state.getProtocolVersion() >= NodeIdentity.OLDEST_PROTOCOL_VERSION
                 ? Optional.empty()
                 : Optional.of(tooOld(state.getInstanceUuid(), ""));
     }

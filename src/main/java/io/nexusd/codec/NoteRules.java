@@ -7,7 +7,10 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
+import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.Hint;
+import io.nexusd.proto.jobs.JobData;
+import io.nexusd.proto.jobs.JobQuestion;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.jobs.VolumeNote;
@@ -83,6 +86,7 @@ public final class NoteRules {
             case VOLUMES -> volumes(note.getVolumes());
             case KEYS -> keys(note.getKeys().getNote(), note.getKeys().getJobs());
             case LEASES -> leases(note.getLeases().getNote());
+            case TRACKING -> note.getTracking().getQuestionsList().forEach(NoteRules::question);
             case RETURNED -> nodes(note.getReturned().getOwnersList());
             case CENSUS -> require(note.getCensus().getAction() != Wire.Action.UNRECOGNIZED, "the action is unknown");
             case COUNTED -> note.getCounted().getGroupsList().forEach(figures -> group(figures.getGroup()));
@@ -125,6 +129,17 @@ public final class NoteRules {
 
     private static void outcomes(List<Wire.Outcome> outcomes) {
         outcomes.forEach(one -> require(one.getResult() != Wire.Result.UNRECOGNIZED, "a result is unknown"));
+        outcomes.forEach(one -> data(one.getData()));
+    }
+
+    private static void data(JobData data) {
+        TrackedStates.problemWithResult(data).ifPresent(problem -> require(false, problem));
+    }
+
+    private static void question(JobQuestion question) {
+        require(
+                Tracked.isId(question.getId()) && question.getPublisher().length() <= 2 * question.getId().length(),
+                "the id or the publisher of a tracked job is malformed");
     }
 
     private static void volumes(VolumeNote note) {
@@ -147,6 +162,7 @@ public final class NoteRules {
 
     private static void leases(LeaseNote note) {
         note.getGroupsList().forEach(NoteRules::group);
+        note.getOrders().getOrdersList().forEach(order -> data(order.getData()));
         require(
                 !note.hasTake()
                         || (note.getGroupsCount() == 1

@@ -23,6 +23,8 @@ public final class NoticeMessages {
             event.setBackpressureWarning(of(warning));
         } else if (notice instanceof Notice.Gap gap) {
             event.setGap(of(gap));
+        } else if (notice instanceof Notice.Cancelled cancelled) {
+            event.getCancelledJobsBuilder().addAllDeliveryIds(cancelled.deliveryIds());
         } else if (notice instanceof Notice.Checkpoint checkpoint) {
             event.getHeartbeatBuilder()
                     .setTimestampMs(System.currentTimeMillis())

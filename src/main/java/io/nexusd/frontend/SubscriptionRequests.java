@@ -9,11 +9,14 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings.BackpressurePolicy;
+import io.nexusd.proto.jobs.JobData;
 import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.JobClaim;
+import io.nexusd.proto.sidecar.JobOutput;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -151,7 +154,20 @@ public final class SubscriptionRequests {
                         request.hasOverdueHandlers()
                                 ? OptionalInt.of(request.getOverdueHandlers())
                                 : OptionalInt.empty(),
-                        request.getBlockedAfter()));
+                        request.getBlockedAfter()),
+                request.getResultsCount() + request.getProgressCount() == 0
+                        ? Acknowledgement.Outputs.NONE
+                        : new Acknowledgement.Outputs(outputs(request.getResultsList()), outputs(request.getProgressList())));
+    }
+
+    private static Map<Long, JobData> outputs(List<JobOutput> stated) {
+        Map<Long, JobData> byDelivery = new LinkedHashMap<>();
+        for (JobOutput output : stated) {
+            byDelivery.put(
+                    output.getDeliveryId(),
+                    JobData.newBuilder().setPayload(output.getPayload()).setContentType(output.getContentType()).build());
+        }
+        return byDelivery;
     }
 
     private static List<LeaseOrder> claims(List<JobClaim> claims) {

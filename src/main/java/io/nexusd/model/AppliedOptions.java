@@ -14,11 +14,18 @@ public final class AppliedOptions {
     /** Their encoded size, at most. */
     public static final int MAX_ADDED_BYTES = 1024;
 
+    /** What tracking adds to these two limits. */
+    public static final int TRACKING_HEADERS = 3;
+
+    public static final int TRACKING_BYTES = 1024;
+
     private static final Map<String, String> MARKERS = Map.of(
             JobHeaders.DELAY_MS, "nexusd-applied-delay-ms",
             JobHeaders.DELIVER_AT, "nexusd-applied-deliver-at",
             JobHeaders.DEDUP_ID, "nexusd-applied-dedup-id",
-            JobHeaders.ORDER_KEY, "nexusd-applied-order-key");
+            JobHeaders.ORDER_KEY, "nexusd-applied-order-key",
+            JobHeaders.KEEP_MS, "nexusd-applied-keep-ms",
+            JobHeaders.KEEP_GROUP, "nexusd-applied-keep-group");
 
     private AppliedOptions() {}
 
@@ -26,13 +33,15 @@ public final class AppliedOptions {
         return MARKERS.containsKey(header);
     }
 
-    /** Whether there is a delay, a due time, an id or a key among some headers. */
+    /** Whether there is a delay, a due time, an id, a key or a time to keep the outcome among some headers. */
     public static boolean hasOptions(Map<String, String> headers) {
         return !headers.isEmpty()
                 && (headers.containsKey(JobHeaders.DEDUP_ID)
                         || headers.containsKey(JobHeaders.ORDER_KEY)
                         || headers.containsKey(JobHeaders.DELAY_MS)
-                        || headers.containsKey(JobHeaders.DELIVER_AT));
+                        || headers.containsKey(JobHeaders.DELIVER_AT)
+|| headers.containsKey(JobHeaders.KEEP_MS)
+|| headers.containsKey(JobHeaders.KEEP_GROUP));
     }
 
     /** The headers without the options that were copied from another message, and without the markers of these. */
@@ -57,6 +66,7 @@ public final class AppliedOptions {
         Map<String, String> headers = withoutCopied(stated);
         headers.remove(JobHeaders.ORDER_NUMBER);
         headers.remove(JobHeaders.MOVES_TO);
+        headers.remove(JobHeaders.TRACKED_BY);
         // Programs write no plus sign. So a job that postpones itself by the same delay differs from a copy.
         headers.computeIfPresent(
                 JobHeaders.DELAY_MS,

@@ -25,6 +25,15 @@ public final class JobHeaders {
     /** The jobs of a group that have the same key run one at a time, in order. */
     public static final String ORDER_KEY = "nexusd-order-key";
 
+    /** Makes the job a tracked one, whose outcome is kept for this many milliseconds after its end. */
+    public static final String KEEP_MS = "nexusd-keep-ms";
+
+    /** The group whose job is tracked, by its name or as name/filter, if the topic has several. */
+    public static final String KEEP_GROUP = "nexusd-keep-group";
+
+    /** A digest of the principal that has published a tracked job, which the daemon sets. */
+    public static final String TRACKED_BY = "nexusd-tracked-by";
+
     /** Identifies the attempts of a client to send one publish. Receivers do not see this header. */
     public static final String RESEND_ID = "nexusd-resend-id";
 
@@ -50,7 +59,7 @@ public final class JobHeaders {
     public static final String DEAD_LETTER_ERROR = DEAD_LETTER + "error";
 
     private static final List<String> OPTIONS =
-            List.of(REQUIRE_JOB, DELAY_MS, DELIVER_AT, DEDUP_ID, ORDER_KEY, RESEND_ID);
+            List.of(REQUIRE_JOB, DELAY_MS, DELIVER_AT, DEDUP_ID, ORDER_KEY, KEEP_MS, KEEP_GROUP, RESEND_ID);
 
     private JobHeaders() {}
 

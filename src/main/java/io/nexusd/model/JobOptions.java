@@ -13,8 +13,8 @@ import java.util.function.LongSupplier;
  *
  * @param dueMs the wall clock before which the job does not start; 0 for none
  */
-public record JobOptions(boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey) {
-    public static final JobOptions NONE = new JobOptions(false, "", 0, "", "");
+public record JobOptions(boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey, boolean isTracked) {
+    public static final JobOptions NONE = new JobOptions(false, "", 0, "", "", false);
 
     private static final int MAX_KEY_BYTES = 256;
     private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
@@ -37,7 +37,8 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
                 headers.getOrDefault(JobHeaders.RESEND_ID, ""),
                 delayMs > 0 ? message.timestampMs() + delayMs : 0,
                 headers.getOrDefault(JobHeaders.DEDUP_ID, ""),
-                headers.getOrDefault(JobHeaders.ORDER_KEY, ""));
+                headers.getOrDefault(JobHeaders.ORDER_KEY, ""),
+headers.containsKey(JobHeaders.TRACKED_BY) && headers.containsKey(JobHeaders.KEEP_MS));
     }
 
     /** The time from the publish of a message until it is due. */
@@ -52,7 +53,7 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
 
     /** Whether the publish fails unless a group takes it. */
     public boolean needsGroup() {
-        return isRequired || dueMs > 0;
+        return isRequired || dueMs > 0 || isTracked;
     }
 
     /** The status of a new job. */
@@ -86,7 +87,30 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
                         "it must have 1 to " + MAX_KEY_BYTES + " bytes; omit it, or send a digest of a longer value");
             }
         }
-        return problemWithDelay(headers, ttlMs, wallMs);
+        return problemWithTracking(headers).or(() -> problemWithDelay(headers, ttlMs, wallMs));
+    }
+
+    private static Optional<Problem> problemWithTracking(Map<String, String> headers) {
+        String keep = headers.get(JobHeaders.KEEP_MS);
+        String group = headers.get(JobHeaders.KEEP_GROUP);
+        if (keep == null) {
+            return group == null
+                    ? Optional.empty()
+                    : problem(JobHeaders.KEEP_GROUP, "it names the group of a tracked job; add " + JobHeaders.KEEP_MS);
+        }
+        if (Tracked.keepMs(keep) == 0) {
+            return problem(
+                    JobHeaders.KEEP_MS,
+                    "it must be a number of milliseconds from 1 to " + Tracked.MAX_KEEP_MS + " (14 days)");
+        }
+        if ("false".equals(headers.get(JobHeaders.REQUIRE_JOB))) {
+            return problem(JobHeaders.REQUIRE_JOB, "only a job can be tracked; omit it or " + JobHeaders.KEEP_MS);
+        }
+        return group == null
+                        || SharedFilter.problemWithGroup(group).isEmpty()
+                        || SharedFilter.declared(group).isPresent()
+                ? Optional.empty()
+                : problem(JobHeaders.KEEP_GROUP, "it must be the name of a group, or name/filter");
     }
 
     private static Optional<Problem> problemWithDelay(Map<String, String> headers, long ttlMs, long wallMs) {

@@ -1,7 +1,18 @@
 package io.nexusd.model;
 
-/** What has become of a job. The status concerns returned and failed jobs. */
-public record JobOutcome(JobId job, Result result, JobStatus status) {
+import io.nexusd.proto.jobs.JobData;
+import java.util.Optional;
+
+/**
+ * What has become of a job. The status concerns returned, failed and tracked jobs.
+ *
+ * @param data the result of a tracked job that has ended, or the progress of one that is running
+ */
+public record JobOutcome(JobId job, Result result, JobStatus status, Optional<JobData> data) {
+    public JobOutcome(JobId job, Result result, JobStatus status) {
+        this(job, result, status, Optional.empty());
+    }
+
     public JobOutcome(JobId job, Result result) {
         this(job, result, JobStatus.NEW);
     }

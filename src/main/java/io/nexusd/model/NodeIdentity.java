@@ -32,7 +32,10 @@ public record NodeIdentity(
         boolean hasDisk,
         boolean lacksPlace) {
     /** The protocol version of this software. */
-    public static final int PROTOCOL_VERSION = 2;
+    public static final int PROTOCOL_VERSION = 3;
+
+    /** The oldest protocol version of a member. It has no tracked jobs. */
+    public static final int OLDEST_PROTOCOL_VERSION = 2;
 
     /** A node that states no role. */
     public NodeIdentity(

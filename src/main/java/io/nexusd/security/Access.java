@@ -5,6 +5,7 @@ import io.nexusd.model.Settings.AdminAuth;
 import io.nexusd.model.Settings.TokensInClear;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
+import io.nexusd.model.Tracked;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,6 +127,18 @@ public final class Access {
     /** The principal of this node; empty unless it has a sidecar certificate. */
     public Optional<Caller> ownPrincipal() {
         return sidecar.flatMap(SidecarAccess::principal);
+    }
+
+    /**
+     * What identifies a caller as the publisher of tracked jobs. The mesh trusts a restricted sidecar only with its own principal, so any other
+     * caller there is a part of that principal.
+     */
+    public String asPublisher(Caller caller) {
+        String digest = Tracked.digest(caller.principal());
+        return ownPrincipal()
+                .filter(own -> !own.principal().equals(caller.principal()))
+                .map(own -> Tracked.digest(own.principal()) + digest)
+                .orElse(digest);
     }
 
     /** The rules for restricted members. The own rules of a sidecar concern only its callers. */

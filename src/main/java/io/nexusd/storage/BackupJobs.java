@@ -6,6 +6,7 @@ import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobBackup;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Tracked;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public final class BackupJobs implements JobBackup {
 
     @Override
     public long scan(Predicate<SharedFilter> groups, Consumer<Job> consumer) throws IOException {
-        Predicate<String> isWanted = key -> SharedFilter.of(key).filter(groups).isPresent();
+        Predicate<String> isWanted = key -> !key.equals(Tracked.OUTCOMES) && SharedFilter.of(key).filter(groups).isPresent();
         damagedRows = 0;
         try {
             // All later reads see the same rows, even in the directory of a running node.

@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Tracked;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,10 @@ final class Capacity {
     /** The least share of all sessions, and of all retained messages. */
     private static final int GUARANTEED_DIVISOR = 16;
 
+    /** Outcomes have this part of the room. The results of jobs that are accepted already may take as much again. */
+    private static final int OUTCOMES_DIVISOR = 4;
+
+    private static final Storage.Share OUTCOMES = Storage.Share.of(Table.JOBS, Tracked.OUTCOMES);
     private static final Storage.Share REPLICAS = Storage.Share.of(Table.JOB_REPLICAS, "");
 
     private Capacity() {}
@@ -83,11 +88,18 @@ final class Capacity {
         }
         long allowed = Shares.ofOneHolder(capacity, free);
         Map<Storage.Share, String> full = new HashMap<>();
+        String whole = capacity < maxBytes ? "the disk of data.dir" : maxBytes + " bytes (data.max-bytes)";
+        long outcomeBytes = (long) (usage.shares().getOrDefault(OUTCOMES, 0L) * scale);
+        if (outcomeBytes >= capacity / OUTCOMES_DIVISOR) {
+            full.put(OUTCOMES, text(OUTCOMES, whole).orElseThrow());
+        }
+        if (outcomeBytes >= 2 * (capacity / OUTCOMES_DIVISOR)) {
+            full.put(Storage.Share.RESULTS, full.get(OUTCOMES));
+        }
         usage.shares().forEach((share, bytes) -> {
             if (bytes * scale
                     >= (share.table() == Table.JOBS ? allowed : Math.max(allowed, capacity / GUARANTEED_DIVISOR))) {
-                text(share, capacity < maxBytes ? "the disk of data.dir" : maxBytes + " bytes (data.max-bytes)")
-                        .ifPresent(text -> full.put(share, text));
+                text(share, whole).ifPresent(text -> full.put(share, text));
             }
         });
         return new Storage.Room(Optional.empty(), false, full);
@@ -100,6 +112,10 @@ final class Capacity {
     private static Optional<String> text(Storage.Share share, String whole) {
         String form =
                 "the data directory of this node is full for %s share of %s; try again later, %s, or give it more room";
+        if (share.equals(OUTCOMES)) {
+            return Optional.of(form.formatted(
+                    "the outcomes of tracked jobs, which have their", whole, "keep outcomes for a shorter time"));
+        }
         return Optional.ofNullable(
                 switch (share.table()) {
                     case JOBS ->

@@ -6,6 +6,7 @@ import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Tracked;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +45,7 @@ final class Inventory {
 
     private final Line retained = new Line("");
     private final Line replicas = new Line("");
+    private final Line outcomes = new Line("");
 
     /**
      * Takes the next row, in the order of table, key and number.
@@ -57,6 +59,8 @@ final class Inventory {
             retained.add(row.message().length);
         } else if (row.table() == Table.JOB_REPLICAS.id() && row.message().length > 0) {
             replicas.add(row.message().length);
+        } else if (isOutcome(row)) {
+            outcomes.add(row.message().length);
         } else if (row.table() == Table.SEGMENT_JOBS.id()) {
             addOfSegment(row, groups);
         } else if (row.table() == Table.SEGMENT_REPLICAS.id()) {
@@ -75,6 +79,11 @@ final class Inventory {
                 .isPresent()) {
             groups.computeIfAbsent(row.key(), key -> new Line(groupName(key))).add(row.message().length);
         }
+    }
+
+    private static boolean isOutcome(Database.Entry row) {
+        return (row.table() == Table.SEGMENT_JOBS.id() || row.table() == Table.SEGMENT_REPLICAS.id())
+                && row.key().substring(row.key().indexOf(' ') + 1).equals(Tracked.OUTCOMES);
     }
 
     /** A row without a message is the status of a job. */
@@ -115,7 +124,8 @@ final class Inventory {
                 "retained messages: " + retained.messages + " (" + retained.bytes + " bytes)",
                 section("groups", groups.values(), "jobs"),
                 "replicas of jobs: " + replicas.messages + " (" + replicas.bytes + " bytes)"
-                        + list(replicasByGroup.values(), "jobs"),
+                        + list(replicasByGroup.values(), "jobs")
+ + (outcomes.messages == 0 ? "" : "\noutcomes of tracked jobs: " + outcomes.messages + " (" + outcomes.bytes + " bytes)"),
                 section("durable subscriptions", names, "messages"),
                 section("MQTT sessions", clients, "messages"));
     }

@@ -76,6 +76,7 @@ final class RepublishedJob {
         return AppliedOptions.isOption(header)
                 || header.equals(JobHeaders.ORDER_NUMBER)
                 || header.equals(JobHeaders.MOVES_TO)
+                || header.equals(JobHeaders.TRACKED_BY)
                 || header.equals(JobHeaders.REQUIRE_JOB)
                 || header.equals(JobHeaders.RESEND_ID);
     }

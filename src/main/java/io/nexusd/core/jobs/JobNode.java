@@ -44,10 +44,12 @@ import io.nexusd.core.jobs.store.JobRetention;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.core.jobs.store.Paging;
 import io.nexusd.core.jobs.store.Room;
+import io.nexusd.core.jobs.tracking.Tracking;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
+import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.notes.Wire.Note;
@@ -106,6 +108,7 @@ public final class JobNode {
     private final Submitted submitted;
     private final Submitter submitter;
     private final LateJobs late;
+    private final Tracking tracking;
     private final JobPost post;
     private final Freezes freezes;
     private JobRules rules;
@@ -180,6 +183,7 @@ public final class JobNode {
         late = new LateJobs(parts, intake, submitter);
         resends = new Resends(peers.clock(), store, () -> this.rules);
 
+        tracking = new Tracking(parts, room, attempts, leases, changes, () -> this.rules);
         setRules(rules);
     }
 
@@ -218,6 +222,10 @@ public final class JobNode {
 
     public JobOperations operations() {
         return operations;
+    }
+
+    public Tracking tracking() {
+        return tracking;
     }
 
     public Intake intake() {
@@ -296,6 +304,7 @@ public final class JobNode {
             case KEYS -> onKeys(from, note, jobs);
             case GROUPS -> members.onGroups(from, note);
             case CONFUSED -> members.greet(from, true);
+            case TRACKING -> tracking.onNote(from, note.getTracking());
             case INQUIRE -> onInquiry(from, note);
             case HOLDING -> grants.onHolding(from, note.getHolding());
             case RETURNED, SUCCEEDED, VOLUMES -> format1.onNote(from, note);
@@ -332,10 +341,11 @@ public final class JobNode {
     }
 
     private void onInquiry(NodeId from, Note question) {
+        boolean hasReported = leases.reportTracked(from, question.getInquire());
         Outcomes held = leases.holding(from, question.getInquire());
         Note answer = Note.newBuilder().setHolding(held).build();
         boolean hasClaimed = leaseCalls.onInquiry(from);
-        if (!hasClaimed && held.getOutcomesCount() == 0 && !from.equals(peers.self())) {
+        if (!hasClaimed && !hasReported && held.getOutcomesCount() == 0 && !from.equals(peers.self())) {
             peers.waves().answer(from, question, answer);
         } else {
             // Later reports about these jobs must not overtake it.
@@ -380,6 +390,7 @@ public final class JobNode {
     /** A member was added to the table of peers. */
     public void onUp(NodeId peer) {
         members.onUp(peer);
+        tracking.onUp(peer);
         replication.onUp(peer);
         format1.onReset(peer);
         holders.onChanged(peer, true);
@@ -388,6 +399,7 @@ public final class JobNode {
     /** A member is a new neighbour, or notes to or from it may have been lost. */
     public void onReset(NodeId peer) {
         pauses.greet(peer);
+        tracking.onReset(peer);
         format1.onReset(peer);
         members.onReset(peer);
         workers.onReset(peer);
@@ -404,6 +416,7 @@ public final class JobNode {
     /** A member was removed. To be called before the table of peers forgets it. */
     public void onDown(NodeId peer, RemovalReason reason) {
         grants.claims().onLost(peer);
+        tracking.onDown(peer);
         members.onDown(peer, reason);
         workers.onDown(peer);
         pollers.onReset(peer);
@@ -439,7 +452,7 @@ public final class JobNode {
     public boolean isIdle() {
         return peers.placement().isOutranked()
                 && replication.isEmpty()
-                && store.memory() + format1.bytes() + pollers.bytes() + pauses.bytes() == 0;
+                && store.memory() + format1.bytes() + pollers.bytes() + pauses.bytes() + tracking.bytes() == 0;
     }
 
     /** The number of jobs that are on the disk alone. */
@@ -460,6 +473,7 @@ public final class JobNode {
             waits = step();
         } while (replication.release()
                 || post.hasLocal()
+                || tracking.isDue()
                 || store.keyQueues().hasChanged()
                 || store.segments().needsInquiry());
         return waits || !store.changed().isEmpty();
@@ -506,6 +520,7 @@ public final class JobNode {
         waits |= intake.advance();
         clockSteps.advance();
         waits |= paging.advance();
+        waits |= tracking.advance();
         waits |= replication.advance();
         return census.advance() || waits || isMigrating || isOperating;
     }
@@ -515,7 +530,8 @@ public final class JobNode {
         mayWorkersDiffer = true;
         members.tick();
         store.tick();
-        replication.tick(group -> groups.get(group) != null);
+        tracking.tick();
+        replication.tick(group -> groups.get(group) != null || group.equals(Tracked.OUTCOMES));
         paging.tick();
         clockSteps.tick();
         format1.tick();
@@ -576,6 +592,7 @@ public final class JobNode {
                 + leases.bytes()
                 + leaseCalls.bytes()
                 + leaseOwner.bytes()
+                + tracking.bytes()
                 + holders.bytes()
                 + submitter.fences().bytes()
                 + submitted.bytes()

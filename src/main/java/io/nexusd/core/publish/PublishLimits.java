@@ -3,6 +3,7 @@ package io.nexusd.core.publish;
 import io.nexusd.codec.EventSize;
 import io.nexusd.codec.HeaderDecoder;
 import io.nexusd.model.AppliedOptions;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.SafeText;
@@ -22,7 +23,8 @@ public final class PublishLimits {
             return refused(PublishRefusal.Reason.TOO_LARGE, sizeProblem.get());
         }
         boolean isMarked = AppliedOptions.hasOptions(request.headers());
-        long limit = EventSize.limit(limits.maxPayloadBytes()) - (isMarked ? AppliedOptions.MAX_ADDED_BYTES : 0);
+        boolean isTracked = isMarked && request.headers().containsKey(JobHeaders.KEEP_MS);
+        long limit = EventSize.limit(limits.maxPayloadBytes()) - (isMarked ? AppliedOptions.MAX_ADDED_BYTES : 0) - (isTracked ? AppliedOptions.TRACKING_BYTES : 0);
         if (request.roughEventBytes() > limit && request.eventBytes() > limit) {
             return refused(
                     PublishRefusal.Reason.TOO_LARGE,
@@ -38,7 +40,7 @@ public final class PublishLimits {
         if (topicProblem.isPresent()) {
             return refused(PublishRefusal.Reason.INVALID, topicProblem.get());
         }
-        int maxHeaders = HeaderDecoder.MAX_HEADERS - (isMarked ? AppliedOptions.MAX_ADDED_HEADERS : 0);
+        int maxHeaders = HeaderDecoder.MAX_HEADERS - (isMarked ? AppliedOptions.MAX_ADDED_HEADERS : 0) - (isTracked ? AppliedOptions.TRACKING_HEADERS : 0);
         if (request.headers().size() > maxHeaders) {
             return refused(
                     PublishRefusal.Reason.TOO_LARGE,

@@ -114,6 +114,11 @@ final class PublishRights {
         return matters || last.sender.jobs().isLimited() ? message.sentBy(last.sender) : message;
     }
 
+    /** See {@link Access#asPublisher}. */
+    String asPublisher(Caller caller) {
+        return access.get().asPublisher(caller);
+    }
+
     private void select(Caller caller) {
         Access now = access.get();
         if (now != current) {

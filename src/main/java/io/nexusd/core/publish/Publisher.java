@@ -3,6 +3,7 @@ package io.nexusd.core.publish;
 import io.nexusd.codec.Utf8StringCache.Utf8String;
 import io.nexusd.model.AppliedOptions;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
@@ -100,6 +101,9 @@ public final class Publisher {
         // A dead letter keeps the options of its job, for which they apply again when it is retried.
         if (!headers.isEmpty() && MessageIds.isOfApplication(messageId)) {
             headers = AppliedOptions.marked(headers);
+            if (headers.containsKey(JobHeaders.KEEP_MS)) {
+                headers.put(JobHeaders.TRACKED_BY, rights.asPublisher(caller));
+            }
         }
         accepted.accept(
                 rights.attributed(caller, request.envelope(messageId, nowMs, nowNs, source, headers, ttlMs(request))),

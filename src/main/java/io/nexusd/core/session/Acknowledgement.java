@@ -1,7 +1,9 @@
 package io.nexusd.core.session;
 
+import io.nexusd.proto.jobs.JobData;
 import io.nexusd.proto.jobs.LeaseOrder;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 
 /**
@@ -15,6 +17,7 @@ import java.util.OptionalInt;
  * @param givesUp whether rejected messages become dead letters instead
  * @param error why they were rejected; empty if the application does not say
  * @param handlers what the application states about its handlers
+ * @param outputs what the handlers of tracked jobs have produced
  */
 public record Acknowledgement(
         String id,
@@ -25,7 +28,8 @@ public record Acknowledgement(
         LeaseChanges leases,
         boolean givesUp,
         String error,
-        HandlerNews handlers) {
+        HandlerNews handlers,
+        Outputs outputs) {
     public Acknowledgement {
         processed = List.copyOf(processed);
         rejected = List.copyOf(rejected);
@@ -39,7 +43,7 @@ public record Acknowledgement(
             List<Long> rejected,
             long redeliveryDelayMs,
             LeaseChanges leases) {
-        this(id, processed, upTo, rejected, redeliveryDelayMs, leases, false, "", HandlerNews.NONE);
+        this(id, processed, upTo, rejected, redeliveryDelayMs, leases, false, "", HandlerNews.NONE, Outputs.NONE);
     }
 
     /** A report that changes no lease. */
@@ -83,6 +87,11 @@ public record Acknowledgement(
     public record HandlerNews(
             long releaseDelayMs, boolean haveTimedOut, boolean areRunning, OptionalInt overdue, long blockedAfter) {
         public static final HandlerNews NONE = new HandlerNews(0, false, false, OptionalInt.empty(), 0);
+    }
+
+    /** By delivery, the results of the acknowledged jobs and the progress of running ones. */
+    public record Outputs(Map<Long, JobData> results, Map<Long, JobData> progress) {
+        public static final Outputs NONE = new Outputs(Map.of(), Map.of());
     }
 
     /**

@@ -78,6 +78,13 @@ public sealed interface Notice extends SubscriberEvent {
         }
     }
 
+    /** The jobs of these deliveries are cancelled. */
+    record Cancelled(List<Long> deliveryIds) implements Notice {
+        public Cancelled {
+            deliveryIds = List.copyOf(deliveryIds);
+        }
+    }
+
     /** A sign of life on a stream without other events. */
     record Heartbeat() implements Notice {}
 

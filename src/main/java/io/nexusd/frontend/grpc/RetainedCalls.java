@@ -44,36 +44,6 @@ public final class RetainedCalls {
     private static final GrpcService SERVICE =
             new GrpcService(ServiceNames.SIDECAR, GrpcService.Loop.CONNECTION, ConnectionCalls::maxRequestBytes, true);
 
-    private record Stream(ServerCall call) implements StateStream {
-        @Override
-        public Future<Void> write(Buffer bytes) {
-            return call.write(bytes);
-        }
-
-        @Override
-        public void end(Optional<GrpcStatusException> failure) {
-            failure.ifPresentOrElse(call::end, () -> call.end(GrpcStatus.OK, ""));
-        }
-
-        @Override
-        public void onClosed(Runnable handler) {
-            call.onClosed(reason -> handler.run());
-            if (call.isOver()) {
-                handler.run();
-            }
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return call.isCancelled();
-        }
-
-        @Override
-        public void onRenewed(Consumer<Caller> handler) {
-            call.onRenewed(handler);
-        }
-    }
-
     private final StateCalls state;
 
     public RetainedCalls(StateCalls state) {
@@ -122,7 +92,7 @@ public final class RetainedCalls {
     }
 
     private void watch(Caller caller, WatchRetainedRequest request, ServerCall call) {
-        state.watch(caller, request.getFilter(), request.getExpectsPresence(), new Stream(call), RetainedCalls::frame);
+        state.watch(caller, request.getFilter(), request.getExpectsPresence(), new CallStream(call), RetainedCalls::frame);
     }
 
     private static Buffer frame(SharedState.Changes changes) {
@@ -157,7 +127,7 @@ public final class RetainedCalls {
         state.announce(
                 caller,
                 announcement,
-                new Stream(call),
+                new CallStream(call),
                 id -> GrpcFrames.frame(
                         AnnounceResponse.newBuilder().setMessageId(id).build()));
     }

@@ -161,7 +161,7 @@ final class HttpExchange implements Admission.Refuser {
         end(problem.status(), Problem.MEDIA_TYPE, problem.toJson().toBuffer());
     }
 
-    private boolean acceptsEvents() {
+    boolean acceptsEvents() {
         String accept = request.getHeader(HttpHeaders.ACCEPT);
         return accept != null && accept.contains(ServerSentEvents.MEDIA_TYPE);
     }

@@ -2,6 +2,7 @@ package io.nexusd.frontend.http;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.frontend.StateCalls;
+import io.nexusd.frontend.TrackedJobCalls;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
 import io.nexusd.transport.grpc.Admission;
@@ -51,6 +52,7 @@ public final class HttpFrontend {
             CallDispatcher grpc,
             ApplicationCalls calls,
             StateCalls state,
+            TrackedJobCalls jobs,
             Subscriptions subscriptions,
             Supplier<HttpRules> rules) {
         this.grpc = grpc;
@@ -60,7 +62,7 @@ public final class HttpFrontend {
         webSockets = new WebSockets(calls, subscriptions, admission, encoder, rules);
         workers = new WorkerRoutes(calls, subscriptions, admission, encoder);
         routes = new HttpRoutes(calls, subscriptions, admission, encoder, rules)
-                .with(webSockets, workers, new StateRoutes(state, admission, encoder, rules));
+                .with(webSockets, workers, new JobRoutes(jobs, admission, encoder), new StateRoutes(state, admission, encoder, rules));
     }
 
     /** Refuses new requests, and closes WebSockets as soon as their subscriptions have ended. */

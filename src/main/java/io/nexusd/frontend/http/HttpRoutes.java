@@ -75,11 +75,15 @@ final class HttpRoutes {
     }
 
     /** Returns the whole table. */
-    Router<Handler> with(WebSockets webSockets, WorkerRoutes jobs, StateRoutes state) {
+    Router<Handler> with(WebSockets webSockets, WorkerRoutes jobs, JobRoutes tracked, StateRoutes state) {
         return new Router<Handler>()
                 .add(HttpMethod.POST, "/v1/publish/{topic}", Requirement.PUBLISH, this::publish)
                 .add(HttpMethod.GET, "/v1/subscribe", Requirement.SUBSCRIBE, this::subscribe)
                 .add(HttpMethod.POST, "/v1/jobs/take", Requirement.SUBSCRIBE, (exchange, none) -> jobs.take(exchange))
+                .add(HttpMethod.GET, "/v1/jobs/{id}", Requirement.IDENTITY, tracked::get)
+                .add(HttpMethod.DELETE, "/v1/jobs/{id}", Requirement.IDENTITY, tracked::cancel)
+                .add(HttpMethod.POST, "/v1/leases/{lease}/result", Requirement.SUBSCRIBE, jobs::result)
+                .add(HttpMethod.POST, "/v1/leases/{lease}/progress", Requirement.SUBSCRIBE, jobs::progress)
                 .add(HttpMethod.POST, "/v1/leases/{lease}/ack", Requirement.SUBSCRIBE, jobs::acknowledge)
                 .add(HttpMethod.POST, "/v1/leases/{lease}/extend", Requirement.SUBSCRIBE, jobs::extend)
                 .add(HttpMethod.POST, "/v1/leases/{lease}/reject", Requirement.SUBSCRIBE, jobs::reject)

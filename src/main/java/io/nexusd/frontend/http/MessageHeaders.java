@@ -111,7 +111,7 @@ final class MessageHeaders {
             case "nexusd-ttl-ms" -> message.ttlMs = Parameters.number(name, value, Long.MAX_VALUE);
             case "nexusd-correlation-id" -> message.correlationId = value;
             case JobHeaders.REQUIRE_JOB -> message.headers.put(name, String.valueOf(Parameters.flag(name, value)));
-            case JobHeaders.DELAY_MS, JobHeaders.DELIVER_AT, JobHeaders.DEDUP_ID, JobHeaders.ORDER_KEY ->
+            case JobHeaders.DELAY_MS, JobHeaders.DELIVER_AT, JobHeaders.DEDUP_ID, JobHeaders.ORDER_KEY, JobHeaders.KEEP_MS, JobHeaders.KEEP_GROUP ->
                 message.options.put(name, value);
             case "nexusd-wait-for" -> message.awaitsReceipts = awaitsReceipts(value);
             case "nexusd-wait-timeout-ms" ->
@@ -123,7 +123,7 @@ final class MessageHeaders {
                     throw invalid("the header " + SafeText.excerpt(name)
                             + " is unknown; there are nexusd-retain, nexusd-ttl-ms, nexusd-correlation-id, nexusd-wait-for,"
                             + " nexusd-wait-timeout-ms, nexusd-require-job, nexusd-delay-ms, nexusd-deliver-at,"
-                            + " nexusd-dedup-id, nexusd-order-key and nexusd-header-<name>");
+                            + " nexusd-dedup-id, nexusd-order-key, nexusd-keep-ms, nexusd-keep-group and nexusd-header-<name>");
                 }
             }
         }

@@ -2,14 +2,18 @@ package io.nexusd.frontend.http;
 
 import static io.nexusd.codec.GrpcStatusException.invalid;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Jobs;
 import io.nexusd.codec.GrpcStatusException;
+import io.nexusd.codec.TrackedStates;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Tracked;
+import io.nexusd.proto.jobs.JobData;
 import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseOrder.Verb;
 import io.nexusd.proto.jobs.LeaseToken;
@@ -47,6 +51,10 @@ final class WorkerRoutes {
 
     private static final int GONE = 410;
     private static final int MAX_BODY_BYTES = 64 * 1024;
+
+    /** A result up to this size is read, so that its job fails with the reason. A larger request is refused at once. */
+    private static final int MAX_RESULT_BODY_BYTES = 4 * 1024 * 1024;
+
     private static final int MAX_JOBS = 1000;
 
     private static final long MAX_WAIT_MS = Duration.ofMinutes(5).toMillis();
@@ -173,6 +181,46 @@ final class WorkerRoutes {
                 none -> report(exchange, lease, LeaseOrder.newBuilder().setVerb(Verb.ACKNOWLEDGE)));
     }
 
+    /** Acknowledges a job, with the body as its result. One that is too large fails the job. */
+    void result(HttpExchange exchange, String lease) {
+        readOutput(exchange, MAX_RESULT_BODY_BYTES, result -> {
+            Optional<String> problem = TrackedStates.problemWithResult(result);
+            report(
+                    exchange,
+                    lease,
+                    problem.isEmpty()
+                            ? LeaseOrder.newBuilder().setVerb(Verb.ACKNOWLEDGE).setData(result)
+                            : LeaseOrder.newBuilder().setVerb(Verb.GIVE_UP).setError(problem.get()),
+                    () -> problem.ifPresentOrElse(
+                            text -> exchange.refuse(Problem.of(GrpcStatus.RESOURCE_EXHAUSTED, "the job has failed: " + text)),
+                            () -> succeed(exchange)));
+        });
+    }
+
+    void progress(HttpExchange exchange, String lease) {
+        readOutput(exchange, Tracked.MAX_PROGRESS_BYTES, progress -> {
+            if (!TrackedStates.isValidProgress(progress)) {
+                throw invalid("the content type has more than " + Tracked.MAX_CONTENT_TYPE_CHARS + " characters");
+            }
+            report(exchange, lease, LeaseOrder.newBuilder().setVerb(Verb.PROGRESS).setData(progress));
+        });
+    }
+
+    private static void readOutput(HttpExchange exchange, int maxBytes, Consumer<JobData> handler) {
+        Parameters.of(exchange.request().query(), Set.of());
+        String contentType = exchange.header("content-type");
+        RequestBody.read(exchange, maxBytes, body -> {
+            try {
+                handler.accept(JobData.newBuilder()
+                        .setPayload(ByteString.copyFrom(body.getBytes()))
+                        .setContentType(contentType)
+                        .build());
+            } catch (GrpcStatusException e) {
+                exchange.refuse(e);
+            }
+        });
+    }
+
     void extend(HttpExchange exchange, String lease) {
         read(
                 exchange,
@@ -198,14 +246,24 @@ final class WorkerRoutes {
                                 .setError(JobStatus.cut(parameters.text("error")))));
     }
 
+    private static void succeed(HttpExchange exchange) {
+        exchange.json(new JsonObject().put("success", true));
+    }
+
     private void report(HttpExchange exchange, String lease, LeaseOrder.Builder order) {
+        report(exchange, lease, order, () -> succeed(exchange));
+    }
+
+    private void report(HttpExchange exchange, String lease, LeaseOrder.Builder order, Runnable onApplied) {
         LeaseToken token = token(lease)
                 .orElseThrow(() -> invalid(
                         "'" + SafeText.excerpt(lease) + "' is not a lease; pass the field lease of a job unchanged"));
         if (mayWork(exchange, SharedFilter.of(token.getGroup()).orElseThrow())) {
             exchange.respond(calls.report(exchange.caller(), token, order), verdict -> {
                 switch (verdict) {
-                    case LEASE_APPLIED -> exchange.json(new JsonObject().put("success", true));
+                    case LEASE_APPLIED -> onApplied.run();
+                    case LEASE_CANCELLED ->
+                        exchange.refuse(new Problem(GONE, GrpcStatus.CANCELLED, "the job is cancelled; stop working on it, and reject its lease"));
                     case LEASE_OVER ->
                         exchange.refuse(
                                 new Problem(

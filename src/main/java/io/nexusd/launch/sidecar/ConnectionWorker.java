@@ -9,8 +9,10 @@ import io.nexusd.core.publish.PublishCoalescer;
 import io.nexusd.core.publish.Publisher;
 import io.nexusd.core.publish.SinglePublishes;
 import io.nexusd.frontend.StateCalls;
+import io.nexusd.frontend.TrackedJobCalls;
 import io.nexusd.frontend.admin.AdminCalls;
 import io.nexusd.frontend.grpc.ConnectionCalls;
+import io.nexusd.frontend.grpc.JobCalls;
 import io.nexusd.frontend.grpc.RetainedCalls;
 import io.nexusd.frontend.http.ApplicationCalls;
 import io.nexusd.frontend.http.HttpFrontend;
@@ -68,6 +70,7 @@ final class ConnectionWorker {
     private final ConnectionCalls grpc;
     private final SinglePublishes singlePublishes;
     private final StateCalls state;
+    private final TrackedJobCalls jobs;
     private final List<GrpcMethod> methods;
     private final CallDispatcher calls;
     private final HttpFrontend http;
@@ -111,6 +114,8 @@ final class ConnectionWorker {
         methods.addAll(grpc.methods());
         state = new StateCalls(shared.bus(), publisher, () -> this.access, shared.audit());
         methods.addAll(new RetainedCalls(state).methods());
+        jobs = new TrackedJobCalls(shared.bus(), () -> this.access);
+        methods.addAll(new JobCalls(jobs).methods());
         methods.addAll(shared.admin().unary(() -> this.readiness));
         calls = new CallDispatcher(
                 methods, () -> this.access, shared.audit(), () -> this.settings, verticleLoop, CallObserver.NONE);
@@ -118,6 +123,7 @@ final class ConnectionWorker {
                 calls,
                 new ApplicationCalls(shared.bus(), singlePublishes, () -> this.access, shared.audit()),
                 state,
+                jobs,
                 shared.subscriptions(),
                 this::httpRules);
         calls.offerHeartbeats(shared.self());
@@ -168,6 +174,7 @@ final class ConnectionWorker {
             access = changedAccess;
             calls.judgeStreams();
             state.judge();
+            jobs.judge();
         });
     }
 
@@ -186,6 +193,7 @@ final class ConnectionWorker {
             calls.drain();
             http.drain();
             state.drain();
+            jobs.drain();
             grpc.halt();
         });
     }

@@ -55,8 +55,11 @@ public final class Router<H> {
         return at(path).map(route -> route.method().name()).collect(Collectors.joining(", "));
     }
 
+    /** A path that has routes of its own is no value of a variable. */
     private Stream<Route<H>> at(String path) {
-        return routes.stream().filter(route -> path != null && route.matches(path));
+        boolean isLiteral = routes.stream().anyMatch(route -> route.path().equals(path));
+        return routes.stream()
+                .filter(route -> isLiteral ? route.path().equals(path) : path != null && route.matches(path));
     }
 
     public List<Route<H>> routes() {

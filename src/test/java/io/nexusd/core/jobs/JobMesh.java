@@ -37,6 +37,9 @@ final class JobMesh {
     /** The time that a node takes between reading its jobs and its first dial. */
     long startMs;
 
+    /** That of the nodes which start from now on. */
+    int protocolVersion = NodeIdentity.PROTOCOL_VERSION;
+
     private int processes;
 
     /** Runs after this many further inputs of any nodes; null for none. */
@@ -68,7 +71,7 @@ final class JobMesh {
         disk.isOn = rank == Rank.SERVER_WITH_DISK;
         processes++;
         NodeIdentity identity = new NodeIdentity(
-                        new NodeId(name + processes), "c", name, new Endpoint(name, 5671), 0, 2, "", processes)
+                        new NodeId(name + processes), "c", name, new Endpoint(name, 5671), 0, protocolVersion, "", processes)
                 .withRole(rank == Rank.SIDECAR ? Settings.Role.SIDECAR : Settings.Role.SERVER, disk.isOn);
         MeshNode added = new MeshNode(this, identity, disk);
         nodes.add(added);

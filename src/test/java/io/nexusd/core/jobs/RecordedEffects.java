@@ -9,8 +9,10 @@ import io.nexusd.model.Packed;
 import io.nexusd.model.Sender;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Records the effects of a node, and keeps its ledger. */
 public final class RecordedEffects implements JobEffects {
@@ -21,6 +23,10 @@ public final class RecordedEffects implements JobEffects {
     public record Moved(Move move, String otherNode, long jobs) {}
 
     public final List<Lease> leases = new ArrayList<>();
+
+    /** The leases whose workers were told to stop. */
+    public final Set<Long> stopped = new HashSet<>();
+
     public final List<Moved> moves = new ArrayList<>();
     public final Map<Removal, Long> removed = new EnumMap<>(Removal.class);
     /** The effects outside the ledger, as text. */
@@ -37,6 +43,11 @@ public final class RecordedEffects implements JobEffects {
     @Override
     public void lease(long id, long handle, JobCopy job, boolean isClaimed) {
         leases.add(new Lease(id, handle, job, isClaimed));
+    }
+
+    @Override
+    public void stop(long lease, long handle) {
+        stopped.add(lease);
     }
 
     @Override

@@ -47,7 +47,7 @@ class OpenApiTest {
                 .with(
                         new WebSockets(null, null, null, null, null),
                         new WorkerRoutes(null, null, null, null),
-                        new StateRoutes(null, null, null, null))
+                        new JobRoutes(null, null, null), new StateRoutes(null, null, null, null))
                 .routes();
         assertThat(routes.stream().map(route -> route.method() + " " + route.path()))
                 .containsExactlyInAnyOrderElementsOf(described);

@@ -4,14 +4,17 @@ import io.nexusd.codec.JobCodec;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
+import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.JobControl;
 import io.nexusd.proto.jobs.JobProgress;
+import io.nexusd.proto.jobs.JobQuestion;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.KeyState;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.jobs.Submission;
 import io.nexusd.proto.jobs.Submissions;
+import io.nexusd.proto.jobs.TrackingNote;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Quota;
@@ -137,6 +140,19 @@ final class JobNotes {
             }
         }
         return allowed;
+    }
+
+    /** It asks only for the jobs of its own principal, and never as an operator. It owns no job, so it has nothing else to say. */
+    static Optional<Note> trackingFrom(Sidecar sidecar, Note note) {
+        String own = Tracked.digest(sidecar.rights().principal());
+        TrackingNote.Builder allowed = TrackingNote.newBuilder();
+        for (JobQuestion question : note.getTracking().getQuestionsList()) {
+            allowed.addQuestions(question.toBuilder()
+                    .setOperator(false)
+                    .setPublisher(question.getPublisher().startsWith(own) ? question.getPublisher() : own));
+        }
+        return Sidecar.passIf(
+                allowed.getQuestionsCount() > 0, Note.newBuilder().setTracking(allowed).build());
     }
 
     static Optional<Note> countedFrom(Sidecar sidecar, Note note) {

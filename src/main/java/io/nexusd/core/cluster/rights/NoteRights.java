@@ -53,6 +53,7 @@ final class NoteRights {
         rule(KindCase.GRANT, REFUSE, JobNotes::grantTo);
         rule(KindCase.LEASES, JobNotes::leasesFrom, JobNotes::leasesTo);
         rule(KindCase.REPORT, JobNotes::reportFrom, IGNORE);
+        rule(KindCase.TRACKING, JobNotes::trackingFrom, PASS);
         rule(KindCase.INQUIRE, REFUSE, PASS);
         rule(KindCase.HOLDING, JobNotes::holdingFrom, REFUSE);
         rule(KindCase.SEGMENTS, REFUSE, REFUSE);

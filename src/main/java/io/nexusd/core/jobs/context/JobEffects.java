@@ -23,6 +23,9 @@ public interface JobEffects {
     /** Gives a job to a worker of this node, which has started it already if it {@code isClaimed}. */
     void lease(long id, long handle, JobCopy job, boolean isClaimed);
 
+    /** Tells a worker of this node that the job of a lease is cancelled. It may have been told before. */
+    void stop(long lease, long handle);
+
     /** A worker without a session has done a job. */
     void delivered(JobCopy job);
 

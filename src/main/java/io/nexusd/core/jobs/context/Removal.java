@@ -7,6 +7,8 @@ public enum Removal {
     DONE(End.DONE, Dropped.SUPERSEDED, ""),
     EXPIRED(End.LIFETIME, Dropped.EXPIRED, ""),
     DELETED(End.OPERATOR, Dropped.PURGED, "an operator has deleted them"),
+    /** Its publisher or an operator has cancelled it. */
+    CANCELLED(End.OPERATOR, Dropped.PURGED, ""),
     /** An operator or a worker has chosen a policy that drops jobs. */
     POLICY(
             End.OPERATOR,

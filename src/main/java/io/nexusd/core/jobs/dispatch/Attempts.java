@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.dispatch;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.groups.GroupTable;
+import io.nexusd.core.jobs.store.Ending;
 import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
@@ -10,7 +11,9 @@ import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.JobData;
 import io.nexusd.proto.jobs.WorkerTerms;
+import java.util.function.BiConsumer;
 
 /** The owner's side of the end of a lease: the job is done, is delivered again, or has failed. Does no I/O. Not thread-safe. */
 public final class Attempts {
@@ -24,11 +27,18 @@ public final class Attempts {
     private final JobStore store;
     final ClaimWaits claims;
 
+    /** Gets the progress of the running attempt of a job. */
+    BiConsumer<Job, JobData> onProgress = (job, progress) -> {};
+
     public Attempts(NotePeers peers, GroupTable groups, JobStore store) {
         this.peers = peers;
         this.groups = groups;
         this.store = store;
         claims = new ClaimWaits(peers, groups);
+    }
+
+    public void onProgress(BiConsumer<Job, JobData> action) {
+        onProgress = action;
     }
 
     /** How long a job stays with a worker whose node has ended: until that could have claimed it, and with a key for a whole lease. */
@@ -86,8 +96,15 @@ public final class Attempts {
             return false;
         }
         switch (outcome.result()) {
-            case RUNNING -> onRunning(job, from, outcome.status());
-            case DONE, GIVEN_UP -> store.complete(job, outcome.result() == Result.DONE);
+            case RUNNING -> {
+                onRunning(job, from, outcome.status());
+                if (job.state() == State.LEASED && job.node().equals(from) && job.attempts() == outcome.status().deliveries()) {
+                    outcome.data().ifPresent(progress -> onProgress.accept(job, progress));
+                }
+            }
+            case DONE, GIVEN_UP -> {
+ if (job.isTracked) { store.complete(job, outcome.result() == Result.DONE, Ending.of(outcome)); } else { store.complete(job, outcome.result() == Result.DONE); }
+}
             case RETURNED, FAILED -> {
                 if (job.state() == State.LEASED && job.node().equals(from)) {
                     boolean wasInSession = job.isInSession();
@@ -120,7 +137,10 @@ public final class Attempts {
     void takeBack(Job job, JobStatus reported) {
         JobStatus status = next(job, reported);
         GroupTable.Group group = groups.get(job.id.group());
-        if (status.isFailed()) {
+        if (job.isCancelled() && !status.hasLease()) {
+            // It ends as soon as it waits.
+            store.retry(job, JobStatus.due(status.deliveries(), 0, status.error(), 0), false);
+        } else if (status.isFailed()) {
             store.fail(job, status);
         } else if (status.hasLease()) {
             store.detach(job, status);

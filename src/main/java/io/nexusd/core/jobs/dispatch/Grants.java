@@ -235,12 +235,18 @@ public final class Grants {
                 && group.workersOn(node) > 0
                 && isServed(node)
                 && queue.availableFor(node) > promised
-                && !pauses.holds(queue.group)
+                && !isHeld(queue)
                 && offers(queue).offered.add(node);
         if (isDue) {
             post.send(node, Note.newBuilder().setOffer(queue.group).build());
         }
         return isDue;
+    }
+
+    /** Whether a group is paused, or its next job would have a result for which there is no room. */
+    private boolean isHeld(GroupQueue queue) {
+        Job next = store.outcomes().isOverrun() ? queue.nextFor(peers.self()) : null;
+        return pauses.holds(queue.group) || (next != null && next.isTracked);
     }
 
     boolean isServed(NodeId node) {
@@ -261,7 +267,7 @@ public final class Grants {
         }
         boolean isServed = queue != null
                 && isServed(from)
-                && !pauses.holds(queue.group)
+                && !isHeld(queue)
                 && !(from.equals(peers.self()) && isTurnOfOthers(queue));
         List<JobCopy> jobs = isServed ? lease(queue, from, pull) : List.of();
         boolean hasMore =
@@ -289,7 +295,7 @@ public final class Grants {
     /** Answers a poll. Its leases are safe before its worker has the jobs, because no node would tell the next owner of them. */
     public void onTake(NodeId from, LeaseNote request) {
         GroupQueue queue = store.queue(request.getGroups(0));
-        boolean isServed = queue != null && !isStopped && !isThawing && !pauses.holds(queue.group);
+        boolean isServed = queue != null && !isStopped && !isThawing && !isHeld(queue);
         JobStatus.Lease lease = JobCodec.decodeLease(request.getTake().getLease());
         List<JobCopy> jobs = isServed
                 ? next(
@@ -324,6 +330,8 @@ public final class Grants {
                 job = queue.nextFor(node)) {
             if (store.isExpired(job)) {
                 store.drop(job, Removal.EXPIRED);
+            } else if (job.isCancelled()) {
+                store.cancel(job);
             } else if (!store.yieldToTwin(job)) {
                 room -= job.noteBytes();
                 jobs.add(job.copy());

@@ -93,7 +93,7 @@ public final class LeaseOwner {
         if (granted.isEmpty() && verdicts.getVerdictsList().contains(LeaseVerdict.LEASE_APPLIED)) {
             // The next job of a key is then ready when the worker has its answer.
             store.advanceKeys();
-            store.durability()
+            store.whenEndsAreWritten(() -> store.durability()
                     .await(
                             Durability.Scope.CHANGES,
                             outcome -> post.send(
@@ -101,7 +101,7 @@ public final class LeaseOwner {
                                     outcome.isCommitted()
                                             ? answer
                                             : answer.setVerdicts(LeaseVerdicts.getDefaultInstance()),
-                                    List.of()));
+                                    List.of())));
         } else {
             post.send(from, answer, granted);
         }
@@ -109,8 +109,12 @@ public final class LeaseOwner {
 
     /** Answers when the disk and the replicas have the ends that a node has reported. */
     public void onFlush(NodeId from, LeaseNote request) {
-        store.durability()
-                .awaitSuccess(() -> post.send(from, request.toBuilder().setFlushed(true), List.of()));
+        store.whenEndsAreWritten(() -> store.durability()
+                .awaitSuccess(() -> post.send(from, request.toBuilder().setFlushed(true), List.of())));
+    }
+
+    private static boolean continuesLease(LeaseOrder order) {
+        return order.getVerb() == Verb.EXTEND || order.getVerb() == Verb.PROGRESS;
     }
 
     private static boolean mayRun(Job job) {
@@ -118,7 +122,7 @@ public final class LeaseOwner {
     }
 
     private LeaseVerdict ofAbsent(List<JobId> ids, LeaseOrder order) {
-        if (!isClaim(order) && order.getVerb() != Verb.EXTEND) {
+        if (!isClaim(order) && !continuesLease(order)) {
             ids.forEach(id -> store.keyQueues().endHold(id, null, order.getAttempt()));
         }
         boolean mayAppear = ids.stream()
@@ -190,10 +194,17 @@ public final class LeaseOwner {
         if (job.state() == State.UNCERTAIN) {
             store.detach(job, status);
         }
+        if (job.isCancelled() && continuesLease(order)) {
+            return LeaseVerdict.LEASE_CANCELLED;
+        }
         long nowNs = peers.clock().nowNs();
         String error = order.getError().isEmpty() ? "its worker has rejected it" : JobStatus.cut(order.getError());
         switch (order.getVerb()) {
-            case ACKNOWLEDGE -> store.completeDetached(job);
+            case ACKNOWLEDGE -> store.completeDetached(job, order.getData());
+            case PROGRESS -> {
+                attempts.onProgress.accept(job, order.getData());
+                return LeaseVerdict.LEASE_APPLIED;
+            }
             case REJECT -> attempts.takeBack(job, JobStatus.due(status.deliveries(), order.getTimeMs(), error, nowNs));
             case GIVE_UP -> attempts.takeBack(job, JobStatus.failed(status.deliveries(), 0, error, nowNs));
             case RELEASE -> store.retry(job, JobStatus.due(status.deliveries() - 1, 0, status.error(), nowNs), false);

@@ -16,6 +16,8 @@ import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.Tracked;
+import io.nexusd.proto.jobs.JobData;
 import io.nexusd.proto.notes.Wire.Inquire;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -39,7 +42,7 @@ public final class Leases {
     private static final int REMEMBERED_FAILURES = 512;
 
     /** The first of the owners has granted it. Others have asked about it. */
-    private record Lease(JobId job, Worker worker, int bytes, List<NodeId> owners, int attempt, boolean isOrdered) {}
+    private record Lease(long id, JobId job, Worker worker, int bytes, List<NodeId> owners, int attempt, boolean isOrdered, boolean isTracked) {}
 
     private final NotePeers peers;
     private final Workers workers;
@@ -87,10 +90,12 @@ public final class Leases {
             effects.entered(1);
         }
         Lease known = byJob.get(id);
-        if (known != null || completed.contains(id) || ends.isOrphan(id)) {
+        boolean isTracked = Tracked.is(job.message());
+        Optional<JobOutcome> ended = isTracked ? ends.tracked(id) : Optional.empty();
+        if (known != null || ended.isPresent() || completed.contains(id) || ends.isOrphan(id)) {
             effects.superseded();
             if (known == null) {
-                report(owner, new JobOutcome(id, Result.DONE));
+                report(owner, ended.orElseGet(() -> new JobOutcome(id, Result.DONE)));
             } else {
                 addOwner(known, owner);
             }
@@ -101,12 +106,13 @@ public final class Leases {
                 ? workers.find(claimant).orElse(null)
                 : workers.choose(job.group(), job.deliveries() == 0 || earlier == null ? null : earlier.worker());
         Lease lease = new Lease(
+ ++lastId,
                 id,
                 worker,
                 Job.bytes(job.message()),
                 new ArrayList<>(List.of(owner)),
                 job.deliveries() + 1,
-                !OrderKey.statedIn(job.message()).isEmpty());
+                !OrderKey.statedIn(job.message()).isEmpty(), isTracked);
         if (worker == null) {
             report(
                     lease,
@@ -122,11 +128,11 @@ public final class Leases {
             // During a partition, the owner of that attempt may still have the job.
             earlier.owners().stream().filter(this::isRunning).forEach(other -> addOwner(lease, other));
         }
-        open.put(++lastId, lease);
+        open.put(lease.id(), lease);
         byJob.put(id, lease);
         failures.remove(id);
-        worker.onLeased(lastId, lease.bytes());
-        effects.lease(lastId, worker.handle, job, isClaimed);
+        worker.onLeased(lease.id(), lease.bytes());
+        effects.lease(lease.id(), worker.handle, job, isClaimed);
     }
 
     private boolean isRunning(NodeId node) {
@@ -152,9 +158,25 @@ public final class Leases {
         }
     }
 
+    private void onProgress(Lease lease, JobData progress) {
+        if (lease != null && lease.isTracked()) {
+            JobOutcome report = new JobOutcome(lease.job(), Result.RUNNING, running(lease).status(), Optional.of(progress));
+            lease.owners().stream().filter(this::isRunning).forEach(owner -> report(owner, report));
+        }
+    }
+
+    /** An owner says that a job is cancelled. */
+    public void stop(JobId job) {
+        Lease lease = byJob.get(job);
+        if (lease != null) {
+            effects.stop(lease.id(), lease.worker().handle);
+        }
+    }
+
     public void onEnd(Jobs.LeaseEnd end) {
         if (end.result() == Result.RUNNING) {
             onExtended(open.get(end.lease()), end.delayMs());
+            end.data().ifPresent(progress -> onProgress(open.get(end.lease()), progress));
             return;
         }
         Lease lease = open.remove(end.lease());
@@ -167,7 +189,7 @@ public final class Leases {
         if (lease == null) {
             return;
         }
-        JobOutcome outcome = new JobOutcome(lease.job(), end.result(), status(lease, end));
+        JobOutcome outcome = outcome(lease, end);
         extendedMs.remove(lease.job());
         if (comesBack(outcome)) {
             returned.put(end.lease(), lease);
@@ -176,15 +198,31 @@ public final class Leases {
                 failures.put(lease.job(), outcome);
             }
         } else {
-            completed.add(lease.job());
+            // Without its result, the end of a tracked job must not reach an owner.
+            if (lease.isTracked()) {
+                ends.addRecent(outcome);
+            } else {
+                completed.add(lease.job());
+            }
             failures.remove(lease.job());
             for (NodeId owner : lease.owners()) {
                 if (!owner.equals(peers.self())) {
-                    ends.add(owner, lease.job());
+                    ends.add(owner, outcome);
                 }
             }
         }
         report(lease, outcome);
+    }
+
+    private JobOutcome outcome(Lease lease, Jobs.LeaseEnd end) {
+        if (!lease.isTracked() || (end.result() != Result.DONE && end.result() != Result.GIVEN_UP)) {
+            return new JobOutcome(lease.job(), end.result(), status(lease, end));
+        }
+        return new JobOutcome(
+                lease.job(),
+                end.result(),
+                JobStatus.due(end.result() == Result.DONE ? lease.attempt() : end.deliveries(), 0, end.error(), 0),
+                Optional.of(end.data().orElse(JobData.getDefaultInstance())));
     }
 
     private JobStatus status(Lease lease, Jobs.LeaseEnd end) {
@@ -274,13 +312,24 @@ public final class Leases {
         return ends.bytes();
     }
 
+    private static Predicate<JobId> isAskedBy(Inquire inquiry) {
+        return job -> inquiry.getSourcesList().isEmpty() || inquiry.getSourcesList().contains(job.source());
+    }
+
+    /** Reports the ends of tracked jobs ahead of the answer to an inquiry, which could not hold all results. Returns whether there were any. */
+    public boolean reportTracked(NodeId inquirer, Inquire inquiry) {
+        Predicate<JobId> isAsked = isAskedBy(inquiry);
+        List<JobOutcome> asked = ends.tracked().filter(end -> isAsked.test(end.job())).toList();
+        asked.forEach(end -> report(inquirer, end));
+        return !asked.isEmpty();
+    }
+
     /** Answers an inquiry. The node may own any of the jobs, so it gets their reports too. */
     public Outcomes holding(NodeId inquirer, Inquire inquiry) {
         flush();
         List<JobOutcome> outcomes = new ArrayList<>();
-        Predicate<JobId> isAsked = job ->
-                inquiry.getSourcesList().isEmpty() || inquiry.getSourcesList().contains(job.source());
-        Stream.concat(ends.all(), completed.stream())
+        Predicate<JobId> isAsked = isAskedBy(inquiry);
+        Stream.concat(ends.untracked(), completed.stream())
                 .distinct()
                 .filter(isAsked)
                 .forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));

@@ -3,14 +3,18 @@ package io.nexusd.core.jobs.dispatch;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.LeaseNote;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -27,8 +31,29 @@ final class ReportedEnds {
 
     private static final int END_BYTES = 112;
 
+    /** It is also asked when results of this size wait. */
+    private static final int BATCH_BYTES = 512 * 1024;
+
+    /** The objects around a result. */
+    private static final int RESULT_BYTES = 200;
+
+    /** The memory for the last results, confirmed or not, which a grant to this node may cross. */
+    private static final int RECENT_BYTES = 1024 * 1024;
+
+    /** An end, with the whole report if the job is tracked, and otherwise with null. */
+    private record End(JobId job, JobOutcome tracked) {
+        int resultBytes() {
+            return tracked == null
+                    ? 0
+                    : RESULT_BYTES + tracked.data().orElseThrow().getSerializedSize() + tracked.status().error().length();
+        }
+    }
+
+    private record Orphan(End end, long sinceNs) {}
+
     private static final class Unconfirmed {
-        private final List<JobId> jobs = new ArrayList<>();
+        private final List<End> jobs = new ArrayList<>();
+        private long resultBytes;
 
         /** The number of the first jobs that the open request covers; 0 for no request. */
         private int asked;
@@ -41,7 +66,14 @@ final class ReportedEnds {
     private final Map<NodeId, Unconfirmed> byOwner = new HashMap<>();
 
     /** The ends that no owner will confirm, with the time when that became known. */
-    private final Map<JobId, Long> orphans = new LinkedHashMap<>();
+    private final Map<JobId, Orphan> orphans = new LinkedHashMap<>();
+
+    private final Map<JobId, End> recent = new LinkedHashMap<>();
+    private long recentBytes;
+
+    /** The size of the results among the unconfirmed ends and the orphans. */
+    private long resultBytes;
+
 
     private long lastSerial;
     private int unconfirmed;
@@ -52,19 +84,34 @@ final class ReportedEnds {
     }
 
     /** Adds an end that is being reported to another node. */
-    void add(NodeId owner, JobId job) {
+    void add(NodeId owner, JobOutcome outcome) {
+        End end = new End(outcome.job(), outcome.data().isPresent() ? outcome : null);
         if (!peers.isMember(owner)) {
-            orphan(job);
+            orphan(end);
         } else {
-            byOwner.computeIfAbsent(owner, first -> new Unconfirmed()).jobs.add(job);
+            Unconfirmed ends = byOwner.computeIfAbsent(owner, first -> new Unconfirmed());
+            ends.jobs.add(end);
+            ends.resultBytes += end.resultBytes();
+            resultBytes += end.resultBytes();
             unconfirmed++;
+        }
+    }
+
+    /** Remembers the end of a tracked job for a while, whichever node owns the job. */
+    void addRecent(JobOutcome tracked) {
+        End end = new End(tracked.job(), tracked);
+        recentBytes += recent.putIfAbsent(end.job(), end) == null ? end.resultBytes() : 0;
+        Iterator<End> oldest = recent.values().iterator();
+        while (recentBytes > RECENT_BYTES) {
+            recentBytes -= oldest.next().resultBytes();
+            oldest.remove();
         }
     }
 
     /** To be called after the reports to an owner have been sent. */
     void onSent(NodeId owner) {
         Unconfirmed ends = byOwner.get(owner);
-        if (ends != null && ends.asked == 0 && ends.jobs.size() >= BATCH) {
+        if (ends != null && ends.asked == 0 && (ends.jobs.size() >= BATCH || ends.resultBytes >= BATCH_BYTES)) {
             ends.asked = ends.jobs.size();
             ends.serial = ++lastSerial;
             post.send(owner, LeaseNote.newBuilder().setSerial(ends.serial).setFlush(true), List.of());
@@ -74,10 +121,17 @@ final class ReportedEnds {
     void onFlushed(NodeId owner, long serial) {
         Unconfirmed ends = byOwner.get(owner);
         if (ends != null && ends.serial == serial) {
-            ends.jobs.subList(0, ends.asked).clear();
+            List<End> confirmed = ends.jobs.subList(0, ends.asked);
+            long bytes = confirmed.stream().mapToLong(End::resultBytes).sum();
+            ends.resultBytes -= bytes;
+            resultBytes -= bytes;
+            confirmed.clear();
             unconfirmed -= ends.asked;
             ends.asked = 0;
             expire();
+            if (ends.resultBytes >= BATCH_BYTES) {
+                onSent(owner);
+            }
         }
     }
 
@@ -86,18 +140,26 @@ final class ReportedEnds {
         Unconfirmed ends = byOwner.remove(owner);
         if (ends != null) {
             unconfirmed -= ends.jobs.size();
+            resultBytes -= ends.resultBytes;
             ends.jobs.forEach(this::orphan);
         }
     }
 
-    private void orphan(JobId job) {
+    private void orphan(End end) {
         expire();
-        orphans.putIfAbsent(job, peers.clock().nowNs());
+        if (orphans.putIfAbsent(end.job(), new Orphan(end, peers.clock().nowNs())) == null) {
+            resultBytes += end.resultBytes();
+        }
     }
 
     private void expire() {
-        Iterator<Long> oldest = orphans.values().iterator();
-        while (oldest.hasNext() && peers.clock().nowNs() - oldest.next() > ORPHAN_NS) {
+        Iterator<Orphan> oldest = orphans.values().iterator();
+        while (oldest.hasNext()) {
+            Orphan orphan = oldest.next();
+            if (peers.clock().nowNs() - orphan.sinceNs() <= ORPHAN_NS) {
+                return;
+            }
+            resultBytes -= orphan.end().resultBytes();
             oldest.remove();
         }
     }
@@ -106,14 +168,33 @@ final class ReportedEnds {
         return !orphans.isEmpty() && orphans.containsKey(job);
     }
 
-    /** All these ends, some more than once. */
-    Stream<JobId> all() {
+    /** The report of a tracked job that has ended lately, or whose owner is gone. */
+    Optional<JobOutcome> tracked(JobId job) {
+        return Optional.ofNullable(isOrphan(job) ? orphans.get(job).end() : recent.get(job))
+                .map(End::tracked);
+    }
+
+    private Stream<End> ends() {
         expire();
         return Stream.concat(
-                orphans.keySet().stream(), byOwner.values().stream().flatMap(ends -> ends.jobs.stream()));
+                orphans.values().stream().map(Orphan::end),
+                byOwner.values().stream().flatMap(ends -> ends.jobs.stream()));
+    }
+
+    /** The ends of untracked jobs, some more than once. */
+    Stream<JobId> untracked() {
+        return ends().filter(end -> end.tracked() == null).map(End::job);
+    }
+
+    /** The reports of tracked jobs, each once. */
+    Stream<JobOutcome> tracked() {
+        Set<JobId> seen = new HashSet<>();
+        return Stream.concat(ends(), recent.values().stream())
+                .filter(end -> end.tracked() != null && seen.add(end.job()))
+                .map(End::tracked);
     }
 
     long bytes() {
-        return (long) END_BYTES * (unconfirmed + orphans.size());
+        return (long) END_BYTES * (unconfirmed + orphans.size() + recent.size()) + resultBytes + recentBytes;
     }
 }

@@ -18,6 +18,7 @@ import io.nexusd.model.Sender;
 import io.nexusd.model.Settings;
 import io.nexusd.model.Settings.BacklogPolicy;
 import io.nexusd.model.ShellWord;
+import io.nexusd.model.Tracked;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,6 +95,9 @@ public final class Admissions {
             if (options.dueMs() > 0 && !maySchedule(needed)) {
                 return JobPlan.refused(tooManyDelayed());
             }
+            if (options.isTracked() && store.outcomes().refusal().isPresent()) {
+                return JobPlan.refused(store.outcomes().refusal().orElseThrow());
+            }
             if (disk.refusal(group.key).isPresent() || !hasRoom(group, needed, options.needsGroup())) {
                 return refusal(group, needed);
             }
@@ -139,6 +143,9 @@ public final class Admissions {
         }
         if (job.status().phase() == JobStatus.Phase.DELAYED && !maySchedule(needed)) {
             return Optional.of(tooManyDelayed());
+        }
+        if (Tracked.is(job.message()) && store.outcomes().refusal().isPresent()) {
+            return store.outcomes().refusal();
         }
         if (!key.isEmpty() && !room.spills() && room.isKeyFull(group, key)) {
             return Optional.of("the jobs with the order key '" + SafeText.excerpt(key)

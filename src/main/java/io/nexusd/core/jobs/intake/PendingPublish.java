@@ -5,6 +5,7 @@ import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.model.Copies;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.Verdict;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -59,6 +60,11 @@ public final class PendingPublish {
         this.hasOtherReceivers = hasOtherReceivers;
         this.receipt = receipt;
         this.reply = reply;
+    }
+
+    /** The message as one of its groups gets it. */
+    Envelope messageFor(String group) {
+        return options.isTracked() ? Tracked.forGroup(message, group, groups) : message;
     }
 
     void addGroup(String name) {

@@ -504,7 +504,7 @@ public final class Submitter {
             submissions.addJobs(submission(item, asks));
             jobs.add(new JobCopy(
                     item.group,
-                    Packed.of(item.publish.message),
+                    Packed.of(item.publish.messageFor(item.group)),
                     item.publish.options.isTimeOfDay(item.publish.message) ? statusNow(item.publish) : item.status));
         }
         outbox.sent = asks ? List.of() : items;

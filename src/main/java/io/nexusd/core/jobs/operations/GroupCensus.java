@@ -126,11 +126,11 @@ public final class GroupCensus {
         if (census.getAction() == Action.NONE) {
             answer.run();
         } else {
-            store.durability().await(Durability.Scope.CHANGES, outcome -> {
+            store.whenPurged(() -> store.durability().await(Durability.Scope.CHANGES, outcome -> {
                 if (outcome.isCommitted()) {
                     answer.run();
                 }
-            });
+            }));
         }
     }
 

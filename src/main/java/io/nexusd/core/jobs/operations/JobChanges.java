@@ -139,7 +139,8 @@ public final class JobChanges {
                 SharedFilter.nameOf(group), name -> FreedIds.newBuilder().setGroup(name));
     }
 
-    void onDeleted(JobCopy job) {
+    /** Frees the deduplication id of a job with the next {@link #flush}. */
+    public void onDeleted(JobCopy job) {
         if (!job.message().header(DEDUP_ID).isEmpty()
                 && freed(job.group()).addMessageIds(job.message().messageId()).getMessageIdsCount() >= IDS_PER_NOTE) {
             flush();
@@ -167,7 +168,7 @@ public final class JobChanges {
     }
 
     /** Passes on the changes of ids. A job and its id may have different owners. */
-    void flush() {
+    public void flush() {
         for (FreedIds.Builder ids : freed.values()) {
             Note note = Note.newBuilder()
                     .setJobControl(JobControl.newBuilder().setFreedIds(ids))

@@ -17,14 +17,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Renders jobs for operators, and merges the lists of nodes into a page. Does no I/O. */
-final class JobListing {
+public final class JobListing {
     private static final Comparator<ListedJob> ORDER = Comparator.comparingLong(ListedJob::getNumber)
             .thenComparing(ListedJob::getKey)
             .thenComparingLong(ListedJob::getRow);
 
     private JobListing() {}
 
-    static JobState state(JobStatus status, boolean isLeased, long nowNs) {
+    public static JobState state(JobStatus status, boolean isLeased, long nowNs) {
         if (isLeased || status.hasLease() || status.isFailed()) {
             return status.isFailed() ? JobState.STATE_FAILED : JobState.STATE_RUNNING;
         }

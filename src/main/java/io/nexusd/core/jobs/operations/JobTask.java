@@ -435,6 +435,9 @@ final class JobTask {
         }
         if (deletes) {
             changes.onDeleted(job);
+            if (place.segment().isTracked(place.slot())) {
+                store.addOutcome(job, place, Removal.DELETED);
+            }
         } else if (steps.element().replaced().contains(job.id())) {
             return true;
         } else if (command.getVerb() != Verb.MOVE) {

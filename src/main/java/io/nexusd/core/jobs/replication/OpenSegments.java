@@ -59,7 +59,7 @@ final class OpenSegments {
     /** The segment for the next job of a group, with the given replica unless that is null. */
     SegmentSync next(String group, Series.Kind kind, long delayMs, PeerLink partner) {
         int delays = 0;
-        while (kind == Series.Kind.PLAIN
+        while ((kind == Series.Kind.PLAIN || kind == Series.Kind.OUTCOME)
                 && delays < DELAYS.size()
                 && delayMs >= DELAYS.get(delays).toMillis()) {
             delays++;

@@ -237,6 +237,18 @@ public final class Replication {
                 .find(digest, id -> !id.hasFailed() && id.segment.assignment().names(peers.self()));
     }
 
+    /** The places at which this node may have the tracked job with a valid id, or an outcome of it. */
+    public List<Place> findTracked(String id) {
+        return table.findTracked(id);
+    }
+
+    /** The segments with outcomes that this node owns. */
+    public List<Segment> ownedOutcomes() {
+        return table.withOutcomes().stream()
+                .filter(segment -> syncs.of(segment).isCleared)
+                .toList();
+    }
+
     /** Gives a new job its row. */
     public void write(Segment segment, int slot) {
         table.write(segment, slot);
@@ -268,7 +280,16 @@ public final class Replication {
         if (status.isFailed()) {
             lentIds.onEnding(syncs.of(segment), slot);
         }
-        if (table.update(segment, slot, table.nextRevision(segment, slot), status)) {
+        revise(segment, slot, table.nextRevision(segment, slot), status);
+    }
+
+    /** Marks a job as cancelled, for good. The status is its present one. */
+    public void cancel(Segment segment, int slot, JobStatus status) {
+        revise(segment, slot, table.cancellingRevision(segment, slot), status);
+    }
+
+    private void revise(Segment segment, int slot, long revision, JobStatus status) {
+        if (table.update(segment, slot, revision, status)) {
             SegmentSync sync = syncs.of(segment);
             sync.unsentStatuses.put(slot, status);
             syncs.onChanged(sync);
@@ -644,6 +665,10 @@ public final class Replication {
                 + assignments.bytes()
                 + syncs.totals.bytes()
                 + idSender.bytes();
+    }
+
+    public JobDisk disk() {
+        return disk;
     }
 
     public SegmentReader reader() {

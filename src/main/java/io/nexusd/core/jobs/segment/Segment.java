@@ -6,6 +6,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
+import io.nexusd.model.Tracked;
 import java.util.BitSet;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -30,6 +31,9 @@ public final class Segment {
 
     /** The entries of a segment in the tables and indexes of a node. */
     private static final int ENTRY_BYTES = 500;
+
+    /** The bit of a revision that says that its job is cancelled. A later revision keeps it, and no revision without it is higher. */
+    static final long CANCELLED = 1L << 62;
 
     private static final Bytes DEDUP_ID = Bytes.utf8(JobHeaders.DEDUP_ID);
     private static final Pattern MESSAGE_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
@@ -65,6 +69,10 @@ public final class Segment {
     private final SlotArray<OpenId> ids = new SlotArray<>();
     private final SlotNumbers revisions = SlotNumbers.ofLongs();
     private Assignment assignment;
+
+    /** Null while no body is a tracked job or an outcome. */
+    private TrackedIndex tracked;
+
     private int size;
 
     private long errorBytes;
@@ -142,6 +150,9 @@ public final class Segment {
             index.addOrdered(slot, SegmentIndex.hash(order.key()), order.number());
         }
         addId(slot, job);
+        if ((hasOutcomes() || Tracked.is(job.message())) && Tracked.isId(job.message().messageId())) {
+            addTracked(slot, TrackedIndex.Key.of(job.message().messageId()));
+        }
         setStatus(slot, item.revision(), job.status());
         unwritten.set(slot);
         hold(slot, job);
@@ -163,6 +174,19 @@ public final class Segment {
             hasHadIds = true;
             ids.set(slot, new OpenId(this, slot, digest, messageId));
             memory.ids.add(ids.get(slot));
+        }
+    }
+
+    void addTracked(int slot, TrackedIndex.Key key) {
+        tracked = memory.tracked.computeIfAbsent(this, first -> new TrackedIndex());
+        tracked.add(slot, key);
+    }
+
+    private void removeTracked(int slot) {
+        tracked.remove(slot);
+        if (tracked.isEmpty()) {
+            tracked = null;
+            memory.tracked.remove(this);
         }
     }
 
@@ -221,6 +245,9 @@ public final class Segment {
         unwritten.clear(slot);
         revisions.set(slot, 0);
         index.remove(slot);
+        if (tracked != null) {
+            removeTracked(slot);
+        }
         hold(slot, null);
         if (ids.get(slot) != null) {
             memory.ids.remove(ids.get(slot));
@@ -282,6 +309,19 @@ public final class Segment {
 
     public boolean isOrdered() {
         return id.series().isOrdered();
+    }
+
+    public boolean hasOutcomes() {
+        return id.series().hasOutcomes();
+    }
+
+    /** Whether this copy has the body of a tracked job, or an outcome, in a slot. */
+    public boolean isTracked(int slot) {
+        return tracked != null && tracked.has(slot);
+    }
+
+    public boolean isCancelled(int slot) {
+        return (revision(slot) & CANCELLED) != 0;
     }
 
     public Assignment assignment() {
@@ -393,6 +433,7 @@ public final class Segment {
                 + ENTRY_BYTES
                 + (long) SETS * size / Byte.SIZE
                 + index.bytes()
+                + (tracked == null ? 0 : tracked.bytes())
                 + revisions.bytes()
                 + ids.bytes()
                 + inMemory.bytes()

@@ -26,6 +26,9 @@ public final class SegmentIndex {
     private long firstOrder = Long.MAX_VALUE;
     private long lastOrder;
 
+    /** No delayed job is due before this second. */
+    private int firstDueSecond = Integer.MAX_VALUE;
+
     /** Two keys may have one hash, which only makes their owner read more. */
     public static int hash(String key) {
         long hash = FNV_OFFSET;
@@ -57,6 +60,7 @@ public final class SegmentIndex {
         failed.set(slot, status.isFailed());
         delayed.set(slot, status.phase() == JobStatus.Phase.DELAYED && !status.hasLease());
         dueSeconds.set(slot, delayed.get(slot) ? second(status.atNs()) : 0);
+        firstDueSecond = delayed.get(slot) ? Math.min(firstDueSecond, dueSecond(slot)) : firstDueSecond;
     }
 
     /** Whether a job is due at another time than this index says, beyond rounding. */
@@ -78,6 +82,16 @@ public final class SegmentIndex {
     /** The {@link #second} in which a job is due; the least one if it is not delayed. */
     public int dueSecond(int slot) {
         return delayed.get(slot) ? (int) dueSeconds.get(slot) : Integer.MIN_VALUE;
+    }
+
+    /** The delayed jobs that are due before a second. It takes no time while there is none. */
+    public BitSet dueBefore(int second) {
+        BitSet due = new BitSet(0);
+        if (firstDueSecond < second) {
+            delayed.stream().filter(slot -> dueSecond(slot) < second).forEach(due::set);
+            firstDueSecond = delayed.stream().map(this::dueSecond).min().orElse(Integer.MAX_VALUE);
+        }
+        return due;
     }
 
     public int keyHash(int slot) {

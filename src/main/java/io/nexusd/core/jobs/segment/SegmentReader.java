@@ -206,6 +206,9 @@ public final class SegmentReader {
                 segment.addId(slot, new UUID(state.getId(0), state.getId(1)), new UUID(state.getId(2), state.getId(3)));
             }
             segment.setStatus(slot, state.getStatus().getRevision(), rows.statusOf(state));
+            if (state.getTrackedHash() != 0) {
+                segment.addTracked(slot, new TrackedIndex.Key(state.getTrackedMs(), state.getTrackedHash()));
+            }
             if (segment.isOrdered()) {
                 segment.index().addOrdered(slot, state.getKeyHash(), state.getOrder());
             }

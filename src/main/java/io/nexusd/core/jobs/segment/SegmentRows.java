@@ -112,6 +112,10 @@ final class SegmentRows {
         if (id != null) {
             state.addId(id.high).addId(id.low).addId(id.messageHigh).addId(id.messageLow);
         }
+        if (segment.isTracked(slot)) {
+            TrackedIndex.Key key = TrackedIndex.Key.of(job.message().messageId());
+            state.setTrackedMs(key.timeMs()).setTrackedHash(key.hash());
+        }
         Series series = segment.id.series();
         disk.put(Row.ofJob(
                 tableOf(series),

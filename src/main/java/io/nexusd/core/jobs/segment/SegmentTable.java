@@ -10,6 +10,7 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.SegmentHead;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -204,6 +205,11 @@ public final class SegmentTable {
                 | Integer.toUnsignedLong(self.hashCode());
     }
 
+    /** The same, with the bit that says that the job is cancelled. */
+    public long cancellingRevision(Segment segment, int slot) {
+        return nextRevision(segment, slot) | Segment.CANCELLED;
+    }
+
     public void end(Segment segment, int slot) {
         segment.end(slot);
         onChanged(segment);
@@ -321,6 +327,19 @@ public final class SegmentTable {
         if (!segment.hasJobs() && segment.changedNs - oldestNs < 0) {
             oldestNs = segment.changedNs;
         }
+    }
+
+    /** The places that may have the tracked job with a valid id, or an outcome of it. */
+    public List<Place> findTracked(String id) {
+        TrackedIndex.Key key = TrackedIndex.Key.of(id);
+        List<Place> found = new ArrayList<>(2);
+        memory.tracked.forEach((segment, index) -> index.find(key, slot -> found.add(new Place(segment, slot))));
+        return found;
+    }
+
+    /** The segments that have outcomes. */
+    public List<Segment> withOutcomes() {
+        return memory.tracked.keySet().stream().filter(Segment::hasOutcomes).toList();
     }
 
     public OpenIds ids() {

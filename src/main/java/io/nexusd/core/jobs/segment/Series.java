@@ -12,7 +12,9 @@ public record Series(String group, String name) {
         /** These jobs all need one owner. */
         ORDERED('o'),
         /** These jobs have no order key, and another server may have admitted them before. */
-        REPEATED('r');
+        REPEATED('r'),
+        /** These are the outcomes of tracked jobs. Each is due when its lifetime ends, and no worker gets it. */
+        OUTCOME('t');
 
         private final char letter;
 
@@ -39,7 +41,14 @@ public record Series(String group, String name) {
         return is(Kind.ORDERED);
     }
 
+    public boolean hasOutcomes() {
+        return is(Kind.OUTCOME);
+    }
+
     public Kind kind() {
+        if (hasOutcomes()) {
+            return Kind.OUTCOME;
+        }
         return isOrdered() ? Kind.ORDERED : is(Kind.REPEATED) ? Kind.REPEATED : Kind.PLAIN;
     }
 

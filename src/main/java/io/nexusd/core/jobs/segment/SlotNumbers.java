@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.segment;
 import static io.nexusd.core.jobs.segment.SlotArray.PAGE;
 
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /** A number for each slot of a segment, in pages like a {@link SlotArray}. A page with only zeros takes no memory. Not thread-safe. */
 final class SlotNumbers {
@@ -60,6 +61,18 @@ final class SlotNumbers {
             at--;
         }
         return at < 0;
+    }
+
+    /** Passes on the slots that have a number other than 0, among numbers {@link #ofInts}. */
+    void forEachInt(int number, IntConsumer action) {
+        for (int at = 0; at < pages.length; at++) {
+            int[] page = pages[at];
+            for (int i = 0; page != null && i < page.length; i++) {
+                if (page[i] == number) {
+                    action.accept(at * PAGE + i);
+                }
+            }
+        }
     }
 
     /** The numbers, without the zeros at the end. */

@@ -53,6 +53,7 @@ public final class JobOutlet implements JobEffects {
     private final Receipts receipts;
     private final Consumer<Envelope> onArrived;
     private final List<Jobs.Lease> leases = new ArrayList<>();
+    private final List<Jobs.Stop> stops = new ArrayList<>();
     /** The jobs that were lost since the last log line, by group and reason. */
     private final Map<Map.Entry<String, Removal>, Long> lost = new LinkedHashMap<>();
 
@@ -130,12 +131,21 @@ public final class JobOutlet implements JobEffects {
         }
     }
 
-    /** Sends the collected leases. */
+    @Override
+    public void stop(long lease, long handle) {
+        stops.add(new Jobs.Stop(lease, handle));
+    }
+
+    /** Sends the collected leases, and then the cancellations. */
     void flush() {
         if (!leases.isEmpty()) {
             bus.publish(Jobs.LEASED, new Jobs.Leased(List.copyOf(leases)));
         }
         leases.clear();
+        if (!stops.isEmpty()) {
+            bus.publish(Jobs.CANCELLED, new Jobs.Cancelled(stops));
+            stops.clear();
+        }
     }
 
     @Override

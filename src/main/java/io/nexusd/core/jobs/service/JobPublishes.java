@@ -12,6 +12,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Tracked;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,8 @@ final class JobPublishes {
         boolean isKept = false;
         local = local == null ? node.intake().begin() : local;
         for (String group : groups) {
-            JobCopy job = new JobCopy(group, message, status, principal);
+            Packed ofGroup = options.isTracked() && groups.size() > 1 ? Packed.of(Tracked.forGroup(envelope, group, groups)) : message;
+            JobCopy job = new JobCopy(group, ofGroup, status, principal);
             Admission admission = local.add(job, false, isSoleReceiver);
             batch.addJob(index, job.id(), admission);
             isKept |= admission != Admission.DROPPED;

@@ -10,6 +10,7 @@ import io.nexusd.model.JobOutcome;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.proto.jobs.JobData;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
@@ -57,6 +58,8 @@ public final class Job {
 
     /** Null unless it is ordered. */
     public final OrderKey order;
+
+    public final boolean isTracked;
 
     /** Null unless it is ordered, open and not failed. */
     KeyQueues.KeyQueue keyQueue;
@@ -119,6 +122,7 @@ public final class Job {
         message = copy.message();
         status = copy.status();
         order = OrderKey.of(message);
+        isTracked = owned.segment.isTracked(slot);
     }
 
     public long lateHolder() {
@@ -156,6 +160,16 @@ public final class Job {
 
     public Place place() {
         return new Place(owned.segment, slot);
+    }
+
+    /** Whether it is cancelled, so that no further attempt may begin. */
+    public boolean isCancelled() {
+        return isTracked && owned.segment.isCancelled(slot);
+    }
+
+    /** The attempts that have begun, a running one included. */
+    public int attempts() {
+        return status.deliveries() + (state == State.LEASED ? 1 : 0);
     }
 
     public boolean isOpen() {
@@ -207,11 +221,12 @@ public final class Job {
         return Segment.bytes(message.records().size());
     }
 
-    /** Removes as many outcomes as one note carries, which depends on their errors. */
+    /** Removes as many outcomes as one note carries, which depends on their errors and results. */
     public static List<JobOutcome> takeForNote(Deque<JobOutcome> outcomes) {
         List<JobOutcome> taken = new ArrayList<>();
         for (int room = NOTE_ERROR_CHARS; room > 0 && !outcomes.isEmpty(); taken.add(outcomes.remove())) {
-            room -= outcomes.element().status().error().length();
+            room -= outcomes.element().status().error().length()
+ + outcomes.element().data().map(JobData::getSerializedSize).orElse(0);
         }
         return taken;
     }

@@ -12,6 +12,7 @@ import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.Series;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.Envelope;
@@ -19,6 +20,7 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.JobData;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -50,12 +52,17 @@ public final class JobStore {
     private final Replication replication;
     private final OwnedSegments segments;
     private final LeaseWrites leaseWrites;
+    private final Outcomes outcomes;
+    private final Purges purges;
 
     /** The loaded jobs for which no wait has begun. */
     private final List<Job> loaded = new ArrayList<>();
 
     /** The successors since the last {@link #replace}. */
     private final List<Job> successors = new ArrayList<>();
+
+    /** The reserved places that end with the next {@link #replace}. */
+    private final List<Place> ending = new ArrayList<>();
 
     /** The further places of jobs that were admitted twice. They end with the job, since ending one of them earlier could end both. */
     private final Map<Job, List<Place>> twins = new HashMap<>();
@@ -73,6 +80,9 @@ public final class JobStore {
         leaseWrites = new LeaseWrites(clock, this::write);
         segments = new OwnedSegments(peers, groups, effects, this);
         replication.setOwnership(segments);
+        outcomes = new Outcomes(peers, replication);
+        purges = new Purges(this, replication.reader());
+        table.onTrackedMoved = outcomes::onMoved;
     }
 
     /** When the workers get a new job. */
@@ -348,10 +358,10 @@ public final class JobStore {
     }
 
     /** Removes a detached job that its worker has done. */
-    public void completeDetached(Job job) {
+    public void completeDetached(Job job, JobData result) {
         countEnd(job, true);
         effects.delivered(job.copy());
-        end(job);
+        end(job, Ending.done(0, result));
     }
 
     /** Ends a lease, and offers the job again when it is due: if it {@code avoidsNode}, first to the other nodes. */
@@ -416,8 +426,40 @@ public final class JobStore {
 
     /** Removes a job that a worker has done, or has turned into a dead letter. */
     public void complete(Job job, boolean isDone) {
+        complete(job, isDone, Ending.NONE);
+    }
+
+    /** The same for a tracked job. */
+    public void complete(Job job, boolean isDone, Ending outcome) {
         countEnd(job, isDone);
-        drop(job, isDone ? Removal.DONE : Removal.MOVED);
+        drop(job, isDone ? Removal.DONE : Removal.MOVED, outcome);
+    }
+
+    /** Ends a tracked job that no worker has. Marks any other, which then gets no further attempt. */
+    public void cancel(Job job) {
+        if (!job.mayRun() && job.state != State.DETACHED) {
+            replication.twins().onDone(job.id);
+            drop(job, Removal.CANCELLED);
+        } else if (!job.isCancelled()) {
+            replication.cancel(job.owned.segment, job.slot, job.isLeaseCopied ? job.running() : job.status);
+            job.revision = job.owned.segment.revision(job.slot);
+            outcomes.onMoved(job);
+        }
+    }
+
+    /** Ends a tracked job that is only on the disk, and that no worker has. */
+    public void dropUnloaded(JobCopy job, Place place, Removal reason) {
+        OwnedSegment owned = segments.of(place.segment());
+        backlog.remove(owned, place.slot());
+        owned.reserved.set(place.slot());
+        replication.twins().onDone(job.id());
+        effects.dropped(reason, job);
+        endReserved(job, place, Ending.of(reason));
+    }
+
+    /** Gives a tracked job that the next {@link #replace} ends its outcome. */
+    public void addOutcome(JobCopy job, Place place, Removal reason) {
+        outcomes.add(job, place, Ending.of(reason));
     }
 
     private void countEnd(Job job, boolean isDone) {
@@ -441,13 +483,35 @@ public final class JobStore {
         segments.forgetIfUnused(job.owned);
     }
 
-    private void endReserved(Place place) {
+    /** A tracked job keeps its place until the replica has its outcome. */
+    private void end(Job job, Ending outcome) {
+        if (!job.isTracked || outcome.equals(Ending.NONE)) {
+            end(job);
+            return;
+        }
+        job.owned.reserved.set(job.slot);
+        int attempts = Math.max(job.attempts(), outcome.attempts());
+        endReserved(job.copy(), job.place(), new Ending(outcome.stage(), attempts, outcome.error(), outcome.result()));
+        table.close(job, Transition.REMOVE);
+        ending.addAll(takeTwins(job));
+    }
+
+    void endReserved(JobCopy job, Place place, Ending outcome) {
+        outcomes.add(job, place, outcome);
+        ending.add(place);
+    }
+
+    void endReserved(Place place) {
         replication.end(place.segment(), place.slot());
         segments.onUnreserved(place);
     }
 
     /** Removes a job, and counts it unless the node of its worker does. */
     public void drop(Job job, Removal reason) {
+        drop(job, reason, job.isTracked ? Ending.of(reason) : Ending.NONE);
+    }
+
+    private void drop(Job job, Removal reason, Ending outcome) {
         if (reason == Removal.DELETED) {
             holdKey(job);
         }
@@ -455,15 +519,15 @@ public final class JobStore {
             effects.dropped(reason, job.copy());
         }
         settle(job, false);
-        end(job);
+        end(job, outcome);
     }
 
     /**
-     * Ends jobs in memory or on the disk. If successors were admitted, the replica gets those first and ends the jobs with them, and this node
+     * Ends jobs in memory or on the disk. If successors or outcomes were added, the replica gets those first and ends the jobs with them, and this node
      * then does the same in one commit. So a kill leaves either a job or its successor. The caller accounts for the jobs.
      */
     public void replace(List<Place> replaced, Consumer<Durability.Outcome> proceed) {
-        List<Place> ending = new ArrayList<>(replaced);
+        ending.addAll(replaced);
         for (Place place : replaced) {
             OwnedSegment owned = segments.of(place.segment());
             Job job = owned.job(place.slot());
@@ -479,22 +543,50 @@ public final class JobStore {
         }
         List<Job> added = List.copyOf(successors);
         successors.clear();
-        if (added.isEmpty()) {
-            ending.forEach(this::endReserved);
+        List<Place> places = List.copyOf(ending);
+        ending.clear();
+        Outcomes.Batch batch = outcomes.takeBatch();
+        if (added.isEmpty() && batch.isEmpty()) {
+            places.forEach(this::endReserved);
             durability().await(Durability.Scope.CHANGES, proceed);
             return;
         }
         Runnable write = () -> {
             added.forEach(this::writeRow);
-            ending.forEach(this::endReserved);
+            places.forEach(this::endReserved);
+            batch.write();
         };
-        durability()
-                .awaitStoredReplicaFirst(
-                        write,
-                        stored -> durability().await(Durability.Scope.CHANGES, outcome -> {
-                            confirmAll(added);
-                            proceed.accept(outcome);
-                        }));
+        durability().awaitStoredReplicaFirst(write, stored -> {
+            batch.onCommitted(stored);
+            durability().await(Durability.Scope.CHANGES, outcome -> {
+                confirmAll(added);
+                proceed.accept(outcome);
+            });
+        });
+    }
+
+    /** Begins to store the new outcomes, and to read the tracked jobs of a purge. To be called before the replication advances. */
+    public void advanceOutcomes() {
+        purges.advance();
+        if (outcomes.hasNew()) {
+            replace(List.of(), outcome -> {});
+        }
+    }
+
+    /** Runs an action, perhaps at once, when a wait of the {@link #durability} would cover the ends of tracked jobs so far. */
+    public void whenEndsAreWritten(Runnable action) {
+        advanceOutcomes();
+        outcomes.whenWritten(action);
+    }
+
+    /** The same, with the ends of the tracked jobs that a purge has yet to read. */
+    public void whenPurged(Runnable action) {
+        purges.whenEnded(() -> whenEndsAreWritten(action));
+    }
+
+    /** Whether tracked jobs of a segment have left the store, and have yet to end. */
+    boolean isEnding(Segment segment) {
+        return outcomes.isEnding(segment) || purges.has(segment);
     }
 
     /** Drops up to a number of the oldest jobs of a group that are only on the disk, either the failed ones or the others. Returns their size. */
@@ -503,14 +595,21 @@ public final class JobStore {
         long bytes = 0;
         for (OwnedSegment owned : List.copyOf(backlog.of(group).segments)) {
             BitSet slots = owned.unloaded();
+            BitSet tracked = new BitSet(0);
             for (int slot = slots.nextSetBit(0); slot >= 0 && bytes < maxBytes; slot = slots.nextSetBit(slot + 1)) {
                 if (owned.failed.get(slot) == areFailed) {
                     backlog.remove(owned, slot);
-                    replication.end(owned.segment, slot);
+                    if (owned.segment.isTracked(slot)) {
+                        tracked.set(slot);
+                    } else {
+                        replication.end(owned.segment, slot);
+                    }
                     bytes += owned.segment.jobBytes();
                     jobs++;
                 }
             }
+            owned.reserved.or(tracked);
+            purges.add(owned.segment, tracked, reason);
             if (bytes >= maxBytes) {
                 break;
             }
@@ -593,6 +692,7 @@ public final class JobStore {
         }
 
         table.keyQueues.endHolds(clock.nowNs());
+        purges.tick();
     }
 
     public void setErrorLimit(long bytes) {
@@ -606,6 +706,10 @@ public final class JobStore {
 
     public Durability durability() {
         return replication.durability();
+    }
+
+    public Outcomes outcomes() {
+        return outcomes;
     }
 
     public KeyQueues keyQueues() {

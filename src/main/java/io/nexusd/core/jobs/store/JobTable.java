@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** The jobs in memory, with their indexes and sizes. Each change of a state passes {@link #move}. Not thread-safe. */
 final class JobTable {
@@ -32,6 +33,9 @@ final class JobTable {
     long scheduledBytes;
     /** The number of jobs with a lifetime. */
     int expiring;
+
+    /** Gets each tracked job that has moved. */
+    Consumer<Job> onTrackedMoved = job -> {};
 
     private final NotePeers peers;
     long serial;
@@ -108,6 +112,9 @@ final class JobTable {
                 dueNs);
         if (wanted != State.CLOSED) {
             changed.add(queue);
+        }
+        if (job.isTracked) {
+            onTrackedMoved.accept(job);
         }
     }
 

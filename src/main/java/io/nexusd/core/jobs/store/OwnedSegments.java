@@ -95,9 +95,9 @@ public final class OwnedSegments implements Ownership {
         return of(segment) != null && of(segment).isOwned;
     }
 
-    /** Null unless the job in a slot of an owned segment is in memory. */
+    /** Null unless the job in a slot is in the store. */
     public Job jobAt(Segment segment, int slot) {
-        return of(segment).job(slot);
+        return of(segment) == null ? null : of(segment).job(slot);
     }
 
     /** Whether the job in a slot of an owned segment is in memory or counts as being on the disk. */
@@ -105,8 +105,16 @@ public final class OwnedSegments implements Ownership {
         return of(segment).job(slot) != null || of(segment).isUnloaded(slot);
     }
 
+    /** Whether the job in a slot of an owned segment is only on the disk, although a worker may have it from an earlier owner. */
+    public boolean isDoubtful(Segment segment, int slot) {
+        return of(segment).doubtful.get(slot);
+    }
+
     @Override
     public void onOwned(Segment segment) {
+        if (segment.hasOutcomes()) {
+            return;
+        }
         OwnedSegment owned = bySegment.computeIfAbsent(segment, first -> new OwnedSegment(segment, ++serial));
         owned.isOwned = true;
         if (segment.hasJobs()) {
@@ -120,6 +128,9 @@ public final class OwnedSegments implements Ownership {
 
     @Override
     public void onMerged(Segment segment) {
+        if (segment.hasOutcomes()) {
+            return;
+        }
         groups.obtain(segment.group(), peers.clock().next(), 0);
         update(of(segment));
         inquire();
@@ -171,6 +182,9 @@ public final class OwnedSegments implements Ownership {
 
     @Override
     public void onDisowned(Segment segment) {
+        if (segment.hasOutcomes()) {
+            return;
+        }
         OwnedSegment owned = of(segment);
         BitSet unloaded = owned.unloaded();
         unclaimed.removeIf(earlier -> !awaitsClaims.test(earlier.group()));
@@ -240,6 +254,7 @@ public final class OwnedSegments implements Ownership {
     public boolean mayHandOver(Segment segment) {
         OwnedSegment owned = of(segment);
         return !(unclaimed.contains(segment) && awaitsClaims.test(segment.group()))
+ && !store.isEnding(segment)
                 && (owned == null || (!needsInquiry && !awaitsAnswers.getAsBoolean()));
     }
 

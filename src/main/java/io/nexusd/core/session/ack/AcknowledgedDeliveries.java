@@ -353,7 +353,7 @@ public abstract class AcknowledgedDeliveries {
         return rules.maxDeliveries() > 0 && message.deliveries() >= rules.maxDeliveries();
     }
 
-    final void giveUp(QueuedMessage message, DeliveryFailure failure) {
+    void giveUp(QueuedMessage message, DeliveryFailure failure) {
         outlet.giveUp(subscriber, message, failure);
         if (message.lease() == 0) {
             settled(message, false);

@@ -2,7 +2,9 @@ package io.nexusd.core.session.ack;
 
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Routing.Redelivery;
+import io.nexusd.codec.TrackedStates;
 import io.nexusd.core.session.Acknowledgement;
+import io.nexusd.core.session.Notice;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.Subscriber;
 import io.nexusd.core.session.SubscriberEvent;
@@ -12,13 +14,20 @@ import io.nexusd.core.session.queue.SessionOutlet;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.proto.jobs.JobData;
 import io.nexusd.telemetry.Meters;
 import io.nexusd.telemetry.Meters.Redelivered;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * The deliveries of a member of a group that acknowledges. It keeps nothing for itself: a job that it does not process returns to its owner,
@@ -36,6 +45,14 @@ public final class GroupWorker extends AcknowledgedDeliveries {
 
     /** Pushed messages for other members, collected until the present operation ends. */
     private final List<Redelivery> forOthers = new ArrayList<>(0);
+
+    /** The leases of cancelled jobs, and those of them that the worker has yet to learn. */
+    private final Set<Long> cancelled = new HashSet<>(0);
+
+    private final Set<Long> unannounced = new HashSet<>(0);
+
+    /** By lease, the results in the report that is being applied. */
+    private final Map<Long, JobData> results = new HashMap<>(0);
 
     private int credit;
     private int overdueHandlers;
@@ -76,6 +93,31 @@ public final class GroupWorker extends AcknowledgedDeliveries {
         }
     }
 
+    /** The job of a lease is cancelled. */
+    public void stop(long lease) {
+        if (cancelled.add(lease)) {
+            unannounced.add(lease);
+        }
+    }
+
+    private void announceCancelled(List<SubscriberEvent> events) {
+        List<Long> deliveries = inFlight.withLeases(unannounced).stream().map(QueuedMessage::deliveryId).toList();
+        unannounced.clear();
+        if (!deliveries.isEmpty()) {
+            events.add(new Notice.Cancelled(deliveries));
+        }
+    }
+
+    /** A cancelled job returns to its owner, which ends it, so it makes no dead letter. */
+    @Override
+    void giveUp(QueuedMessage message, DeliveryFailure failure) {
+        if (cancelled.contains(message.lease())) {
+            outlet.leaseEnded(message, Result.RETURNED, 0, failure.error());
+        } else {
+            super.giveUp(message, failure);
+        }
+    }
+
     @Override
     int takeFirst(SubscriberSink to, List<SubscriberEvent> events, int maxBytes, long nowNs) {
         int bytes = 0;
@@ -90,7 +132,7 @@ public final class GroupWorker extends AcknowledgedDeliveries {
             if (job.envelope().expiredAt(nowNs)) {
                 expired(job);
 
-            } else if (inFlight.freeSlots() <= 0) {
+            } else if (inFlight.freeSlots() <= 0 || (!cancelled.isEmpty() && cancelled.contains(job.lease()))) {
                 outlet.leaseEnded(job, Result.RETURNED, 0);
             } else if (job.deliveries() > 0
                     && job.deliveries() + 1 == rules.maxDeliveries()
@@ -101,6 +143,9 @@ public final class GroupWorker extends AcknowledgedDeliveries {
                 events.add(deliver(job, nowNs));
                 bytes += job.bytes();
             }
+        }
+        if (!unannounced.isEmpty() && claimed.isEmpty()) {
+            announceCancelled(events);
         }
         return bytes;
     }
@@ -145,7 +190,10 @@ public final class GroupWorker extends AcknowledgedDeliveries {
 
     @Override
     public Acknowledgement.Outcome apply(Acknowledgement report, long nowNs) {
+        report.outputs().progress().forEach(this::onProgress);
+        report.outputs().results().forEach(this::onResult);
         Acknowledgement.Outcome outcome = super.apply(report, nowNs);
+        results.clear();
         Acknowledgement.LeaseChanges changes = report.leases();
         if (!changes.claims().isEmpty()) {
             outlet.claim(new Jobs.Claimed(subscriber.handle(), changes.claims()));
@@ -162,6 +210,28 @@ public final class GroupWorker extends AcknowledgedDeliveries {
         return outcome;
     }
 
+    private void onProgress(long deliveryId, JobData progress) {
+        long lease = inFlight.leaseOf(deliveryId);
+        if (lease != 0 && TrackedStates.isValidProgress(progress)) {
+            outlet.leaseEnded(new Jobs.LeaseEnd(lease, Result.RUNNING, Optional.of(progress)));
+        }
+    }
+
+    /** Keeps a result for the acknowledgement that follows. One that is too large fails its job instead. */
+    private void onResult(long deliveryId, JobData result) {
+        long lease = inFlight.lastLeaseOf(deliveryId);
+        Optional<String> problem = TrackedStates.problemWithResult(result);
+        if (lease != 0 && problem.isEmpty()) {
+            results.put(lease, result);
+        } else if (lease != 0 && inFlight.removeOverdue(deliveryId) == null) {
+            giveUp(inFlight.remove(deliveryId), DeliveryFailure.rejected(problem.orElseThrow()));
+        }
+    }
+
+    private Optional<JobData> resultOf(long lease) {
+        return results.isEmpty() ? Optional.empty() : Optional.ofNullable(results.get(lease));
+    }
+
     @Override
     boolean processedLate(InFlightMessages.Overdue late) {
         if (late.lease() == 0) {
@@ -170,7 +240,7 @@ public final class GroupWorker extends AcknowledgedDeliveries {
         // The job has left the ledger of this session, and its owner counts the copy that is no longer needed.
         meters.targets(1);
         countProcessed(late.type());
-        outlet.leaseEnded(new Jobs.LeaseEnd(late.lease(), Result.DONE, 0, 0, ""));
+        outlet.leaseEnded(new Jobs.LeaseEnd(late.lease(), Result.DONE, resultOf(late.lease())));
         return true;
     }
 
@@ -179,13 +249,17 @@ public final class GroupWorker extends AcknowledgedDeliveries {
         if (message.lease() == 0) {
             super.settled(message, isDelivered);
         } else {
-            outlet.leaseEnded(message, isDelivered ? Result.DONE : Result.GIVEN_UP, 0);
+            outlet.leaseEnded(new Jobs.LeaseEnd(message.lease(), isDelivered ? Result.DONE : Result.GIVEN_UP, message.deliveries(), 0, "", Jobs.Handler.ENDED, resultOf(message.lease())));
         }
     }
 
     @Override
     public void tick(long nowNs) {
         super.tick(nowNs);
+        if (!cancelled.isEmpty()) {
+            // An owner repeats its order for a job that is not written yet.
+            cancelled.retainAll(inFlight.withLeases(cancelled).stream().map(QueuedMessage::lease).collect(Collectors.toSet()));
+        }
         for (QueuedMessage due = inFlight.pollDue(nowNs); due != null; due = inFlight.pollDue(nowNs)) {
             forOthers.add(due.redelivery());
         }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -215,6 +216,20 @@ public final class InFlightMessages {
     long leaseOf(long deliveryId) {
         Delivery delivery = delivered.get(deliveryId);
         return delivery == null ? 0 : delivery.message.lease();
+    }
+
+    /** The same, also for an overdue delivery. */
+    long lastLeaseOf(long deliveryId) {
+        Overdue late = overdue.get(deliveryId);
+        return late == null ? leaseOf(deliveryId) : late.lease();
+    }
+
+    /** The outstanding deliveries of some leases. */
+    List<QueuedMessage> withLeases(Set<Long> leases) {
+        return delivered.values().stream()
+                .map(Delivery::message)
+                .filter(message -> leases.contains(message.lease()))
+                .toList();
     }
 
     /** Removes the started jobs that meet a condition, and passes each on with the milliseconds that it has left. */

@@ -486,6 +486,11 @@ public final class Mailbox {
         ((GroupWorker) acknowledged).addJob(lease, nowNs);
     }
 
+    /** See {@link GroupWorker#stop}. */
+    void stopJob(long lease) {
+        ((GroupWorker) acknowledged).stop(lease);
+    }
+
     /** See {@link GroupWorker#leaveRunningJobs}. */
     public void leaveRunningJobs(long nowNs) {
         if (acknowledged instanceof GroupWorker worker) {

@@ -421,6 +421,18 @@ public final class SessionRegistry {
         scheduleFlush();
     }
 
+    /** Tells workers that jobs of theirs are cancelled. */
+    public void onCancelled(Jobs.Cancelled cancelled) {
+        for (Jobs.Stop stop : cancelled.stops()) {
+            Session session = byHandle.get(stop.handle());
+            if (session != null) {
+                session.mailbox().stopJob(stop.lease());
+                addUnflushed(session);
+            }
+        }
+        scheduleFlush();
+    }
+
     /** Queues a retained message that was fetched from another node after the subscriptions had been opened. */
     public void onRetainedFound(RetainedFound found) {
         for (Long handle : found.subscriptions()) {

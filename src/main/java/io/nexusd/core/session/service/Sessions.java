@@ -128,6 +128,7 @@ public final class Sessions {
         names.listen();
         bus.on(Lifecycle.SEALED, names::seal);
         bus.on(Jobs.LEASED, registry::onLeased);
+        bus.on(Jobs.CANCELLED, registry::onCancelled);
         bus.on(Routing.RETAINED_FOUND, registry::onRetainedFound);
         bus.answer(Inspection.SUBSCRIPTIONS, wanted -> Future.succeededFuture(registry.views()));
         bus.on(Recovery.INTERRUPTED, event -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.model.JobId;
+import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,7 +21,7 @@ class ReportedEndsTest extends JobFixture {
 
     /** Reports further ends, and returns the serials of the requests to confirm them. */
     private List<Long> report(int count) {
-        IntStream.range(0, count).forEach(i -> ends.add(owner, jobId(++reported)));
+        IntStream.range(0, count).forEach(i -> ends.add(owner, new JobOutcome(jobId(++reported), JobOutcome.Result.DONE)));
         ends.onSent(owner);
         return sentTo(owner).stream()
                 .map(note -> note.getLeases().getNote().getSerial())
@@ -38,7 +39,7 @@ class ReportedEndsTest extends JobFixture {
         assertThat(ends.bytes()).isEqualTo(4096 * 112);
         ends.onFlushed(owner, 1);
         assertThat(ends.bytes()).isEqualTo(2048 * 112);
-        assertThat(ends.all()).hasSize(2048).startsWith(jobId(2049));
+        assertThat(ends.untracked()).hasSize(2048).startsWith(jobId(2049));
         assertThat(report(0)).containsExactly(2L);
     }
 
@@ -50,15 +51,15 @@ class ReportedEndsTest extends JobFixture {
         ends.onReset(owner);
         assertThat(List.of(jobId(1), jobId(3))).map(ends::isOrphan).containsExactly(true, false);
         assertThat(ends.bytes()).isEqualTo(2 * 112);
-        assertBeyond(2 * HOUR, () -> ends.all().findAny().isEmpty());
+        assertBeyond(2 * HOUR, () -> ends.untracked().findAny().isEmpty());
     }
 
     @Test
     void shouldForgetOldOrphansWithTheNextOrphanOrConfirmation() {
         NodeId gone = new NodeId("gone");
-        ends.add(gone, jobId(-1));
+        ends.add(gone, new JobOutcome(jobId(-1), JobOutcome.Result.DONE));
         pass(3 * HOUR);
-        ends.add(gone, jobId(-2));
+        ends.add(gone, new JobOutcome(jobId(-2), JobOutcome.Result.DONE));
         assertThat(List.of(jobId(-1), jobId(-2))).map(ends::isOrphan).containsExactly(false, true);
         pass(3 * HOUR);
         ends.onFlushed(owner, report(2048).get(0));

@@ -13,6 +13,7 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Rank;
+import io.nexusd.proto.jobs.JobData;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -135,7 +136,7 @@ class JobAccountingTest extends JobFixture {
         assertThat(store.queue(GROUP).redelivered()).isZero();
         store.retry(polled, JobStatus.NEW.started(), false);
         pass(5);
-        store.completeDetached(polled);
+        store.completeDetached(polled, JobData.getDefaultInstance());
         assertThat(store.queue(GROUP))
                 .extracting(
                         GroupQueue::done,
