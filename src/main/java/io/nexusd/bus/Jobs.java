@@ -175,7 +175,14 @@ public final class Jobs {
      *
      * @param data the result of a job that is done, or with RUNNING the progress
      */
-    public record LeaseEnd(long lease, Result result, int deliveries, long delayMs, String error, Handler handler, Optional<JobData> data) {
+    public record LeaseEnd(
+            long lease,
+            Result result,
+            int deliveries,
+            long delayMs,
+            String error,
+            Handler handler,
+            Optional<JobData> data) {
         public LeaseEnd(long lease, Result result, int deliveries, long delayMs, String error, Handler handler) {
             this(lease, result, deliveries, delayMs, error, handler, Optional.empty());
         }

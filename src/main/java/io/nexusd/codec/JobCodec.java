@@ -133,7 +133,7 @@ public final class JobCodec {
                             ? JobStatus.failed(in.getDeliveries(), in.getFailedMs(), error, nowNs)
                             : JobStatus.due(in.getDeliveries(), in.getDelayMs(), error, nowNs)
                                     .with(decodeLease(in.getLease())),
-in.hasData() ? Optional.of(in.getData()) : Optional.empty()));
+                    in.hasData() ? Optional.of(in.getData()) : Optional.empty()));
         }
         return out;
     }

@@ -138,7 +138,9 @@ public final class NoteRules {
 
     private static void question(JobQuestion question) {
         require(
-                Tracked.isId(question.getId()) && question.getPublisher().length() <= 2 * question.getId().length(),
+                Tracked.isId(question.getId())
+                        && question.getPublisher().length()
+                                <= 2 * question.getId().length(),
                 "the id or the publisher of a tracked job is malformed");
     }
 

@@ -17,9 +17,7 @@ public final class TrackedStates {
     public static final Comparator<TrackedState> RANK = Comparator.<TrackedState>comparingInt(
                     state -> isFinal(state) ? state.getStageValue() : Integer.MAX_VALUE)
             .thenComparingLong(state -> isFinal(state) ? state.getEndedMs() : -state.getEndedMs())
-            .thenComparing(
-                    state -> state.getResult().getPayload(),
-                    ByteString.unsignedLexicographicalComparator());
+            .thenComparing(state -> state.getResult().getPayload(), ByteString.unsignedLexicographicalComparator());
 
     private TrackedStates() {}
 

@@ -157,7 +157,8 @@ public final class SubscriptionRequests {
                         request.getBlockedAfter()),
                 request.getResultsCount() + request.getProgressCount() == 0
                         ? Acknowledgement.Outputs.NONE
-                        : new Acknowledgement.Outputs(outputs(request.getResultsList()), outputs(request.getProgressList())));
+                        : new Acknowledgement.Outputs(
+                                outputs(request.getResultsList()), outputs(request.getProgressList())));
     }
 
     private static Map<Long, JobData> outputs(List<JobOutput> stated) {
@@ -165,7 +166,10 @@ public final class SubscriptionRequests {
         for (JobOutput output : stated) {
             byDelivery.put(
                     output.getDeliveryId(),
-                    JobData.newBuilder().setPayload(output.getPayload()).setContentType(output.getContentType()).build());
+                    JobData.newBuilder()
+                            .setPayload(output.getPayload())
+                            .setContentType(output.getContentType())
+                            .build());
         }
         return byDelivery;
     }

@@ -73,11 +73,14 @@ public final class TrackedJobCalls {
                 return;
             }
             pages.write(
-                    states.jobs().stream().mapToLong(TrackedState::getSerializedSize).sum(),
+                    states.jobs().stream()
+                            .mapToLong(TrackedState::getSerializedSize)
+                            .sum(),
                     () -> !watches.contains(this),
                     () -> fail(new GrpcStatusException(
                             GrpcStatus.UNAVAILABLE, "this node has had no memory to send results; watch again")),
-                    () -> encoder.apply(states.jobs().stream().map(TrackedJobCalls::toApi).toList()),
+                    () -> encoder.apply(
+                            states.jobs().stream().map(TrackedJobCalls::toApi).toList()),
                     bytes -> stream.write(bytes).onFailure(this::fail).onSuccess(written -> {
                         if (states.isOver()) {
                             end(Optional.empty());
@@ -132,7 +135,8 @@ public final class TrackedJobCalls {
     private JobQuestion questionOf(Caller caller) {
         return JobQuestion.newBuilder()
                 .setPublisher(access.get().asPublisher(caller))
-                .setOperator(access.get().refusal(caller, Requirement.ADMINISTER).isEmpty())
+                .setOperator(
+                        access.get().refusal(caller, Requirement.ADMINISTER).isEmpty())
                 .build();
     }
 

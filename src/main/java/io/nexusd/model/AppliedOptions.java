@@ -40,8 +40,8 @@ public final class AppliedOptions {
                         || headers.containsKey(JobHeaders.ORDER_KEY)
                         || headers.containsKey(JobHeaders.DELAY_MS)
                         || headers.containsKey(JobHeaders.DELIVER_AT)
-|| headers.containsKey(JobHeaders.KEEP_MS)
-|| headers.containsKey(JobHeaders.KEEP_GROUP));
+                        || headers.containsKey(JobHeaders.KEEP_MS)
+                        || headers.containsKey(JobHeaders.KEEP_GROUP));
     }
 
     /** The headers without the options that were copied from another message, and without the markers of these. */

@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
  *
  * @param dueMs the wall clock before which the job does not start; 0 for none
  */
-public record JobOptions(boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey, boolean isTracked) {
+public record JobOptions(
+        boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey, boolean isTracked) {
     public static final JobOptions NONE = new JobOptions(false, "", 0, "", "", false);
 
     private static final int MAX_KEY_BYTES = 256;
@@ -38,7 +39,7 @@ public record JobOptions(boolean isRequired, String resendId, long dueMs, String
                 delayMs > 0 ? message.timestampMs() + delayMs : 0,
                 headers.getOrDefault(JobHeaders.DEDUP_ID, ""),
                 headers.getOrDefault(JobHeaders.ORDER_KEY, ""),
-headers.containsKey(JobHeaders.TRACKED_BY) && headers.containsKey(JobHeaders.KEEP_MS));
+                headers.containsKey(JobHeaders.TRACKED_BY) && headers.containsKey(JobHeaders.KEEP_MS));
     }
 
     /** The time from the publish of a message until it is due. */

@@ -25,7 +25,9 @@ public final class Tracked {
 
     /** Whether a message is that of a tracked job. A dead letter has the headers of its job, but is not tracked. */
     public static boolean is(Packed message) {
-        return !publisherOf(message).isEmpty() && keepMs(message) > 0 && MessageIds.isOfApplication(message.messageId());
+        return !publisherOf(message).isEmpty()
+                && keepMs(message) > 0
+                && MessageIds.isOfApplication(message.messageId());
     }
 
     /** How long the outcome of a job is kept. */
@@ -46,7 +48,8 @@ public final class Tracked {
 
     /** Stands for a principal in a header, which workers see. */
     public static String digest(String principal) {
-        return UUID.nameUUIDFromBytes(principal.getBytes(StandardCharsets.UTF_8)).toString();
+        return UUID.nameUUIDFromBytes(principal.getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     /** Whether a text has the form of the id of a job. */

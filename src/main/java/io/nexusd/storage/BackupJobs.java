@@ -64,7 +64,8 @@ public final class BackupJobs implements JobBackup {
 
     @Override
     public long scan(Predicate<SharedFilter> groups, Consumer<Job> consumer) throws IOException {
-        Predicate<String> isWanted = key -> !key.equals(Tracked.OUTCOMES) && SharedFilter.of(key).filter(groups).isPresent();
+        Predicate<String> isWanted = key -> !key.equals(Tracked.OUTCOMES)
+                && SharedFilter.of(key).filter(groups).isPresent();
         damagedRows = 0;
         try {
             // All later reads see the same rows, even in the directory of a running node.

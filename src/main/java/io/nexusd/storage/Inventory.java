@@ -125,7 +125,10 @@ final class Inventory {
                 section("groups", groups.values(), "jobs"),
                 "replicas of jobs: " + replicas.messages + " (" + replicas.bytes + " bytes)"
                         + list(replicasByGroup.values(), "jobs")
- + (outcomes.messages == 0 ? "" : "\noutcomes of tracked jobs: " + outcomes.messages + " (" + outcomes.bytes + " bytes)"),
+                        + (outcomes.messages == 0
+                                ? ""
+                                : "\noutcomes of tracked jobs: " + outcomes.messages + " (" + outcomes.bytes
+                                        + " bytes)"),
                 section("durable subscriptions", names, "messages"),
                 section("MQTT sessions", clients, "messages"));
     }

@@ -13,6 +13,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Tracked;
 import io.nexusd.proto.mqtt.Stored;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Sha256;
@@ -137,6 +138,8 @@ class SidecarNotesSimulationTest {
                 "'" + PRINCIPAL + "' may not publish on 'payroll/a'; ask who keeps the ACL of this node",
                 "OWNER",
                 Sha256.hex(PRINCIPAL).substring(0, 32),
+                "PUBLISHER",
+                Tracked.digest(PRINCIPAL),
                 "OURS",
                 "$share/g/shop/#",
                 "THEIRS",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.Tracked;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,22 @@ class CapacityTest {
 
         assertThat(fill(group("large"), GIB, 100 * GIB)).isEqualTo(3 * 1024);
         assertThat(fill(group("small"), GIB, 100 * GIB)).isEqualTo(14);
+    }
+
+    @Test
+    void shouldGiveOutcomesAQuarterAndTheResultsOfAcceptedJobsAnother() {
+        Storage.Share outcomes = Storage.Share.of(Table.SEGMENT_JOBS, "t1 " + Tracked.OUTCOMES);
+        assertThat(fill(outcomes, GIB, 100 * GIB)).isEqualTo(256);
+        assertThat(Capacity.room(new Database.Usage(used(), GIB, 100 * GIB, shares), GIB)
+                        .full())
+                .containsOnlyKeys(outcomes);
+
+        shares.put(outcomes, 512 * MIB);
+
+        assertThat(Capacity.room(new Database.Usage(used(), GIB, 100 * GIB, shares), GIB)
+                        .full())
+                .containsOnlyKeys(outcomes, Storage.Share.RESULTS);
+        assertThat(fill(group("jobs"), GIB, 100 * GIB)).isGreaterThan(256);
     }
 
     @Test

@@ -24,7 +24,9 @@ public final class PublishLimits {
         }
         boolean isMarked = AppliedOptions.hasOptions(request.headers());
         boolean isTracked = isMarked && request.headers().containsKey(JobHeaders.KEEP_MS);
-        long limit = EventSize.limit(limits.maxPayloadBytes()) - (isMarked ? AppliedOptions.MAX_ADDED_BYTES : 0) - (isTracked ? AppliedOptions.TRACKING_BYTES : 0);
+        long limit = EventSize.limit(limits.maxPayloadBytes())
+                - (isMarked ? AppliedOptions.MAX_ADDED_BYTES : 0)
+                - (isTracked ? AppliedOptions.TRACKING_BYTES : 0);
         if (request.roughEventBytes() > limit && request.eventBytes() > limit) {
             return refused(
                     PublishRefusal.Reason.TOO_LARGE,
@@ -40,7 +42,9 @@ public final class PublishLimits {
         if (topicProblem.isPresent()) {
             return refused(PublishRefusal.Reason.INVALID, topicProblem.get());
         }
-        int maxHeaders = HeaderDecoder.MAX_HEADERS - (isMarked ? AppliedOptions.MAX_ADDED_HEADERS : 0) - (isTracked ? AppliedOptions.TRACKING_HEADERS : 0);
+        int maxHeaders = HeaderDecoder.MAX_HEADERS
+                - (isMarked ? AppliedOptions.MAX_ADDED_HEADERS : 0)
+                - (isTracked ? AppliedOptions.TRACKING_HEADERS : 0);
         if (request.headers().size() > maxHeaders) {
             return refused(
                     PublishRefusal.Reason.TOO_LARGE,

@@ -4,7 +4,6 @@ import static io.nexusd.security.Requirement.IDENTITY;
 
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.codec.MessageSlice;
-import io.nexusd.transport.grpc.GrpcMethod.Shape;
 import io.nexusd.frontend.TrackedJobCalls;
 import io.nexusd.proto.sidecar.JobRequest;
 import io.nexusd.proto.sidecar.WatchJobsRequest;
@@ -12,6 +11,7 @@ import io.nexusd.proto.sidecar.WatchJobsResponse;
 import io.nexusd.security.Caller;
 import io.nexusd.transport.grpc.GrpcFrames;
 import io.nexusd.transport.grpc.GrpcMethod;
+import io.nexusd.transport.grpc.GrpcMethod.Shape;
 import io.nexusd.transport.grpc.GrpcService;
 import io.nexusd.transport.grpc.ServerCall;
 import io.nexusd.transport.grpc.ServiceNames;

@@ -9,7 +9,6 @@ import io.nexusd.bus.SharedState;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.GrpcStatusException;
 import io.nexusd.frontend.StateCalls;
-import io.nexusd.frontend.StateStream;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.sidecar.AnnounceRequest;
@@ -35,9 +34,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 
 /** The calls of the SidecarService that read or watch retained messages, or hold a present value. They run on the event loop of their connection. */
 public final class RetainedCalls {
@@ -92,7 +89,8 @@ public final class RetainedCalls {
     }
 
     private void watch(Caller caller, WatchRetainedRequest request, ServerCall call) {
-        state.watch(caller, request.getFilter(), request.getExpectsPresence(), new CallStream(call), RetainedCalls::frame);
+        state.watch(
+                caller, request.getFilter(), request.getExpectsPresence(), new CallStream(call), RetainedCalls::frame);
     }
 
     private static Buffer frame(SharedState.Changes changes) {

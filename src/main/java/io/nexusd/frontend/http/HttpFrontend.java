@@ -62,7 +62,11 @@ public final class HttpFrontend {
         webSockets = new WebSockets(calls, subscriptions, admission, encoder, rules);
         workers = new WorkerRoutes(calls, subscriptions, admission, encoder);
         routes = new HttpRoutes(calls, subscriptions, admission, encoder, rules)
-                .with(webSockets, workers, new JobRoutes(jobs, admission, encoder), new StateRoutes(state, admission, encoder, rules));
+                .with(
+                        webSockets,
+                        workers,
+                        new JobRoutes(jobs, admission, encoder),
+                        new StateRoutes(state, admission, encoder, rules));
     }
 
     /** Refuses new requests, and closes WebSockets as soon as their subscriptions have ended. */

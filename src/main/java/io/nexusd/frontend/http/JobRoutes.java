@@ -68,7 +68,8 @@ final class JobRoutes {
         jobs.watch(
                         exchange.caller(),
                         new StateEvents(exchange, admission, Requirement.IDENTITY, encoder),
-                        states -> ServerSentEvents.append("", "", json(states.getLast(), form).encode(), Buffer.buffer()))
+                        states -> ServerSentEvents.append(
+                                "", "", json(states.getLast(), form).encode(), Buffer.buffer()))
                 .change(List.of(id), List.of(), true);
     }
 

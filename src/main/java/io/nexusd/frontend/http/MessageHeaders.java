@@ -111,8 +111,12 @@ final class MessageHeaders {
             case "nexusd-ttl-ms" -> message.ttlMs = Parameters.number(name, value, Long.MAX_VALUE);
             case "nexusd-correlation-id" -> message.correlationId = value;
             case JobHeaders.REQUIRE_JOB -> message.headers.put(name, String.valueOf(Parameters.flag(name, value)));
-            case JobHeaders.DELAY_MS, JobHeaders.DELIVER_AT, JobHeaders.DEDUP_ID, JobHeaders.ORDER_KEY, JobHeaders.KEEP_MS, JobHeaders.KEEP_GROUP ->
-                message.options.put(name, value);
+            case JobHeaders.DELAY_MS,
+                    JobHeaders.DELIVER_AT,
+                    JobHeaders.DEDUP_ID,
+                    JobHeaders.ORDER_KEY,
+                    JobHeaders.KEEP_MS,
+                    JobHeaders.KEEP_GROUP -> message.options.put(name, value);
             case "nexusd-wait-for" -> message.awaitsReceipts = awaitsReceipts(value);
             case "nexusd-wait-timeout-ms" ->
                 message.waitTimeoutMs = (int) Parameters.number(name, value, Integer.MAX_VALUE);
@@ -120,10 +124,11 @@ final class MessageHeaders {
                 if (name.startsWith(HEADER) && name.length() > HEADER.length()) {
                     message.headers.put(name.substring(HEADER.length()), value);
                 } else {
-                    throw invalid("the header " + SafeText.excerpt(name)
-                            + " is unknown; there are nexusd-retain, nexusd-ttl-ms, nexusd-correlation-id, nexusd-wait-for,"
-                            + " nexusd-wait-timeout-ms, nexusd-require-job, nexusd-delay-ms, nexusd-deliver-at,"
-                            + " nexusd-dedup-id, nexusd-order-key, nexusd-keep-ms, nexusd-keep-group and nexusd-header-<name>");
+                    throw invalid(
+                            "the header " + SafeText.excerpt(name)
+                                    + " is unknown; there are nexusd-retain, nexusd-ttl-ms, nexusd-correlation-id, nexusd-wait-for,"
+                                    + " nexusd-wait-timeout-ms, nexusd-require-job, nexusd-delay-ms, nexusd-deliver-at,"
+                                    + " nexusd-dedup-id, nexusd-order-key, nexusd-keep-ms, nexusd-keep-group and nexusd-header-<name>");
                 }
             }
         }

@@ -23,11 +23,13 @@ record PublishQuery(List<Map.Entry<String, String>> headers, List<String> ignore
             "delay_ms",
             "deliver_at",
             "dedup_id",
-            "order_key");
+            "order_key",
+            "keep_ms",
+            "keep_group");
 
     /** Names that are meant for this API, also if they are misspelled. */
     private static final Pattern OWN = Pattern.compile(
-            "(?i)retain|ttl|correlation|wait|nexusd|dedup|delay([_-]?(ms|s|secs?|seconds))?(=|$)|deliver[_-]?at|order(ing)?[_-]?key|require[_-]?job");
+            "(?i)retain|ttl|correlation|wait|nexusd|dedup|delay([_-]?(ms|s|secs?|seconds))?(=|$)|deliver[_-]?at|order(ing)?[_-]?key|require[_-]?job|keep[_-]?(ms|group)");
 
     /**
      * Decodes a query, which is null for none.

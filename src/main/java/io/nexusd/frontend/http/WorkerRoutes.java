@@ -50,6 +50,7 @@ final class WorkerRoutes {
     static final Set<String> REJECT_PARAMETERS = Set.of("error", "delay_ms", "give_up");
 
     private static final int GONE = 410;
+    private static final int TOO_LARGE = 413;
     private static final int MAX_BODY_BYTES = 64 * 1024;
 
     /** A result up to this size is read, so that its job fails with the reason. A larger request is refused at once. */
@@ -192,7 +193,8 @@ final class WorkerRoutes {
                             ? LeaseOrder.newBuilder().setVerb(Verb.ACKNOWLEDGE).setData(result)
                             : LeaseOrder.newBuilder().setVerb(Verb.GIVE_UP).setError(problem.get()),
                     () -> problem.ifPresentOrElse(
-                            text -> exchange.refuse(Problem.of(GrpcStatus.RESOURCE_EXHAUSTED, "the job has failed: " + text)),
+                            text -> exchange.refuse(new Problem(
+                                    TOO_LARGE, GrpcStatus.RESOURCE_EXHAUSTED, "the job has failed: " + text)),
                             () -> succeed(exchange)));
         });
     }
@@ -202,7 +204,10 @@ final class WorkerRoutes {
             if (!TrackedStates.isValidProgress(progress)) {
                 throw invalid("the content type has more than " + Tracked.MAX_CONTENT_TYPE_CHARS + " characters");
             }
-            report(exchange, lease, LeaseOrder.newBuilder().setVerb(Verb.PROGRESS).setData(progress));
+            report(
+                    exchange,
+                    lease,
+                    LeaseOrder.newBuilder().setVerb(Verb.PROGRESS).setData(progress));
         });
     }
 
@@ -263,7 +268,10 @@ final class WorkerRoutes {
                 switch (verdict) {
                     case LEASE_APPLIED -> onApplied.run();
                     case LEASE_CANCELLED ->
-                        exchange.refuse(new Problem(GONE, GrpcStatus.CANCELLED, "the job is cancelled; stop working on it, and reject its lease"));
+                        exchange.refuse(new Problem(
+                                GONE,
+                                GrpcStatus.CANCELLED,
+                                "the job is cancelled; stop working on it, and reject its lease"));
                     case LEASE_OVER ->
                         exchange.refuse(
                                 new Problem(

@@ -71,7 +71,14 @@ final class JobMesh {
         disk.isOn = rank == Rank.SERVER_WITH_DISK;
         processes++;
         NodeIdentity identity = new NodeIdentity(
-                        new NodeId(name + processes), "c", name, new Endpoint(name, 5671), 0, protocolVersion, "", processes)
+                        new NodeId(name + processes),
+                        "c",
+                        name,
+                        new Endpoint(name, 5671),
+                        0,
+                        protocolVersion,
+                        "",
+                        processes)
                 .withRole(rank == Rank.SIDECAR ? Settings.Role.SIDECAR : Settings.Role.SERVER, disk.isOn);
         MeshNode added = new MeshNode(this, identity, disk);
         nodes.add(added);

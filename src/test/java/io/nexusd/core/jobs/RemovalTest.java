@@ -48,11 +48,15 @@ class RemovalTest {
     @Test
     void shouldEndAConfirmedJobInFourWays() {
         assertThat(places(Removal.End.DONE)).containsOnly("JobStore.complete");
-        assertThat(places(Removal.End.LIFETIME)).containsOnly("JobStore.tick", "Grants.next");
+        assertThat(places(Removal.End.LIFETIME)).containsOnly("JobStore.tick", "Grants.next", "Answers.answerOpen");
         assertThat(places(Removal.End.OPERATOR))
                 .containsOnly(
                         "JobChanges.purge",
                         "JobStore.drop",
+                        "JobStore.cancel",
+                        "Answers.cancel",
+                        "Answers.answerOpen",
+                        "Ending.of",
                         "JobTask.change",
                         "Batch.add",
                         "Room.displace",
@@ -75,9 +79,14 @@ class RemovalTest {
                         "Intake.dropLate",
                         "JobOutlet.damaged");
         assertThat(callers(JobStore.class, "end", "replace", "dropUnloaded"))
-                .containsOnly("JobTask.onRead", "JobChanges.moveDeferred");
+                .containsOnly(
+                        "JobTask.onRead",
+                        "JobChanges.moveDeferred",
+                        "Purges.onRead",
+                        "Answers.cancel",
+                        "Answers.answerOpen");
         assertThat(callers(Replication.class, "end"))
-                .containsOnly("JobStore.end", "JobStore.endReserved", "JobStore.dropUnloaded");
+                .containsOnly("JobStore.end", "JobStore.endReserved", "JobStore.dropUnloaded", "Outcomes.tick");
         assertThat(callers(SegmentTable.class, "end", "close", "finish", "release"))
                 .containsOnly("Replication.end", "OpenSegments.close", "Assignments.visit", "Assignments.follow");
         assertThat(callers(Segment.class, "end", "forget"))

@@ -12,6 +12,7 @@ import io.nexusd.proto.sidecar.GetTopicsResponse;
 import io.nexusd.proto.sidecar.NodeReceipt;
 import io.nexusd.proto.sidecar.PeerInfo;
 import io.nexusd.proto.sidecar.PublishResponse;
+import io.nexusd.proto.sidecar.TrackedJob;
 import io.nexusd.transport.http.Problem;
 import io.nexusd.transport.http.Router.Route;
 import io.vertx.core.json.JsonObject;
@@ -47,7 +48,8 @@ class OpenApiTest {
                 .with(
                         new WebSockets(null, null, null, null, null),
                         new WorkerRoutes(null, null, null, null),
-                        new JobRoutes(null, null, null), new StateRoutes(null, null, null, null))
+                        new JobRoutes(null, null, null),
+                        new StateRoutes(null, null, null, null))
                 .routes();
         assertThat(routes.stream().map(route -> route.method() + " " + route.path()))
                 .containsExactlyInAnyOrderElementsOf(described);
@@ -75,6 +77,8 @@ class OpenApiTest {
         assertThat(parameters("/v1/watch", "get", "query")).isEqualTo(StateRoutes.WATCH_PARAMETERS);
         assertThat(parameters("/v1/presence/{topic}", "put", "query")).isEqualTo(StateRoutes.ANNOUNCE_PARAMETERS);
         assertThat(parameters("/v1/presence/{topic}", "delete", "query")).isEqualTo(StateRoutes.WITHDRAW_PARAMETERS);
+        assertThat(parameters("/v1/jobs/{id}", "get", "query")).isEqualTo(JobRoutes.GET_PARAMETERS);
+        assertThat(parameters("/v1/jobs/{id}", "delete", "query")).isEqualTo(JobRoutes.CANCEL_PARAMETERS);
         assertThat(parameters("/v1/jobs/take", "post", "query")).isEqualTo(WorkerRoutes.TAKE_PARAMETERS);
         assertThat(parameters("/v1/leases/{lease}/extend", "post", "query")).isEqualTo(WorkerRoutes.EXTEND_PARAMETERS);
         assertThat(parameters("/v1/leases/{lease}/reject", "post", "query")).isEqualTo(WorkerRoutes.REJECT_PARAMETERS);
@@ -108,6 +112,7 @@ class OpenApiTest {
         published.remove("error_code");
         published.remove("unconfirmed");
         assertThat(properties("Published")).isEqualTo(published);
+        assertThat(properties("TrackedJob")).isEqualTo(fields(TrackedJob.getDescriptor()));
         assertThat(properties("Receipt")).isEqualTo(fields(NodeReceipt.getDescriptor()));
         assertThat(properties("Topics")).isEqualTo(fields(GetTopicsResponse.getDescriptor()));
         assertThat(properties("Peers")).isEqualTo(fields(GetPeersResponse.getDescriptor()));

@@ -152,7 +152,8 @@ final class JobNotes {
                     .setPublisher(question.getPublisher().startsWith(own) ? question.getPublisher() : own));
         }
         return Sidecar.passIf(
-                allowed.getQuestionsCount() > 0, Note.newBuilder().setTracking(allowed).build());
+                allowed.getQuestionsCount() > 0,
+                Note.newBuilder().setTracking(allowed).build());
     }
 
     static Optional<Note> countedFrom(Sidecar sidecar, Note note) {

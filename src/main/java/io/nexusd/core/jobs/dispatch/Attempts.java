@@ -98,13 +98,19 @@ public final class Attempts {
         switch (outcome.result()) {
             case RUNNING -> {
                 onRunning(job, from, outcome.status());
-                if (job.state() == State.LEASED && job.node().equals(from) && job.attempts() == outcome.status().deliveries()) {
+                if (job.state() == State.LEASED
+                        && job.node().equals(from)
+                        && job.attempts() == outcome.status().deliveries()) {
                     outcome.data().ifPresent(progress -> onProgress.accept(job, progress));
                 }
             }
             case DONE, GIVEN_UP -> {
- if (job.isTracked) { store.complete(job, outcome.result() == Result.DONE, Ending.of(outcome)); } else { store.complete(job, outcome.result() == Result.DONE); }
-}
+                if (job.isTracked) {
+                    store.complete(job, outcome.result() == Result.DONE, Ending.of(outcome));
+                } else {
+                    store.complete(job, outcome.result() == Result.DONE);
+                }
+            }
             case RETURNED, FAILED -> {
                 if (job.state() == State.LEASED && job.node().equals(from)) {
                     boolean wasInSession = job.isInSession();

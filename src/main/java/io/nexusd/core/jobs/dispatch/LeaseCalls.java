@@ -195,7 +195,9 @@ public final class LeaseCalls {
         List<LeaseVerdict> verdicts = answer.getVerdicts().getVerdictsList();
         for (int i = 0; i < request.orders().size(); i++) {
             LeaseVerdict verdict = i < verdicts.size() ? verdicts.get(i) : LeaseVerdict.LEASE_IN_DOUBT;
-            if (verdict == LeaseVerdict.LEASE_APPLIED || verdict == LeaseVerdict.LEASE_OVER || verdict == LeaseVerdict.LEASE_CANCELLED) {
+            if (verdict == LeaseVerdict.LEASE_APPLIED
+                    || verdict == LeaseVerdict.LEASE_OVER
+                    || verdict == LeaseVerdict.LEASE_CANCELLED) {
                 if (call.undecided.remove(request.orders().get(i)) && call.undecided.isEmpty()) {
                     end(call, verdict);
                 }

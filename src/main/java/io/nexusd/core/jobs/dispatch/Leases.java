@@ -42,7 +42,15 @@ public final class Leases {
     private static final int REMEMBERED_FAILURES = 512;
 
     /** The first of the owners has granted it. Others have asked about it. */
-    private record Lease(long id, JobId job, Worker worker, int bytes, List<NodeId> owners, int attempt, boolean isOrdered, boolean isTracked) {}
+    private record Lease(
+            long id,
+            JobId job,
+            Worker worker,
+            int bytes,
+            List<NodeId> owners,
+            int attempt,
+            boolean isOrdered,
+            boolean isTracked) {}
 
     private final NotePeers peers;
     private final Workers workers;
@@ -106,13 +114,14 @@ public final class Leases {
                 ? workers.find(claimant).orElse(null)
                 : workers.choose(job.group(), job.deliveries() == 0 || earlier == null ? null : earlier.worker());
         Lease lease = new Lease(
- ++lastId,
+                ++lastId,
                 id,
                 worker,
                 Job.bytes(job.message()),
                 new ArrayList<>(List.of(owner)),
                 job.deliveries() + 1,
-                !OrderKey.statedIn(job.message()).isEmpty(), isTracked);
+                !OrderKey.statedIn(job.message()).isEmpty(),
+                isTracked);
         if (worker == null) {
             report(
                     lease,
@@ -160,7 +169,8 @@ public final class Leases {
 
     private void onProgress(Lease lease, JobData progress) {
         if (lease != null && lease.isTracked()) {
-            JobOutcome report = new JobOutcome(lease.job(), Result.RUNNING, running(lease).status(), Optional.of(progress));
+            JobOutcome report =
+                    new JobOutcome(lease.job(), Result.RUNNING, running(lease).status(), Optional.of(progress));
             lease.owners().stream().filter(this::isRunning).forEach(owner -> report(owner, report));
         }
     }
@@ -313,13 +323,15 @@ public final class Leases {
     }
 
     private static Predicate<JobId> isAskedBy(Inquire inquiry) {
-        return job -> inquiry.getSourcesList().isEmpty() || inquiry.getSourcesList().contains(job.source());
+        return job ->
+                inquiry.getSourcesList().isEmpty() || inquiry.getSourcesList().contains(job.source());
     }
 
     /** Reports the ends of tracked jobs ahead of the answer to an inquiry, which could not hold all results. Returns whether there were any. */
     public boolean reportTracked(NodeId inquirer, Inquire inquiry) {
         Predicate<JobId> isAsked = isAskedBy(inquiry);
-        List<JobOutcome> asked = ends.tracked().filter(end -> isAsked.test(end.job())).toList();
+        List<JobOutcome> asked =
+                ends.tracked().filter(end -> isAsked.test(end.job())).toList();
         asked.forEach(end -> report(inquirer, end));
         return !asked.isEmpty();
     }

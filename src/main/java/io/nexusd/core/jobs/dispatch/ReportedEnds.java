@@ -45,7 +45,9 @@ final class ReportedEnds {
         int resultBytes() {
             return tracked == null
                     ? 0
-                    : RESULT_BYTES + tracked.data().orElseThrow().getSerializedSize() + tracked.status().error().length();
+                    : RESULT_BYTES
+                            + tracked.data().orElseThrow().getSerializedSize()
+                            + tracked.status().error().length();
         }
     }
 
@@ -73,7 +75,6 @@ final class ReportedEnds {
 
     /** The size of the results among the unconfirmed ends and the orphans. */
     private long resultBytes;
-
 
     private long lastSerial;
     private int unconfirmed;

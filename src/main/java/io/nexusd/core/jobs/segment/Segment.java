@@ -150,7 +150,8 @@ public final class Segment {
             index.addOrdered(slot, SegmentIndex.hash(order.key()), order.number());
         }
         addId(slot, job);
-        if ((hasOutcomes() || Tracked.is(job.message())) && Tracked.isId(job.message().messageId())) {
+        if ((hasOutcomes() || Tracked.is(job.message()))
+                && Tracked.isId(job.message().messageId())) {
             addTracked(slot, TrackedIndex.Key.of(job.message().messageId()));
         }
         setStatus(slot, item.revision(), job.status());

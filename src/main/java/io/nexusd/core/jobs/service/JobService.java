@@ -189,9 +189,16 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         bus.answer(
                 Jobs.LEASE_REPORT,
                 report -> notes.ask(reply -> node.leaseCalls().report(report, reply)));
-        bus.answer(TrackedJobs.LOOK_UP, question -> notes.ask(reply -> node.tracking().lookUp(question, reply)));
-        bus.answer(TrackedJobs.WATCH, watch -> notes.ask(reply -> reply.accept(node.tracking().watches().change(watch))));
-        bus.answer(TrackedJobs.NEXT, handle -> notes.ask(reply -> node.tracking().watches().next(handle, reply)));
+        bus.answer(
+                TrackedJobs.LOOK_UP,
+                question -> notes.ask(reply -> node.tracking().lookUp(question, reply)));
+        bus.answer(
+                TrackedJobs.WATCH,
+                watch -> notes.ask(
+                        reply -> reply.accept(node.tracking().watches().change(watch))));
+        bus.answer(
+                TrackedJobs.NEXT,
+                handle -> notes.ask(reply -> node.tracking().watches().next(handle, reply)));
         bus.on(TrackedJobs.UNWATCH, handle -> {
             node.tracking().watches().end(handle);
             notes.wake();
@@ -344,7 +351,9 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
                     new Routing.Refused(index, refusesAll() ? NOT_JOINED : Intake.NO_STANDBY, Cause.POSTPONED));
         }
         if (options.isTracked() && !plan.takers().isEmpty()) {
-            return node.tracking().refusal(envelope, plan.takers()).map(reason -> new Routing.Refused(index, reason, Cause.NO_GROUP));
+            return node.tracking()
+                    .refusal(envelope, plan.takers())
+                    .map(reason -> new Routing.Refused(index, reason, Cause.NO_GROUP));
         }
         if (plan.refusal().isPresent()
                 || !needsGroup(envelope, options)
@@ -353,9 +362,11 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         }
         String problem = (options.isRequired()
                         ? "the publish requires a job"
-                        : options.isTracked() ? "only a job can be tracked" : options.needsGroup()
-                                ? "only a job can be delayed"
-                                : "a deduplication id or an order key is for a job")
+                        : options.isTracked()
+                                ? "only a job can be tracked"
+                                : options.needsGroup()
+                                        ? "only a job can be delayed"
+                                        : "a deduplication id or an order key is for a job")
                 + ", but no group of workers is known for the topic '" + envelope.topic() + "'; ";
         return Optional.of(
                 peers.joining().isMissingItsMesh() || awaitsGroups()

@@ -39,6 +39,7 @@ public record Ending(Stage stage, int attempts, String error, JobData result) {
             return done(attempts, report.data().orElse(JobData.getDefaultInstance()));
         }
         String error = report.status().error();
-        return new Ending(error.isEmpty() ? Stage.EXPIRED : Stage.FAILED, attempts, error, JobData.getDefaultInstance());
+        return new Ending(
+                error.isEmpty() ? Stage.EXPIRED : Stage.FAILED, attempts, error, JobData.getDefaultInstance());
     }
 }

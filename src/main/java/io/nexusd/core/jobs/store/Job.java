@@ -226,7 +226,7 @@ public final class Job {
         List<JobOutcome> taken = new ArrayList<>();
         for (int room = NOTE_ERROR_CHARS; room > 0 && !outcomes.isEmpty(); taken.add(outcomes.remove())) {
             room -= outcomes.element().status().error().length()
- + outcomes.element().data().map(JobData::getSerializedSize).orElse(0);
+                    + outcomes.element().data().map(JobData::getSerializedSize).orElse(0);
         }
         return taken;
     }

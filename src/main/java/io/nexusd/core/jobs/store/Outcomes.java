@@ -249,7 +249,10 @@ public final class Outcomes {
         limitBytes = rules.backlogBytes() / 2;
         // A full directory names no share. Its backlog has to run then, unless results have filled the directory.
         isOverrun = disk.isOn()
-                ? bytes > 0 && (disk.isRefusing() ? isOverrun : disk.refusal(Storage.Share.RESULTS.group()).isPresent())
+                ? bytes > 0
+                        && (disk.isRefusing()
+                                ? isOverrun
+                                : disk.refusal(Storage.Share.RESULTS.group()).isPresent())
                 : bytes >= 2 * limitBytes;
     }
 }

@@ -254,7 +254,7 @@ public final class OwnedSegments implements Ownership {
     public boolean mayHandOver(Segment segment) {
         OwnedSegment owned = of(segment);
         return !(unclaimed.contains(segment) && awaitsClaims.test(segment.group()))
- && !store.isEnding(segment)
+                && !store.isEnding(segment)
                 && (owned == null || (!needsInquiry && !awaitsAnswers.getAsBoolean()));
     }
 

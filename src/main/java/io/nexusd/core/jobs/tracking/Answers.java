@@ -164,7 +164,9 @@ final class Answers {
         if (!found.unread.isEmpty()) {
             read(asked, found.unread.getFirst());
         } else if ((found.outcome != null && !mayKnow(asked, found.outcome.getPublisher()))
-                || !found.open.stream().allMatch(one -> mayKnow(asked, Tracked.publisherOf(one.job().message())))) {
+                || !found.open.stream()
+                        .allMatch(one ->
+                                mayKnow(asked, Tracked.publisherOf(one.job().message())))) {
             send(asked.from, asked.question, Kind.FORBIDDEN);
         } else if (asked.question.getCancels() && !asked.isConfirmed && !found.open.isEmpty()) {
             cancel(asked, found.open);
@@ -249,7 +251,8 @@ final class Answers {
             } else if (isAtRest(open)) {
                 store.dropUnloaded(open.job(), open.place(), Removal.CANCELLED);
             } else {
-                replication.cancel(open.place().segment(), open.place().slot(), open.job().status());
+                replication.cancel(
+                        open.place().segment(), open.place().slot(), open.job().status());
             }
         }
         if (store.outcomes().isSettling(asked.question.getId())) {

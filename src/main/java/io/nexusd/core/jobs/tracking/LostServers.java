@@ -33,7 +33,8 @@ final class LostServers {
         if (!peers.placement().isSidecar(member)
                 && !peers.isDraining(member)
                 && peers.members().stream()
-                        .noneMatch(other -> !other.equals(member) && peers.name(other).equals(name))) {
+                        .noneMatch(other ->
+                                !other.equals(member) && peers.name(other).equals(name))) {
             lostNsByName.put(name, peers.clock().nowNs());
         }
     }

@@ -47,7 +47,11 @@ final class Outbox {
     }
 
     void stop(NodeId to, JobId job) {
-        noteFor(to, ENTRY_BYTES).addStopsBuilder().setGroup(job.group()).setSource(job.source()).setNumber(job.number());
+        noteFor(to, ENTRY_BYTES)
+                .addStopsBuilder()
+                .setGroup(job.group())
+                .setSource(job.source())
+                .setNumber(job.number());
     }
 
     private TrackingNote.Builder noteFor(NodeId to, int bytes) {

@@ -175,8 +175,9 @@ public final class Tracking {
         if (wasOverrun != store.outcomes().isOverrun()) {
             store.changed().addAll(store.queues());
             if (!wasOverrun) {
-                effects.warn("tracked jobs wait until outcomes have expired, because results have taken twice their share;"
-                        + " keep outcomes for a shorter time, or give this node more room");
+                effects.warn(
+                        "tracked jobs wait until outcomes have expired, because results have taken twice their share;"
+                                + " keep outcomes for a shorter time, or give this node more room");
             }
         }
         cancellations.tick();

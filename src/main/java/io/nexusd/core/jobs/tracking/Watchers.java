@@ -66,7 +66,8 @@ final class Watchers {
         size = 0;
         byId.values().removeIf(ofJob -> {
             ofJob.values()
-                    .removeIf(watcher -> watcher.untilNs() - nowNs <= 0 || (condition.test(watcher) && taken.add(watcher)));
+                    .removeIf(watcher ->
+                            watcher.untilNs() - nowNs <= 0 || (condition.test(watcher) && taken.add(watcher)));
             size += ofJob.size();
             return ofJob.isEmpty();
         });

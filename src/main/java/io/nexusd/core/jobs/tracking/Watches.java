@@ -72,11 +72,16 @@ public final class Watches {
         stream.caller = change.caller();
         change.removed().forEach(id -> remove(stream, id));
         change.added().forEach(id -> remove(stream, id));
-        if (stream.byId.size() + stream.unread.size() + stream.deferred.size() + change.added().size() > 2 * MAX_JOBS
+        if (stream.byId.size()
+                                + stream.unread.size()
+                                + stream.deferred.size()
+                                + change.added().size()
+                        > 2 * MAX_JOBS
                 || stream.byId.size() + change.added().size() > MAX_JOBS) {
             return Optional.of("one call watches at most " + MAX_JOBS + " jobs; remove some, or use another call");
         }
-        if (!change.added().isEmpty() && !hasMemory.test((long) Lookups.LOOKUP_BYTES * change.added().size())) {
+        if (!change.added().isEmpty()
+                && !hasMemory.test((long) Lookups.LOOKUP_BYTES * change.added().size())) {
             return Optional.of("this node has no memory to watch further jobs; watch fewer, or give it more memory");
         }
         change.added().stream().distinct().forEach(id -> add(stream, id));
@@ -116,11 +121,17 @@ public final class Watches {
             return;
         }
         watched.lastHash = hash;
-        if (stream.unreadBytes >= MAX_UNREAD_BYTES && state.getResult().getPayload().size() > Tracked.MAX_PROGRESS_BYTES) {
+        if (stream.unreadBytes >= MAX_UNREAD_BYTES
+                && state.getResult().getPayload().size() > Tracked.MAX_PROGRESS_BYTES) {
             setUnread(stream, id, null);
             bytes += stream.deferred.add(id) ? STATE_BYTES : 0;
         } else {
-            setUnread(stream, id, state.getId().equals(id) ? state : state.toBuilder().setId(id).build());
+            setUnread(
+                    stream,
+                    id,
+                    state.getId().equals(id)
+                            ? state
+                            : state.toBuilder().setId(id).build());
         }
         due.add(stream);
     }

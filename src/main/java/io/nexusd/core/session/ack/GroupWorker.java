@@ -101,7 +101,9 @@ public final class GroupWorker extends AcknowledgedDeliveries {
     }
 
     private void announceCancelled(List<SubscriberEvent> events) {
-        List<Long> deliveries = inFlight.withLeases(unannounced).stream().map(QueuedMessage::deliveryId).toList();
+        List<Long> deliveries = inFlight.withLeases(unannounced).stream()
+                .map(QueuedMessage::deliveryId)
+                .toList();
         unannounced.clear();
         if (!deliveries.isEmpty()) {
             events.add(new Notice.Cancelled(deliveries));
@@ -249,7 +251,14 @@ public final class GroupWorker extends AcknowledgedDeliveries {
         if (message.lease() == 0) {
             super.settled(message, isDelivered);
         } else {
-            outlet.leaseEnded(new Jobs.LeaseEnd(message.lease(), isDelivered ? Result.DONE : Result.GIVEN_UP, message.deliveries(), 0, "", Jobs.Handler.ENDED, resultOf(message.lease())));
+            outlet.leaseEnded(new Jobs.LeaseEnd(
+                    message.lease(),
+                    isDelivered ? Result.DONE : Result.GIVEN_UP,
+                    message.deliveries(),
+                    0,
+                    "",
+                    Jobs.Handler.ENDED,
+                    resultOf(message.lease())));
         }
     }
 
@@ -258,7 +267,9 @@ public final class GroupWorker extends AcknowledgedDeliveries {
         super.tick(nowNs);
         if (!cancelled.isEmpty()) {
             // An owner repeats its order for a job that is not written yet.
-            cancelled.retainAll(inFlight.withLeases(cancelled).stream().map(QueuedMessage::lease).collect(Collectors.toSet()));
+            cancelled.retainAll(inFlight.withLeases(cancelled).stream()
+                    .map(QueuedMessage::lease)
+                    .collect(Collectors.toSet()));
         }
         for (QueuedMessage due = inFlight.pollDue(nowNs); due != null; due = inFlight.pollDue(nowNs)) {
             forOthers.add(due.redelivery());

@@ -21,7 +21,8 @@ class ReportedEndsTest extends JobFixture {
 
     /** Reports further ends, and returns the serials of the requests to confirm them. */
     private List<Long> report(int count) {
-        IntStream.range(0, count).forEach(i -> ends.add(owner, new JobOutcome(jobId(++reported), JobOutcome.Result.DONE)));
+        IntStream.range(0, count)
+                .forEach(i -> ends.add(owner, new JobOutcome(jobId(++reported), JobOutcome.Result.DONE)));
         ends.onSent(owner);
         return sentTo(owner).stream()
                 .map(note -> note.getLeases().getNote().getSerial())
