@@ -252,7 +252,7 @@ final class Assignments {
     private void claim(SegmentSync sync) {
         NodeId former = sync.segment.assignment().owner();
         if (!sync.isRestored || names.containsKey(former)) {
-            effects.moved(Move.TAKEN_OVER, names.getOrDefault(former, peers.name(former)), sync.segment.jobs());
+            effects.moved(Move.TAKEN_OVER, names.getOrDefault(former, peers.name(former)), sync.segment.asJobs(sync.segment.jobs()));
         }
         sync.isRestored = false;
         sync.isInTransit = false;
@@ -362,7 +362,7 @@ final class Assignments {
         }
         for (SegmentSync sync : isReady ? segments : List.<SegmentSync>of()) {
             NodeId heir = sync.heir;
-            effects.moved(Move.HANDED_OVER, peers.name(heir), sync.segment.jobs());
+            effects.moved(Move.HANDED_OVER, peers.name(heir), sync.segment.asJobs(sync.segment.jobs()));
             // A lower rank has no other replica, so this node follows the ends as long as it runs.
             boolean leaves = choice.mustLeave() && !peers.placement().isBelow(heir);
             assign(sync, heir, leaves || disk.isFailing() || !links.isEnabled() ? null : self);

@@ -177,7 +177,7 @@ final class Repairs {
                 syncs.review(sync);
                 sender.onRepaired();
                 if (syncs.isOwner(sync) && sync.heir == null) {
-                    effects.moved(Move.REPAIRED, peers.name(link.node), sent.cardinality());
+                    effects.moved(Move.REPAIRED, peers.name(link.node), sync.segment.asJobs(sent.cardinality()));
                 }
             }
         });

@@ -23,7 +23,7 @@ final class RestoredJobs {
     /** To be called after the heads were restored, and before any other node is met. */
     void onRestored() {
         for (Segment segment : table.all()) {
-            if (parts.servers().isFromBackup() && !segment.isRead()) {
+            if (parts.servers().isFromBackup() && !segment.isRead() && !segment.hasOutcomes()) {
                 BitSet slots = new BitSet();
                 slots.set(0, segment.size());
                 slots.andNot(segment.head().ended());

@@ -204,7 +204,7 @@ final class Syncs {
         sync.ownerExpectedUntilNs = peers.clock().nowNs() + (isOwnerKnown ? 0 : NotePeers.PATIENCE_NS);
         isReviewDue = true;
         if (isOwner(sync) && !before.owner().equals(peers.self())) {
-            effects.moved(Move.RECEIVED, peers.name(before.owner()), sync.segment.jobs());
+            effects.moved(Move.RECEIVED, peers.name(before.owner()), sync.segment.asJobs(sync.segment.jobs()));
         }
     }
 

@@ -10,6 +10,7 @@ import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.Tracked;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -82,6 +83,10 @@ public final class Whereabouts {
     /** The jobs of an outdated directory wait for an operator, and nothing waits for them. */
     private boolean counts(Bucket bucket) {
         return !(bucket.state.isRestored() && servers.isOutdated());
+    }
+
+    private static boolean hasOutcomes(Bucket bucket) {
+        return bucket.state.group().equals(Tracked.OUTCOMES);
     }
 
     private boolean isMoving(Bucket bucket) {
@@ -232,7 +237,7 @@ public final class Whereabouts {
 
     private Map<String, Long> ownedByGroup(ToLongFunction<Bucket> jobs) {
         return totals.all()
-                .filter(bucket -> bucket.state.isOwner() && jobs.applyAsLong(bucket) > 0)
+                .filter(bucket -> bucket.state.isOwner() && !hasOutcomes(bucket) && jobs.applyAsLong(bucket) > 0)
                 .collect(Collectors.groupingBy(bucket -> bucket.state.group(), Collectors.summingLong(jobs)));
     }
 
@@ -284,7 +289,7 @@ public final class Whereabouts {
     /** The number of the stored jobs that no node has owned since the start of this one. */
     long unownedJobs() {
         return totals.all()
-                .filter(bucket -> bucket.state.isRestored())
+                .filter(bucket -> bucket.state.isRestored() && !hasOutcomes(bucket))
                 .mapToLong(bucket -> bucket.sum.jobs())
                 .sum();
     }
@@ -304,15 +309,15 @@ public final class Whereabouts {
                 .filter(sync -> syncs.isOwner(sync)
                         || (sync.isInTransit
                                 && !peers.isReachable(sync.segment.assignment().owner())))
-                .mapToLong(this::singleCopies)
+                .mapToLong(sync -> sync.segment.asJobs(singleCopies(sync)))
                 .sum();
     }
 
-    /** The number of jobs that this node owns, or has yet to pass on for a retirement. */
+    /** The number of jobs that this node owns, or has yet to pass on for a retirement, which needs the outcomes too. */
     public long remaining() {
         return syncs.all().stream()
                 .filter(sync -> syncs.isOwner(sync) || (peers.isRetiring() && !isHandedOver(sync, true)))
-                .mapToLong(sync -> sync.segment.jobs())
+                .mapToLong(sync -> peers.isRetiring() ? sync.segment.jobs() : sync.segment.asJobs(sync.segment.jobs()))
                 .sum();
     }
 

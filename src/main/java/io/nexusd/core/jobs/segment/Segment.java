@@ -350,6 +350,11 @@ public final class Segment {
         return bodies.cardinality();
     }
 
+    /** A number of its bodies, as operators count jobs: outcomes are none. */
+    public long asJobs(long bodyCount) {
+        return hasOutcomes() ? 0 : bodyCount;
+    }
+
     public boolean hasJobs() {
         return !bodies.isEmpty();
     }
