@@ -18,10 +18,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The limits of the promises in docs/concepts/subscriptions.md and docs/clients/mqtt.md, judged by the daemons that held a message and by the faults between them. */
 final class Causes {
     private static final long LINGER_NS = 30 * SECOND;
+
+    /** How long a node looks for a log that another member has named. */
+    private static final long SEARCH_NS = 5 * SECOND;
 
     private final Simulation sim;
     private final Timeline timeline;
@@ -71,13 +75,15 @@ final class Causes {
                                                 last, last.endNs - Checker.SETTLE.toNanos(), last.endNs))));
     }
 
-    /** A retained message is confirmed from one disk. That one was destroyed, and this daemon ended before its own commit. */
+    /** A retained message is confirmed from one disk. That disk was destroyed with the message or a later one, and this daemon ended before its own commit. */
     private boolean hasMissedTheCommit(Daemon last, Publication message) {
         return (reach.lastRanNs(last) - message.answeredNs < IN_TRANSIT_NS || !reach.hasSaved(last))
                 && daemons.stream()
                         .anyMatch(other -> other.hasDisk
                                 && !other.keepsDisk()
-                                && other.held.messages().contains(message));
+                                && other.held.messages().stream()
+                                        .anyMatch(held ->
+                                                held.topic.equals(message.topic) && held.sentNs >= message.sentNs));
     }
 
     /** Whether faults on its path have held a message up, from its transit until a given time. */
@@ -90,9 +96,25 @@ final class Causes {
                         sim.ledger.sentTo(daemon).anyMatch(any -> Topic.matches(subscriber.filter, any.topic)))
                 .forEach(daemon -> waits.add(new Period(daemon.stopNs, daemon.endNs)));
         List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), waits, Checker.SETTLE.toNanos());
-        return untilNs -> hindered.stream()
+        List<Period> all = Stream.concat(hindered.stream(), searchesForLogs()).toList();
+        return untilNs -> all.stream()
                 .anyMatch(period -> period.overlaps(message.answeredNs, message.answeredNs + IN_TRANSIT_NS)
                         && period.contains(untilNs));
+    }
+
+    /**
+     * A node that thaws still names the origins that have ended without its notice. A publisher may have moved from one of them, so the other nodes
+     * hold newer messages back while they look for its log.
+     */
+    private Stream<Period> searchesForLogs() {
+        return timeline.spans().stream()
+                .filter(span -> span.kind == Kind.PAUSE
+                        && reach.isPartition(span)
+                        && daemons.stream()
+                                .anyMatch(origin -> origin.wasKilled()
+                                        && origin.endNs > span.fromNs - Reach.FROZEN_NS - SECOND
+                                        && origin.endNs < span.toNs))
+                .map(span -> new Period(span.toNs, span.toNs + SEARCH_NS));
     }
 
     /** The faults of a subscriber, of its nodes, and of the daemons that have held the log of an origin. In a sparse mesh, others relay for them. */

@@ -87,10 +87,7 @@ final class JobCopies {
     /** Injects a fault into the disk of a machine. */
     void damage(SimNode node, Runnable fault) {
         sim.timeline.mark(Kind.DAMAGE, node.ip());
-        Set<Publication> jobs = new HashSet<>(node.stored.jobs());
-        fault.run();
-        jobs.removeAll(node.stored.jobs());
-        record(jobs, null, node.ip());
+        record(node.stored.destroyedBy(fault), null, node.ip());
     }
 
     private void record(Set<Publication> jobs, Daemon process, String ip) {
@@ -110,7 +107,7 @@ final class JobCopies {
     private void addHolders(Map<Publication, Loss> recorded, Function<Loss, Set<SimNode>> machines) {
         byMachine()
                 .forEach((machine, present) -> recorded.forEach((job, loss) -> {
-                    if (present.contains(job)) {
+                    if (present.contains(job) && !machine.stored.isOutdated(job)) {
                         machines.apply(loss).add(machine);
                     }
                 }));

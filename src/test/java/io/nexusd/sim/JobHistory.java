@@ -13,8 +13,10 @@ import io.nexusd.sim.world.Calls;
 import io.nexusd.sim.world.Host;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** When each job was granted, and which daemons had its lease or its end. With {@link Contents}, the only part of the job rules that knows classes of the daemon. */
 final class JobHistory implements Calls.Observer {
@@ -69,6 +71,9 @@ final class JobHistory implements Calls.Observer {
 
     private Grant replacement;
 
+    /** The rows of the jobs that have got a successor. */
+    private final Set<StoredJobs.Place> replaced = new HashSet<>();
+
     JobHistory(Simulation sim) {
         this.sim = sim;
     }
@@ -83,6 +88,7 @@ final class JobHistory implements Calls.Observer {
         if (first instanceof JobCopy job && second instanceof Place predecessor) {
             successor = job;
             replacement = grant(now, job, predecessor, "");
+            replaced.add(rowOf(predecessor));
         } else if (first instanceof Segment segment && second instanceof JobCopy job) {
             if (job.equals(successor)) {
                 of(job.id(), job.message()).replacements.put(new Identity(segment.id, segment.size()), replacement);
@@ -100,6 +106,17 @@ final class JobHistory implements Calls.Observer {
                 && byId.containsKey(outcome.job())) {
             byId.get(outcome.job()).acknowledgements.add(now);
         }
+    }
+
+    boolean wasReplaced(StoredJobs.Place row) {
+        return replaced.contains(row);
+    }
+
+    private static StoredJobs.Place rowOf(Place job) {
+        SegmentId segment = job.segment().id;
+        return new StoredJobs.Place(
+                segment.series().name() + " " + segment.series().group(),
+                2 * ((long) segment.index() * Segment.JOBS + job.slot()));
     }
 
     private Events of(JobId id, Packed message) {

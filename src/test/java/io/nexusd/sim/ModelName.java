@@ -189,11 +189,15 @@ final class ModelName {
         return contents.sessions().stream().anyMatch(key -> key.toString().startsWith("n"));
     }
 
-    /** While a server is down, the name may be only on its disk. */
+    /** While a server is down or reads its directory, the name may be only on its disk. */
     private static boolean hasNoOutage(Reach servers, SimNode node, long atNs) {
         List<Daemon> earlier = servers.daemons().stream()
                 .filter(daemon -> daemon.ip.equals(node.ip()) && daemon.startNs <= atNs - Checker.SETTLE.toNanos())
                 .toList();
-        return earlier.isEmpty() || earlier.get(earlier.size() - 1).stopNs > atNs;
+        if (earlier.isEmpty()) {
+            return true;
+        }
+        Daemon last = earlier.get(earlier.size() - 1);
+        return last.openNs <= atNs - Reach.REDIAL_NS && last.stopNs > atNs;
     }
 }

@@ -295,11 +295,10 @@ final class Reach {
         return isDialing(newcomer, other, newcomer.startNs, atNs);
     }
 
-    /** The same for two daemons that have removed each other during a cut. */
+    /** The same for two daemons of which one has removed the other during a cut or a freeze. */
     private boolean isRejoining(Daemon one, Daemon other, long atNs) {
         return timeline.any(
-                span -> span.kind == Kind.CUT
-                        && span.separates(one.ip, other.ip)
+                span -> span.separates(one.ip, other.ip)
                         && span.toNs - span.fromNs >= FROZEN_NS + SECOND
                         && isDialing(one, other, span.toNs, atNs),
                 atNs - DRAIN_NS,

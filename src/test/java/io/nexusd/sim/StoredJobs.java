@@ -4,11 +4,15 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.sim.world.SimDisk;
 import io.nexusd.storage.Database.Entry;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The jobs on the disk of one machine, and the jobs that were deleted from it. Follows the rows of the disk, whatever their format. */
 final class StoredJobs implements SimDisk.Observer {
@@ -16,9 +20,15 @@ final class StoredJobs implements SimDisk.Observer {
     private static final Set<Integer> OTHER_MESSAGES =
             Set.of(Table.RETAINED.id(), Table.SESSIONS.id(), Table.SESSION_REPLICAS.id(), Table.SESSION_MIRRORS.id());
 
+    /** Where a row is, whatever its table. */
+    record Place(String key, long number) {}
+
     private final Simulation sim;
-    private final Map<Publication, Integer> rows = new LinkedHashMap<>();
+    private final Map<Publication, List<Place>> rows = new LinkedHashMap<>();
     private final Map<Publication, Long> deletedNs = new HashMap<>();
+
+    /** The rows that a fault has brought back after an operator's retry or move had replaced their jobs. */
+    private final Set<Place> outdated = new HashSet<>();
 
     private int count;
 
@@ -35,12 +45,34 @@ final class StoredJobs implements SimDisk.Observer {
         count += (isJob(after) ? 1 : 0) - (isJob(before) ? 1 : 0);
         Publication added = jobIn(after);
         if (added != null) {
-            rows.merge(added, 1, Integer::sum);
+            rows.computeIfAbsent(added, first -> new ArrayList<>(1)).add(new Place(after.key(), after.number()));
         }
         Publication removed = jobIn(before);
-        if (removed != null && rows.compute(removed, (job, count) -> count == 1 ? null : count - 1) == null) {
-            deletedNs.put(removed, sim.world.nowNs());
+        if (removed != null) {
+            rows.get(removed).remove(new Place(before.key(), before.number()));
+            if (rows.remove(removed, List.of())) {
+                deletedNs.put(removed, sim.world.nowNs());
+            }
         }
+    }
+
+    /** Injects a fault, and returns the jobs whose copies it has destroyed. A predecessor that returns in the place of a job is no copy of it. */
+    Set<Publication> destroyedBy(Runnable fault) {
+        Set<Publication> had = new HashSet<>(rows.keySet());
+        had.removeIf(this::isOutdated);
+        Set<Place> places = rows.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+        fault.run();
+        rows.values().stream()
+                .flatMap(List::stream)
+                .filter(place -> !places.contains(place) && sim.history.wasReplaced(place))
+                .forEach(outdated::add);
+        had.removeIf(job -> rows.containsKey(job) && !isOutdated(job));
+        return had;
+    }
+
+    /** Whether the disk has a job only as a predecessor that a fault has brought back. */
+    boolean isOutdated(Publication job) {
+        return rows.containsKey(job) && outdated.containsAll(rows.get(job));
     }
 
     private Publication jobIn(Entry row) {

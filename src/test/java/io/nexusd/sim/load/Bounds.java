@@ -28,7 +28,6 @@ public final class Bounds {
             "jobs/dispatch/ReportedEnds.BATCH",
             "jobs/intake/KeyFences.MAX_TEXTS",
             "jobs/intake/Promises.MAX_PROMISES",
-            "jobs/intake/Submitted.MAX_DECLINED",
             "jobs/intake/Submitter.NOTE_BYTES",
             "jobs/operations/JobChanges.IDS_PER_NOTE",
             "jobs/replication/OpenSegments.SEGMENT_BYTES",

@@ -159,6 +159,13 @@ public final class Host implements Executor {
                 .count();
     }
 
+    /** Whether it has a connection with a machine that was opened before a moment. */
+    public boolean isConnectedSince(String ip, long sinceNs) {
+        return sockets.stream()
+                .anyMatch(socket -> socket.openedNs <= sinceNs
+                        && socket.remote.getAddress().getHostAddress().equals(ip));
+    }
+
     /** The number of tasks that its event loops were given. */
     public long tasks() {
         return tasks;

@@ -22,6 +22,7 @@ final class Socket {
     final InetSocketAddress remote;
     final Queue<byte[]> received = new ArrayDeque<>();
     private final Host host;
+    final long openedNs;
     private final World world;
     private final Queue<Packet> sent = new ArrayDeque<>();
     private Socket peer;
@@ -43,6 +44,7 @@ final class Socket {
         this.local = local;
         this.remote = remote;
         world = host.world;
+        openedNs = world.nowNs();
         host.sockets.add(this);
     }
 

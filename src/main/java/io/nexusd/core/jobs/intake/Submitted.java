@@ -60,7 +60,6 @@ public final class Submitted {
     /** A sender needs longer to take the receiver of a note for dead. */
     private static final long STALE_NS = 2_500_000_000L;
 
-    private static final int MAX_DECLINED = 1024;
     private static final int DECLINED_BYTES = 112;
 
     private static final Verdict TAKEN = Verdict.getDefaultInstance();
@@ -198,9 +197,7 @@ public final class Submitted {
         forgetDeclined();
         UUID lane =
                 digests.of(decision.origin.value(), decision.note.getHolder().getGroup(), decision.idGroup);
-        // A sender that cannot be remembered would be declined each time.
-        return declinedNs.size() < MAX_DECLINED
-                && declinedNs.putIfAbsent(lane, peers.clock().nowNs()) == null;
+        return declinedNs.putIfAbsent(lane, peers.clock().nowNs()) == null;
     }
 
     /** To be called about once a second. */

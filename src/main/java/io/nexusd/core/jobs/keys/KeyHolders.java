@@ -9,6 +9,7 @@ import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.core.jobs.groups.GroupTable;
+import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.core.jobs.replication.IdStore;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
@@ -91,6 +92,7 @@ public final class KeyHolders {
                         || format1.awaitsOrderedJobs(name));
         replication.setHolders(name -> Optional.ofNullable(claims.get(name)).map(claim -> claim.node));
         ids.onStray(this::onStray);
+        replication.onPartnerChanged(() -> stateKeepers(List.copyOf(claims.values())));
     }
 
     /** Takes a row of {@link Table#KEY_HOLDERS}. */
@@ -385,8 +387,35 @@ public final class KeyHolders {
                 .setGroup(claim.group)
                 .setNode(node.value())
                 .setPredecessor(isOwn(claim) ? peers.self().value() : "")
+                .addAllKeepers(claim.holder.getKeepersList())
                 .setEpoch(Math.max(claim.holder.getEpoch() + 1, peers.clock().next()))
                 .build()));
+    }
+
+    /** Tells the servers with disks which disks have the ids of some groups, as soon as the partner has acknowledged them. */
+    private void stateKeepers(List<KeyClaim> some) {
+        Optional<NodeId> partner = replication.idPartner();
+        replication.durability().await(Durability.Scope.ADDITIONS, outcome -> {
+            if (!partner.equals(replication.idPartner())) {
+                return;
+            }
+            List<String> keepers = Stream.concat(Stream.of(peers.self()), partner.stream())
+                    .map(peers::name)
+                    .toList();
+            List<NodeId> stored = peers.members().stream().filter(peers.placement()::hasDisk).toList();
+            for (KeyClaim claim : some) {
+                if (claim.isReady
+                        && claim.equals(claims.get(claim.group))
+                        && !keepers.equals(claim.holder.getKeepersList())) {
+                    learn(claim.holder.toBuilder()
+                            .setRevision(claim.holder.getRevision() + 1)
+                            .clearKeepers()
+                            .addAllKeepers(keepers)
+                            .build());
+                    stored.forEach(server -> peers.send(server, note(claim, KeyNote.newBuilder())));
+                }
+            }
+        });
     }
 
     private void announce(KeyClaim claim) {
@@ -421,6 +450,11 @@ public final class KeyHolders {
         return process.equals(peers.self().value()) || peers.isMember(new NodeId(process));
     }
 
+    private boolean isRunningUnder(String name) {
+        return Stream.concat(Stream.of(peers.self()), peers.members().stream())
+                .anyMatch(node -> peers.name(node).equals(name));
+    }
+
     /** All nodes that may have keys have answered, and none knows a higher claim. */
     private void conclude(KeyClaim claim, KeyState others) {
         boolean haveOthersKeys = others.getHasKeys() || others.getHasOrderedJobs();
@@ -443,6 +477,9 @@ public final class KeyHolders {
         apply(claim);
         if (claim.isReady && !wasReady) {
             effects.holding(claim.group);
+            if (disk.isOn()) {
+                stateKeepers(List.of(claim));
+            }
         }
     }
 
@@ -453,9 +490,13 @@ public final class KeyHolders {
     private boolean awaitsDirectories(KeyClaim claim, boolean haveOthersKeys, List<String> stranded) {
         List<String> awaited = claim.node == null
                 ? List.of()
-                : haveOthersKeys || hasKeys(claim) || !servers.awaited().isEmpty()
-                        ? servers.awaited()
-                        : stranded.stream().distinct().toList();
+                : servers.awaited().isEmpty()
+                                && Keepers.areAway(
+                                        claim.holder.getKeepersList(),
+                                        this::isRunningUnder,
+                                        haveOthersKeys || hasKeys(claim))
+                        ? stranded.stream().distinct().toList()
+                        : servers.awaited();
         boolean isNew = claim.awaited.isEmpty() && !awaited.isEmpty();
         claim.awaited = awaited;
         if (isNew) {

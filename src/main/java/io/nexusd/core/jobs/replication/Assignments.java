@@ -196,7 +196,7 @@ final class Assignments {
         if (!syncs.isOwner(sync)) {
             return segment.assignment().names(self)
                     ? peers.isMember(segment.assignment().owner()) && sync.isComplete()
-                    : !segment.hasJobs();
+                    : !segment.hasJobs() && !(sync.mayHaveLostAll() && isOrphaned(sync));
         }
         return sync.isCleared
                 && sync.heir == null
@@ -236,6 +236,7 @@ final class Assignments {
             return false;
         }
         return assignment.names(self)
+                || sync.mayHaveLostAll()
                 || ((segment.hasJobs() || !segment.isRead())
                         && assignment
                                 .replica()

@@ -70,7 +70,12 @@ public final class IdStore {
         return table.held().stream().flatMap(name -> table.of(name).stream());
     }
 
-    /** Their number. */
+    /** Whether this node is the holder of any name. */
+    boolean holdsAny() {
+        return !table.held().isEmpty();
+    }
+
+    /** The number of the {@link #held} entries. */
     public long heldCount() {
         return table.heldCount();
     }

@@ -26,6 +26,7 @@ import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.SegmentNote;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -79,6 +80,11 @@ public final class Replication {
 
     /** After a partition, the other servers need until then to meet this node. */
     private long reunitedNs;
+
+    /** The partner that {@link #onPartnerChanged} has last been told of; null for none. */
+    private PeerLink idPartner;
+
+    private Runnable onPartnerChanged = () -> {};
 
     public Replication(NotePeers peers, JobDisk disk, JobEffects effects, Freezes freezes, Supplier<JobRules> rules) {
         this.peers = peers;
@@ -158,6 +164,16 @@ public final class Replication {
     /** Sets what gets the name of the group of each owned segment with ids that has got another replica. */
     public void onIdsMoved(Consumer<String> action) {
         assignments.onIdsMoved(action);
+    }
+
+    /** Sets what a node with a disk runs when its ids have begun to go to another partner, or to none. */
+    public void onPartnerChanged(Runnable action) {
+        onPartnerChanged = action;
+    }
+
+    /** The node that has the ids of the held names when a wait that begins now has ended. */
+    public Optional<NodeId> idPartner() {
+        return Optional.ofNullable(idPartner).map(link -> link.node);
     }
 
     /** Sets whether jobs get a second copy. */
@@ -398,7 +414,8 @@ public final class Replication {
 
     private void askForAll(PeerLink link) {
         syncs.all().stream()
-                .filter(sync -> sync.segment.hasJobs() || !sync.segment.isRead() || sync.isCleared)
+                .filter(sync ->
+                        sync.segment.hasJobs() || !sync.segment.isRead() || sync.isCleared || sync.mayHaveLostAll())
                 .forEach(link.unasked::add);
     }
 
@@ -472,6 +489,10 @@ public final class Replication {
         }
         if (idSender.progress.isOpen() || idSender.hasTarget() || idSender.hasDeferred() || ids.heldCount() > 0) {
             idSender.follow(links.partner(), ids);
+        }
+        if (disk.isOn() && ids.holdsAny() && !Objects.equals(idPartner, links.partner())) {
+            idPartner = links.partner();
+            onPartnerChanged.run();
         }
         twins.flush();
         for (PeerLink link : links.all()) {

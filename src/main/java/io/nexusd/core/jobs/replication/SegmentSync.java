@@ -146,6 +146,13 @@ final class SegmentSync {
         missing.or(slots);
     }
 
+    /** Whether a damaged disk may have lost all bodies. A copy that was passed on has no bodies either, but its assignment names a replica. */
+    boolean mayHaveLostAll() {
+        return isRestored
+                && segment.hasOpenJobs()
+                && segment.assignment().replica().isEmpty();
+    }
+
     /** Whether the target has acknowledged all that this node has. */
     boolean isComplete() {
         return target != null && isCompared && missing().isEmpty() && !progress.isOpen();

@@ -149,7 +149,7 @@ final class SegmentTotals {
                 Optional.ofNullable(owner.equals(self) && sync.target != null ? sync.target.node : null),
                 owner.equals(self),
                 isNamed,
-                isNamed || segment.hasJobs() || !segment.isRead(),
+                isNamed || segment.hasJobs() || !segment.isRead() || sync.mayHaveLostAll(),
                 segment.isOrdered(),
                 segment.mayHaveIds(),
                 segment.isRead(),

@@ -8,6 +8,7 @@ import io.nexusd.core.jobs.replication.SegmentTotals.Bucket;
 import io.nexusd.core.jobs.replication.SegmentTotals.State;
 import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.segment.Segment;
+import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import java.util.Comparator;
@@ -59,6 +60,8 @@ public final class Whereabouts {
     /** As long as a sender repeats a submission. */
     public static final long RECENT_LOSS_NS = 20_000_000_000L;
 
+    private static final long LEASE_NS = JobStatus.DEFAULT_LEASE_MS * 1_000_000L;
+
     private final NotePeers peers;
     private final JobDisk disk;
     private final Syncs syncs;
@@ -98,10 +101,12 @@ public final class Whereabouts {
         return counts(bucket) && state.isOrdered() && state.hasPart() && (state.isOpen() || state.isCleared());
     }
 
-    /** Whether the missing jobs of a segment are on their way, or on a disk that may return. */
+    /** Whether the missing jobs of a segment are on their way, on a disk that may return, or with a worker. Their keys are unknown. */
     private boolean expectsJobs(SegmentSync sync) {
-        return peers.clock().nowNs() - sync.completeNs < rules.get().keys().holderWaitNs()
+        long missingNs = peers.clock().nowNs() - sync.completeNs;
+        return missingNs < rules.get().keys().holderWaitNs()
                 && (servers.mayReturn()
+                        || (missingNs < LEASE_NS && sync.segment.lacksOfferedJobs())
                         || (sync.target != null && !sync.isCompared)
                         || sync.reports.values().stream().anyMatch(SegmentSync.Report::hasMore));
     }

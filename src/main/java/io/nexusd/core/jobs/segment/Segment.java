@@ -336,6 +336,11 @@ public final class Segment {
         return offered.get(slot);
     }
 
+    /** Whether this copy lacks an open job that a worker may have. */
+    public boolean lacksOfferedJobs() {
+        return offered.stream().anyMatch(slot -> !bodies.get(slot));
+    }
+
     public boolean isRead() {
         return isRead;
     }

@@ -247,19 +247,16 @@ class SubmittedTest extends JobFixture {
     }
 
     @Test
-    void shouldTakeTheOldJobsOfSendersThatItCannotRemember() {
+    void shouldSendOldJobsBackHoweverManySendersHaveSome() {
         Draft old = note(first(1), job());
         pass(3 * SECOND);
-        for (int lane = 0; lane < 1024; lane++) {
+        for (int lane = 0; lane < 2000; lane++) {
             old.name = "g" + lane;
             old.send();
         }
         assertThat(store.all()).isEmpty();
-        old.name = "further";
+        assertThat(submitted.bytes()).isEqualTo(2000 * 112);
         assertThat(old.kinds()).containsExactly(Kind.TAKEN);
-        pass(5 * SECOND);
-        old.name = "later";
-        assertThat(old.kinds()).isEmpty();
     }
 
     @Test

@@ -1,0 +1,21 @@
+package io.nexusd.core.jobs.keys;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Decides whether the keys of a group wait for the disks of servers that have ended together. */
+final class Keepers {
+    private Keepers() {}
+
+    /**
+     * Whether the running nodes may lack the latest keys. That some node has keys proves little: a former partner keeps older ids, and a drain
+     * that was cut short may have passed on only the ordered jobs.
+     *
+     * @param keepers the names of the servers that had all ids; empty if the holder has not stated them
+     * @param isRunning tests the name of a node
+     * @param hasAnyKeys whether any running node has ids or ordered jobs of the group
+     */
+    static boolean areAway(List<String> keepers, Predicate<String> isRunning, boolean hasAnyKeys) {
+        return !hasAnyKeys || (!keepers.isEmpty() && keepers.stream().noneMatch(isRunning));
+    }
+}

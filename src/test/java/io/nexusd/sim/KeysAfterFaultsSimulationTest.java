@@ -1,0 +1,142 @@
+package io.nexusd.sim;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nexusd.sim.load.Simulated;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Ids and order keys when the servers that run have only a part of them. The first node is the key owner. */
+@Simulated
+class KeysAfterFaultsSimulationTest {
+    private Simulation sim;
+
+    private void start(int servers) {
+        sim = new Simulation(1, servers)
+                .set("data.dir", "data")
+                .declare("workers", "jobs/#")
+                .up();
+    }
+
+    private Publication publishId(int node, String id) {
+        return sim.publisher(node)
+                .with(job -> job.dedupId(id))
+                .publish("jobs/mail", 1)
+                .awaitAnswers()
+                .publications()
+                .getFirst();
+    }
+
+    /** The one server besides the key owner that stores a job. */
+    private SimNode standbyOf(Publication job) {
+        List<SimNode> others = sim.nodes().stream()
+                .skip(1)
+                .filter(node -> node.stored.jobs().contains(job))
+                .toList();
+        assertThat(others).hasSize(1);
+        return others.getFirst();
+    }
+
+    private void finishJobs() {
+        Worker worker = sim.worker("workers", "jobs/#", 0);
+        sim.await("the jobs", () -> sim.nodes().stream().allMatch(node -> node.storedJobs() == 0));
+        worker.application().close();
+    }
+
+    private int survivor() {
+        return sim.nodes()
+                .indexOf(sim.nodes().stream().filter(SimNode::isUp).findFirst().orElseThrow());
+    }
+
+    private void assertRememberedOnceADiskReturns(String id) {
+        sim.run(Checker.SETTLE);
+        assertThat(publishId(survivor(), id).failure()).hasMessageContaining("are in the data directory of");
+        sim.nodes().stream().filter(node -> !node.isUp()).forEach(SimNode::start);
+        sim.awaitMesh();
+        assertThat(publishId(0, id).isDuplicate()).isTrue();
+    }
+
+    @Test
+    void shouldWaitForTheKeyOwnerAndItsStandbyAlthoughAFormerStandbyHasOlderIds() {
+        start(3);
+        SimNode former = standbyOf(publishId(0, "older"));
+        finishJobs();
+        former.stop();
+        sim.run(ofSeconds(2));
+        SimNode standby = standbyOf(publishId(0, "newer"));
+        finishJobs();
+        // A full disk keeps the returning server from becoming the standby again.
+        Fault full = former.breakDisk(false);
+        former.start();
+        sim.awaitMesh().run(ofSeconds(3));
+        assertThat(standbyOf(publishId(0, "newest"))).isEqualTo(standby);
+        finishJobs();
+
+        sim.node(0).kill();
+        standby.vanish();
+        full.end();
+
+        assertRememberedOnceADiskReturns("newest");
+    }
+
+    @Test
+    void shouldWaitForTheIdsWhenADrainHasPassedOnOnlyTheOrderedJobs() {
+        start(4);
+        SimNode standby = standbyOf(publishId(0, "id"));
+        finishJobs();
+        sim.publisher(0).with(job -> job.orderKey("key")).publish("jobs/mail", 8).awaitConfirmed();
+
+        standby.vanish();
+        sim.run(ofMillis(370));
+        sim.node(0).drain();
+        List<SimNode> others = sim.nodes().stream()
+                .skip(1)
+                .filter(SimNode::isUp)
+                .toList();
+        sim.awaitClosely("the heir", () -> others.stream().anyMatch(node -> node.storedJobs() > 0));
+        others.stream().filter(node -> node.storedJobs() > 0).forEach(SimNode::kill);
+        sim.await("the end of the drain", () -> !sim.node(0).isUp());
+        sim.run(Checker.SETTLE);
+
+        Publication again = publishId(survivor(), "id");
+        assertThat(again.isDuplicate() || !again.isConfirmed()).isTrue();
+    }
+
+    @ParameterizedTest(name = "with an id: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldGoOnAtTheStandbyWhenTheKeyOwnerAndAThirdServerEnd(boolean hasId) {
+        start(3);
+        Publisher first = sim.publisher(0).with(job -> hasId ? job.dedupId("id") : job.orderKey("key"));
+        SimNode standby = standbyOf(
+                first.publish("jobs/mail", 1).awaitConfirmed().publications().getFirst());
+        sim.run(ofSeconds(1));
+
+        sim.nodes().stream().filter(node -> !node.equals(standby)).forEach(SimNode::kill);
+        sim.run(Checker.SETTLE);
+
+        Publication next = publishId(survivor(), "id");
+        assertThat(next.isConfirmed()).isTrue();
+        assertThat(next.isDuplicate()).isEqualTo(hasId);
+    }
+
+    @Test
+    void shouldKeepAKeyWaitingWhoseRunningJobHasLostItsOnlyRow() {
+        start(1);
+        Worker worker = sim.worker("workers", "jobs/#", 0).takes(ofSeconds(20));
+        sim.publisher(0).with(job -> job.orderKey("key")).publish("jobs/mail", 1).awaitConfirmed();
+        sim.await("the start of the job", () -> !worker.started().isEmpty());
+
+        SimNode server = sim.node(0).vanish();
+        sim.copies.damage(server, () -> server.disk().damagePage(server.disk().select(StoredJobs::isJob)));
+        server.start();
+        sim.awaitMesh();
+        sim.publisher(0).with(job -> job.orderKey("key")).publish("jobs/mail", 1).awaitConfirmed();
+        sim.await("the start of the next job", () -> worker.started().size() == 2);
+
+        assertThat(worker.done()).containsExactly(worker.started().getFirst());
+    }
+}
