@@ -54,6 +54,7 @@ final class SegmentRules {
     private static void digest(SegmentDigest digest) {
         head(digest.getHead());
         slots(digest.getBodies());
+        slots(digest.getResting());
     }
 
     private static void head(SegmentHead head) {

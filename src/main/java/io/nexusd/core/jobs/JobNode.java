@@ -113,6 +113,7 @@ public final class JobNode {
     private final Freezes freezes;
     private JobRules rules;
     private boolean mayWorkersDiffer;
+    private boolean isStopDue;
 
     /** The workers that may have jobs from the last process. */
     private int formerWorkers;
@@ -433,7 +434,15 @@ public final class JobNode {
     /** A drain has reached its handover, or a later phase. Segments leave before, as soon as a member takes them. */
     public void proceed(DrainPhase phase) {
         replication.proceed(phase);
-        if (phase == DrainPhase.HANDOVER) {
+        holders.proceed(phase);
+        isStopDue |= phase == DrainPhase.HANDOVER;
+        stopIfDue();
+    }
+
+    /** Ordered jobs cannot start elsewhere while this node has their keys. */
+    private void stopIfDue() {
+        if (isStopDue && !holders.isServingInDrain()) {
+            isStopDue = false;
             mayWorkersDiffer = true;
             grants.stop();
         }
@@ -506,6 +515,7 @@ public final class JobNode {
                 onNote(peers.self(), own.note(), own.jobs());
             }
             waits = holders.advance();
+            stopIfDue();
             submitter.advance();
             waits |= !submitter.isEmpty();
             store.advanceKeys();

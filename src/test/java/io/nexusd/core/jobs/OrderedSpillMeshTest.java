@@ -7,6 +7,8 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.proto.jobs.JobCommand;
@@ -89,6 +91,43 @@ class OrderedSpillMeshTest {
         mesh.pass(2 * SECOND);
         assertThat(standby.running()).containsExactly(ids.get(0), other.get(0));
         assertThat(holder.node.store().spilled()).isGreaterThan(8);
+    }
+
+    @Test
+    void shouldReadNoJobAfterAHandoverThatNoWorkerCanHave() {
+        MeshNode app = mesh.sidecar("app");
+        app.worker(GROUP, 1);
+        standby.disk.unreadable.add(Table.SEGMENT_REPLICAS);
+
+        mesh.drain(holder);
+
+        assertThat(standby.node.store().backlog().of(GROUP).doubtful())
+                .as("the running job alone")
+                .isOne();
+        standby.disk.unreadable.clear();
+        mesh.pass(2 * SECOND);
+        assertThat(app.end(Result.DONE, 0)).isEqualTo(ids.get(0));
+        assertThat(app.running()).containsExactly(ids.get(1));
+    }
+
+    @Test
+    void shouldServeTheKeysInADrainUntilTheSuccessorHasTheJobs() {
+        MeshNode app = mesh.sidecar("app");
+        app.worker(GROUP, 1);
+        mesh.kill(standby);
+        holder.disk.unreadable.add(Table.SEGMENT_JOBS);
+        MeshNode successor = mesh.withDisk("c");
+
+        mesh.beginDrain(holder);
+        holder.node.proceed(DrainPhase.HANDOVER);
+        app.end(Result.DONE, 0);
+
+        assertThat(app.running()).containsExactly(ids.get(1));
+        holder.disk.unreadable.clear();
+        mesh.drain(holder);
+        app.end(Result.DONE, 0);
+        assertThat(app.running()).containsExactly(ids.get(2));
+        assertThat(successor.node.open()).isEqualTo(18);
     }
 
     @Test

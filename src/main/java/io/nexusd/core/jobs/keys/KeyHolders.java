@@ -17,6 +17,7 @@ import io.nexusd.core.jobs.replication.Servers;
 import io.nexusd.core.jobs.replication.Whereabouts;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.KeyHolder;
 import io.nexusd.proto.jobs.KeyNote;
@@ -69,6 +70,10 @@ public final class KeyHolders {
     private final Set<KeyClaim> unsettled = new LinkedHashSet<>();
 
     private boolean isAnnouncementDue;
+    private boolean isServingInDrain;
+
+    /** Whether a drain has no time left to wait for a successor. */
+    private boolean isLate;
 
     /** Creates the election of a node, whose keys stay here while new jobs under their name are unconfirmed. */
     public KeyHolders(JobParts parts, Predicate<String> hasUnconfirmed, Format1Keys format1) {
@@ -261,6 +266,7 @@ public final class KeyHolders {
 
     /** Returns whether something waits for a timeout. */
     public boolean advance() {
+        isServingInDrain = false;
         if (claims.isEmpty()) {
             return false;
         }
@@ -279,7 +285,12 @@ public final class KeyHolders {
     /** Takes the next step, and returns whether none remains. */
     private boolean settle(KeyClaim claim) {
         if (isOwn(claim) && (peers.isDraining(peers.self()) || peers.placement().isOutranked() || hasWorseDisk())) {
-            successor(claim).ifPresent(node -> appoint(claim, node));
+            Optional<NodeId> successor = successor(claim);
+            if (successor.filter(node -> mayAwait(claim, node)).isPresent()) {
+                isServingInDrain = true;
+            } else {
+                successor.ifPresent(node -> appoint(claim, node));
+            }
         }
         if (claim.node != null && peers.isMember(claim.node)) {
             claim.awaited = List.of();
@@ -300,6 +311,26 @@ public final class KeyHolders {
             inquire(claim);
         }
         return !isNeeded;
+    }
+
+    /** Whether this draining node goes on with its ordered jobs, because its successor could not start any yet. */
+    private boolean mayAwait(KeyClaim claim, NodeId successor) {
+        return peers.isDraining(peers.self())
+                && !isLate
+                && claim.isComplete
+                && disk.isOn()
+                && !hasWorseDisk()
+                && whereabouts.isCatchingUp(claim.group, successor);
+    }
+
+    /** A drain has reached its handover, or a later phase. */
+    public void proceed(DrainPhase phase) {
+        isLate = phase != DrainPhase.HANDOVER;
+    }
+
+    /** Whether the last {@link #advance} has kept keys here until their successor is ready. */
+    public boolean isServingInDrain() {
+        return isServingInDrain;
     }
 
     /** Gives the keys to a holder that runs, and returns whether none are left. The ordered jobs move with their segments. */
@@ -402,7 +433,8 @@ public final class KeyHolders {
             List<String> keepers = Stream.concat(Stream.of(peers.self()), partner.stream())
                     .map(peers::name)
                     .toList();
-            List<NodeId> stored = peers.members().stream().filter(peers.placement()::hasDisk).toList();
+            List<NodeId> stored =
+                    peers.members().stream().filter(peers.placement()::hasDisk).toList();
             for (KeyClaim claim : some) {
                 if (claim.isReady
                         && claim.equals(claims.get(claim.group))

@@ -253,10 +253,14 @@ final class Assignments {
     private void claim(SegmentSync sync) {
         NodeId former = sync.segment.assignment().owner();
         if (!sync.isRestored || names.containsKey(former)) {
-            effects.moved(Move.TAKEN_OVER, names.getOrDefault(former, peers.name(former)), sync.segment.asJobs(sync.segment.jobs()));
+            effects.moved(
+                    Move.TAKEN_OVER,
+                    names.getOrDefault(former, peers.name(former)),
+                    sync.segment.asJobs(sync.segment.jobs()));
         }
         sync.isRestored = false;
         sync.isInTransit = false;
+        sync.restingHere = null;
         assign(sync, self, null);
     }
 
@@ -415,9 +419,7 @@ final class Assignments {
         clearing.clear();
         for (SegmentSync sync : cleared) {
             if (syncs.isOwner(sync) && !sync.isCleared && !sync.segment.isFinished()) {
-                sync.isCleared = true;
-                syncs.touch(sync);
-                syncs.ownership.onOwned(sync.segment);
+                syncs.clear(sync);
                 syncs.onMissing(sync);
             }
         }

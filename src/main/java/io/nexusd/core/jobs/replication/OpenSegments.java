@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentId;
 import io.nexusd.core.jobs.segment.Series;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,7 @@ final class OpenSegments {
         if (partner != null) {
             parts.servers().onReplica();
         }
-        parts.syncs().ownership.onOwned(open.sync.segment);
+        parts.syncs().ownership.onOwned(open.sync.segment, new BitSet(0));
     }
 
     /** Admits no further job into a segment, which need not be open. */

@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.replication;
 
+import com.google.protobuf.ByteString;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.jobs.context.JobDisk;
@@ -90,11 +91,19 @@ final class SegmentSender {
 
     private void ask(PeerLink link, Set<SegmentSync> due, boolean isQuestion) {
         List<SegmentDigest> digests =
-                due.stream().map(sync -> digestOf(sync.segment, disk).build()).toList();
+                due.stream().map(sync -> digestFor(link, sync)).toList();
         due.clear();
         for (List<SegmentDigest> some : Parts.of(digests, SegmentDigest::getSerializedSize, COMPARE_BYTES)) {
             send(link, Compare.newBuilder().addAllDigests(some), isQuestion);
         }
+    }
+
+    private SegmentDigest digestFor(PeerLink link, SegmentSync sync) {
+        SegmentDigest.Builder digest = digestOf(sync.segment, disk);
+        if (sync.isInTransit && sync.restingHere != null && link.equals(sync.target)) {
+            digest.setResting(ByteString.copyFrom(sync.restingHere.toByteArray()));
+        }
+        return digest.build();
     }
 
     /** A failing disk may not have committed its rows. */

@@ -78,6 +78,15 @@ final class SegmentSync {
     /** Whether it has handed the segment over, and the new owner has yet to answer. */
     boolean isInTransit;
 
+    /** The jobs that no worker had when this node last stopped granting; null once no new owner can need to know. */
+    BitSet restingHere;
+
+    /** The same from the node that has handed the segment to this one; null if there is none, or after its use. */
+    BitSet restingThere;
+
+    /** Whether this node has yet to grant a job since it was made the owner. */
+    boolean isFresh;
+
     /** Whether this process has begun the segment. */
     boolean isAdmittedHere;
 

@@ -114,8 +114,20 @@ final class Syncs {
         if (sync.isCleared) {
             sync.isCleared = false;
             touch(sync);
-            ownership.onDisowned(sync.segment);
+            BitSet resting = ownership.onDisowned(sync.segment);
+            sync.restingHere = sync.isLeaving ? resting : null;
         }
+    }
+
+    /** Lets the store grant the jobs of a segment. */
+    void clear(SegmentSync sync) {
+        BitSet resting = sync.restingThere == null ? new BitSet(0) : sync.restingThere;
+        sync.isCleared = true;
+        sync.isFresh = false;
+        sync.restingHere = null;
+        sync.restingThere = null;
+        touch(sync);
+        ownership.onOwned(sync.segment, resting);
     }
 
     /** Queues the head of a segment, and whatever else is unsent, for its target. */
@@ -198,6 +210,9 @@ final class Syncs {
         disown(sync);
         retarget(sync, null);
         sync.isLeaving = false;
+        sync.isFresh = isOwner(sync);
+        sync.restingHere = null;
+        sync.restingThere = null;
         sync.isRestored &= !isOwnerKnown && !isOwner(sync);
         sync.needsHolder = false;
         sync.lentTo = null;
@@ -241,6 +256,9 @@ final class Syncs {
         Segment segment = sync.segment;
         BitSet missing = segment.missingFrom(digest);
         boolean isAhead = segment.isAheadOf(head);
+        if (sync.isFresh && !stated.getResting().isEmpty() && head.assignment().equals(segment.assignment())) {
+            sync.restingThere = BitSet.valueOf(stated.getResting().asReadOnlyByteBuffer());
+        }
         sync.reports.put(
                 from.node,
                 new SegmentSync.Report(
@@ -264,6 +282,7 @@ final class Syncs {
                 && segment.assignment().replica().equals(Optional.of(peers.self()));
         if (from.equals(sync.target) && !isOvertaken && head.assignment().equals(segment.assignment())) {
             sync.isCompared = digest.isRead() && segment.isRead();
+            sync.restingHere = sync.isInTransit ? null : sync.restingHere;
             sync.isInTransit = false;
             sync.isTargetOnDisk = digest.isOnDisk();
             missing.andNot(sync.unconfirmed);

@@ -203,6 +203,19 @@ public final class Whereabouts {
                 candidates);
     }
 
+    /** Whether a node is being sent ordered jobs under a name that it lacks, and takes them. */
+    public boolean isCatchingUp(String name, NodeId node) {
+        PeerLink link = links.peek(node);
+        return link.isFit()
+                && link.hasRoom()
+                && link.hasDiskRoom()
+                && totals.named(name).stream()
+                        .anyMatch(bucket -> bucket.state.isOrdered()
+                                && bucket.state.isCleared()
+                                && bucket.state.target().equals(Optional.of(node))
+                                && bucket.sum.unsentJobs() > 0);
+    }
+
     /** The names of the servers that are away, and may have jobs that no running node counts. */
     public List<String> away() {
         // Without replicas, no other node knows of the jobs of a server.

@@ -17,6 +17,9 @@ final class OrderedChoice {
     /** After a pass that has not filled its page, the pause for each job that it has looked at. It keeps passes to a twentieth of the time. */
     private static final long PAUSE_NS_PER_JOB = 300;
 
+    /** A pass over fewer jobs needs no pause. The timer that would end it takes far longer than the pass. */
+    private static final int FREE_JOBS = 16;
+
     /** The end of the pause of a group, and the state of the store in which its last pass has found nothing. */
     private record Pause(long untilNs, long backlogRevision, long sizeChanges) {}
 
@@ -70,7 +73,7 @@ final class OrderedChoice {
         pauses.put(
                 group.group,
                 new Pause(
-                        clock.nowNs() + looked * PAUSE_NS_PER_JOB,
+                        clock.nowNs() + (looked < FREE_JOBS ? 0 : looked * PAUSE_NS_PER_JOB),
                         store.backlog().revision(),
                         keys.sizeChanges()));
     }

@@ -38,6 +38,10 @@ public final class OwnedSegments implements Ownership {
     private Predicate<String> awaitsClaims = group -> false;
     private Consumer<String> onKeyedJobs = name -> {};
     private boolean needsInquiry;
+
+    /** Whether an inquiry may yet show that a waiting job is running. */
+    private boolean isInDoubt;
+
     private long serial;
 
     OwnedSegments(NotePeers peers, GroupTable groups, JobEffects effects, JobStore store) {
@@ -60,6 +64,7 @@ public final class OwnedSegments implements Ownership {
 
     /** Has the nodes with workers asked which jobs they have. */
     public void inquire() {
+        isInDoubt = true;
         needsInquiry = true;
     }
 
@@ -111,12 +116,13 @@ public final class OwnedSegments implements Ownership {
     }
 
     @Override
-    public void onOwned(Segment segment) {
+    public void onOwned(Segment segment, BitSet resting) {
         if (segment.hasOutcomes()) {
             return;
         }
         OwnedSegment owned = bySegment.computeIfAbsent(segment, first -> new OwnedSegment(segment, ++serial));
         owned.isOwned = true;
+        owned.known.or(resting);
         if (segment.hasJobs()) {
             groups.obtain(segment.group(), peers.clock().next(), 0);
             update(owned);
@@ -181,12 +187,13 @@ public final class OwnedSegments implements Ownership {
     }
 
     @Override
-    public void onDisowned(Segment segment) {
+    public BitSet onDisowned(Segment segment) {
         if (segment.hasOutcomes()) {
-            return;
+            return new BitSet(0);
         }
         OwnedSegment owned = of(segment);
         BitSet unloaded = owned.unloaded();
+        BitSet resting = resting(owned);
         unclaimed.removeIf(earlier -> !awaitsClaims.test(earlier.group()));
         if (awaitsClaims.test(segment.group())
                 && (!owned.doubtful.isEmpty()
@@ -209,6 +216,29 @@ public final class OwnedSegments implements Ownership {
             }
         }
         forgetIfUnused(owned);
+        return resting;
+    }
+
+    /**
+     * The jobs that no worker can have, so that the next owner need not read them before it starts others. A job with a status may still get a
+     * late report or a claim.
+     */
+    private BitSet resting(OwnedSegment owned) {
+        isInDoubt &= needsInquiry || awaitsAnswers.getAsBoolean();
+        if (isInDoubt || awaitsClaims.test(owned.segment.group())) {
+            return new BitSet(0);
+        }
+        BitSet resting = owned.unloaded();
+        resting.andNot(owned.doubtful);
+        for (Job job : owned.loaded()) {
+            resting.set(
+                    job.slot,
+                    job.state == Job.State.WAITING || job.state == Job.State.BLOCKED || job.state == Job.State.DELAYED);
+        }
+        for (int slot = resting.nextSetBit(0); slot >= 0; slot = resting.nextSetBit(slot + 1)) {
+            resting.set(slot, owned.segment.revision(slot) == 0);
+        }
+        return resting;
     }
 
     private void countLeaving(Segment segment, int jobs) {

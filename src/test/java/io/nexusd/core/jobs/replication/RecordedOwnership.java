@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.jobs.segment.Segment;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ final class RecordedOwnership implements Ownership {
     boolean isPinned;
 
     @Override
-    public void onOwned(Segment segment) {
+    public void onOwned(Segment segment, BitSet resting) {
         segments.put(segment.id.index(), segment);
         events.add("owned " + segment.id.index());
     }
@@ -27,8 +28,9 @@ final class RecordedOwnership implements Ownership {
     }
 
     @Override
-    public void onDisowned(Segment segment) {
+    public BitSet onDisowned(Segment segment) {
         events.add("disowned " + segment.id.index());
+        return new BitSet();
     }
 
     @Override
