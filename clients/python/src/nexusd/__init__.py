@@ -1,12 +1,13 @@
 """Client for NexusD, a publish/subscribe daemon without a broker: `Client` blocks, `AsyncClient` is for asyncio."""
 
 from . import _host  # noqa: F401
-from ._async_client import AsyncClient, AsyncPendingPublish, AsyncSubscription
+from ._async_client import AsyncClient, AsyncJob, AsyncPendingPublish, AsyncSubscription
 from ._backlog import Backlog
-from ._client import Client, PendingPublish, Subscription
+from ._client import Client, Job, PendingPublish, Subscription
 from ._errors import (
     ClosedError,
     DeniedError,
+    JobNotFoundError,
     NexusdError,
     NoReplyError,
     NoRespondersError,
@@ -18,14 +19,16 @@ from ._errors import (
     UnconfirmedError,
 )
 from ._events import Dropped, Ended, Event, Gap, Resumed
+from ._job_state import JobFailedError, JobOutput, JobStage, JobState
 from ._message import Message, NodeReceipt, Payload, Receipt
-from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions, Tls
+from ._options import ClientOptions, JobOptions, PublishOptions, RequestOptions, SubscribeOptions, Tls
 from ._presence import AsyncPresence, Presence
 from ._retained import AsyncRetainedMap, Change, RetainedMap
 from ._status import ConnectionState, Statistics
 
 __all__ = [
     "AsyncClient",
+    "AsyncJob",
     "AsyncPendingPublish",
     "AsyncPresence",
     "AsyncRetainedMap",
@@ -41,6 +44,13 @@ __all__ = [
     "Ended",
     "Event",
     "Gap",
+    "Job",
+    "JobFailedError",
+    "JobNotFoundError",
+    "JobOptions",
+    "JobOutput",
+    "JobStage",
+    "JobState",
     "Message",
     "NexusdError",
     "NoReplyError",

@@ -6,6 +6,7 @@ import asyncio
 import math
 import sys
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Mapping, Sequence
+from datetime import timedelta
 from time import monotonic
 from typing import TYPE_CHECKING
 
@@ -17,8 +18,10 @@ from ._consumer import Consumer
 from ._core import Core
 from ._errors import ClosedError
 from ._inbox import Inbox
+from ._job_options import tracked
+from ._job_state import JobOutput, JobState
 from ._message import Message, Payload, Receipt, encode
-from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
+from ._options import ClientOptions, JobOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
 from ._presence import AsyncPresence
 from ._requests import REPLY_TO, send_reply
@@ -111,6 +114,42 @@ class AsyncClient:
         Workers(consumer, answer, self._core.traces).start()
         return AsyncSubscription(self._core, consumer)
 
+    async def submit(
+        self,
+        topic: str,
+        payload: Payload,
+        *,
+        keep: float | timedelta | None = None,
+        group: str | None = None,
+        **options: Unpack[JobOptions],
+    ) -> AsyncJob:
+        """Publishes a tracked job. Its outcome is kept for `keep` after its end: a day by default, and 14 at most.
+
+        If the topic has several groups, `group` names the one whose job is tracked.
+        """
+        return AsyncJob(self._core, await run_async(self._core.publish(topic, payload, tracked(options, keep, group))))
+
+    async def job(self, job_id: str) -> JobState:
+        """Returns the state of a tracked job, or raises JobNotFoundError."""
+        return await run_async(self._core.jobs.ask("GetJob", job_id))
+
+    async def watch_job(self, job_id: str) -> AsyncGenerator[JobState]:
+        """Yields the present state of a tracked job and its changes, until it has ended or failed.
+
+        A slow reader gets only the latest state.
+        """
+        with self._core.jobs.watch(job_id) as watch:
+            while not watch.is_over:
+                yield await run_async(watch.next())
+
+    async def job_result(self, job_id: str, timeout: float | None = None) -> JobOutput:
+        """Waits for the result of a tracked job. Raises JobFailedError, JobNotFoundError or TimeoutError."""
+        return await run_async(self._core.jobs.result(job_id, timeout))
+
+    async def cancel(self, job_id: str) -> JobState:
+        """Cancels a tracked job. Returns its state: `cancelled`, one with `stopping`, or the one it had ended in."""
+        return await run_async(self._core.jobs.ask("CancelJob", job_id))
+
     async def get_backlog(self, group: str, topic_filter: str) -> Backlog:
         """Counts the jobs of a group in the mesh. It needs the right of a worker of that group."""
         return await run_async(_backlog.ask(self._core.standing, "GetBacklog", group, topic_filter))
@@ -161,6 +200,24 @@ class AsyncClient:
 
     async def __aexit__(self, *exception: object) -> None:
         await run_async(self._core.close(None, always_waits=True))
+
+
+class AsyncJob:
+    """A tracked job that was submitted. Its `id` serves any process of the same principal."""
+
+    __slots__ = ("_core", "id", "receipt")
+
+    def __init__(self, core: Core, receipt: Receipt) -> None:
+        self._core = core
+        self.id = receipt.message_id
+        self.receipt = receipt
+
+    async def result(self, timeout: float | None = None) -> JobOutput:
+        """As `AsyncClient.job_result`."""
+        return await run_async(self._core.jobs.result(self.id, timeout))
+
+    def __repr__(self) -> str:
+        return f"<AsyncJob {self.id}>"
 
 
 class AsyncPendingPublish:

@@ -13,7 +13,7 @@ from types import CoroutineType
 
 from . import _tracing
 from ._consumer import Consumer, check_result, enter_trace
-from ._deliveries import Delivery
+from ._delivery import Delivery
 from ._errors import NexusdError
 from ._message import Message
 from ._waiting import run_async
@@ -102,8 +102,9 @@ class Workers:
                     if type(result) is CoroutineType or (result is not None and inspect.isawaitable(result)):
                         result = await result
                     if result is not None:
-                        is_work = is_acknowledged and isinstance(result, Future)
-                        check_result(await asyncio.wrap_future(result) if is_work else result)  # type: ignore[arg-type]
+                        if is_acknowledged and isinstance(result, Future):
+                            result = await asyncio.wrap_future(result)
+                        check_result(result)
                 except BaseException as error:
                     if _ends_the_program(error):
                         consumer.finish(message, None)
@@ -115,7 +116,7 @@ class Workers:
                     is_cancelled |= not isinstance(error, Exception)
                 else:
                     if is_acknowledged:
-                        consumer.finish(message, "acknowledged")
+                        consumer.complete(message, result)
                 finally:
                     if leave_trace is not None:
                         leave_trace()

@@ -29,6 +29,16 @@ def text(name: str, value: object) -> None:
         raise ValueError(f"{name} has a surrogate at position {error.start}; it must be valid Unicode") from None
 
 
+def payload(name: str, value: object) -> bytes:
+    """Returns a copy in bytes."""
+    if isinstance(value, str):
+        text(name, value)
+        return value.encode()
+    if isinstance(value, bytes | bytearray | memoryview):
+        return bytes(value)
+    raise wrong_type(name, value, "bytes or a str; encode other values, for example with json.dumps")
+
+
 def texts_by_name(name: str, value: object) -> None:
     if not isinstance(value, Mapping):
         raise wrong_type(name, value, "a mapping from str to str")

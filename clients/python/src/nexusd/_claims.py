@@ -3,6 +3,7 @@
 from collections import deque
 from collections.abc import Iterable
 
+from ._job_outputs import acknowledgements
 from .generated import sidecar_pb2 as pb
 
 _MAX_CLAIMS = 10_000
@@ -10,6 +11,8 @@ _MAX_CLAIMS = 10_000
 _UNANSWERED_REPORTS = 256
 
 _Job = tuple[str, int, int]
+# The rejection of a job, or the result with which it was acknowledged. None stands for no result.
+_Report = pb.AckRequest | pb.JobOutput | None
 
 
 def _job(raw: pb.Message) -> _Job:
@@ -20,16 +23,15 @@ class Claims[D]:
     """The daemon answers a claim with a new delivery, which takes the place of the first. Callers hold the lock."""
 
     def __init__(self, concurrency: int) -> None:
-        # Each with its rejection, or None if it was acknowledged.
-        self._reported: deque[tuple[_Job, pb.AckRequest | None]] = deque(maxlen=concurrency + _UNANSWERED_REPORTS)
+        self._reported: deque[tuple[_Job, _Report]] = deque(maxlen=concurrency + _UNANSWERED_REPORTS)
         # Those that the present stream has claimed, each with its running delivery or its report.
-        self._awaited: dict[_Job, D | pb.AckRequest | None] = {}
+        self._awaited: dict[_Job, D | _Report] = {}
 
-    def on_reported(self, raw: pb.Message, rejection: pb.AckRequest | None) -> None:
+    def on_reported(self, raw: pb.Message, report: _Report) -> None:
         job = _job(raw)
-        self._reported.append((job, rejection))
+        self._reported.append((job, report))
         if self._awaited and job in self._awaited:
-            self._awaited[job] = rejection
+            self._awaited[job] = report
 
     def renew(self, running: Iterable[tuple[pb.Message, D]]) -> list[pb.JobClaim]:
         """Returns the claims for a new stream."""
@@ -56,6 +58,8 @@ class Claims[D]:
         state = self._awaited.pop(job)
         if state is None:
             return pb.AckRequest(delivery_ids=[raw.delivery_id])
+        if isinstance(state, pb.JobOutput):
+            return next(acknowledgements([(raw.delivery_id, state)]))
         if isinstance(state, pb.AckRequest):
             report = pb.AckRequest()
             report.CopyFrom(state)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import math
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from concurrent.futures import Future
+from datetime import timedelta
 from time import monotonic
 from typing import TYPE_CHECKING
 
@@ -15,8 +16,10 @@ from ._backlog import Backlog
 from ._consumer import Consumer, check_result, enter_trace
 from ._core import Core
 from ._errors import ClosedError, NexusdError
+from ._job_options import tracked
+from ._job_state import JobOutput, JobState
 from ._message import Message, Payload, Receipt, encode
-from ._options import ClientOptions, PublishOptions, RequestOptions, SubscribeOptions
+from ._options import ClientOptions, JobOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
 from ._presence import Presence
 from ._requests import REPLY_TO, send_reply
@@ -105,6 +108,42 @@ class Client:
         _serve(consumer, answer, self._core.traces)
         return Subscription(self._core, consumer)
 
+    def submit(
+        self,
+        topic: str,
+        payload: Payload,
+        *,
+        keep: float | timedelta | None = None,
+        group: str | None = None,
+        **options: Unpack[JobOptions],
+    ) -> Job:
+        """Publishes a tracked job. Its outcome is kept for `keep` after its end: a day by default, and 14 at most.
+
+        If the topic has several groups, `group` names the one whose job is tracked.
+        """
+        return Job(self._core, run(self._core.publish(topic, payload, tracked(options, keep, group))))
+
+    def job(self, job_id: str) -> JobState:
+        """Returns the state of a tracked job, or raises JobNotFoundError."""
+        return run(self._core.jobs.ask("GetJob", job_id))
+
+    def watch_job(self, job_id: str) -> Generator[JobState]:
+        """Yields the present state of a tracked job and its changes, until it has ended or failed.
+
+        A slow reader gets only the latest state.
+        """
+        with self._core.jobs.watch(job_id) as watch:
+            while not watch.is_over:
+                yield run(watch.next())
+
+    def job_result(self, job_id: str, timeout: float | None = None) -> JobOutput:
+        """Waits for the result of a tracked job. Raises JobFailedError, JobNotFoundError or TimeoutError."""
+        return run(self._core.jobs.result(job_id, timeout))
+
+    def cancel(self, job_id: str) -> JobState:
+        """Cancels a tracked job. Returns its state: `cancelled`, one with `stopping`, or the one it had ended in."""
+        return run(self._core.jobs.ask("CancelJob", job_id))
+
     def get_backlog(self, group: str, topic_filter: str) -> Backlog:
         """Counts the jobs of a group in the mesh. It needs the right of a worker of that group."""
         return run(_backlog.ask(self._core.standing, "GetBacklog", group, topic_filter))
@@ -156,6 +195,24 @@ class Client:
 
     def __exit__(self, *exception: object) -> None:
         run(self._core.close(None, always_waits=True))
+
+
+class Job:
+    """A tracked job that was submitted. Its `id` serves any process of the same principal."""
+
+    __slots__ = ("_core", "id", "receipt")
+
+    def __init__(self, core: Core, receipt: Receipt) -> None:
+        self._core = core
+        self.id = receipt.message_id
+        self.receipt = receipt
+
+    def result(self, timeout: float | None = None) -> JobOutput:
+        """As `Client.job_result`."""
+        return run(self._core.jobs.result(self.id, timeout))
+
+    def __repr__(self) -> str:
+        return f"<Job {self.id}>"
 
 
 class PendingPublish:
@@ -253,13 +310,15 @@ def _work(consumer: Consumer, handler: Callable[[Message], object], traces: bool
             leave_trace = enter_trace(message) if traces and _tracing.MODULE in sys.modules else None
             try:
                 if (result := handler(message)) is not None:
-                    check_result(result.result() if is_acknowledged and isinstance(result, Future) else result)
+                    if is_acknowledged and isinstance(result, Future):
+                        result = result.result()
+                    check_result(result)
             except BaseException as error:
                 # Also SystemExit, which would end only this thread.
                 consumer.fail(message, error)
             else:
                 if is_acknowledged:
-                    consumer.finish(message, "acknowledged")
+                    consumer.complete(message, result)
             if leave_trace is not None:
                 leave_trace()
     except NexusdError:

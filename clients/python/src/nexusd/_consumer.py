@@ -12,7 +12,8 @@ from time import monotonic
 
 from . import _log, _tracing
 from ._connector import Connector
-from ._deliveries import Deliveries, Delivery
+from ._deliveries import Deliveries
+from ._delivery import Delivery
 from ._errors import ClosedError, UnavailableError, fresh
 from ._feed import Feed
 from ._inbox import Inbox
@@ -145,6 +146,13 @@ class Consumer:
         if self._deliveries is not None:
             self._deliveries.finish(message, outcome if self._is_implicit else outcome or "rejected", error)
 
+    def complete(self, message: Message, result: object) -> None:
+        """Ends the work of a handler that has returned."""
+        if result is not None and message._lease is not None and (problem := message._lease.set_result(result, "")):
+            self.finish(message, "given_up", problem)
+        else:
+            self.finish(message, "acknowledged")
+
     @contextmanager
     def step(self, message: Message) -> Iterator[None]:
         """One step of a loop over deliveries. Its normal end acknowledges only for a name without `acknowledge`."""
@@ -155,7 +163,7 @@ class Consumer:
             yield
             if self._is_implicit:
                 outcome = "acknowledged"
-            elif message.outcome is None:
+            elif message.outcome is None and not _is_job_cancelled(message):
                 error = "the loop has passed over it without ack()"
                 _log.warn("the loop has passed over message %s without ack(), so it is delivered again", message.id)
         finally:
@@ -174,7 +182,8 @@ class Consumer:
         """Ends the work of a handler that has raised an error. The report comes first, since a logger may block."""
         text = error_text(error) if self._sends_errors else ""
         self.finish(message, "given_up" if is_unreadable(message, error) else "rejected", text)
-        log.error("the handler of %r has failed for message %s", message.topic, message.id, exc_info=error)
+        if not _is_job_cancelled(message):
+            log.error("the handler of %r has failed for message %s", message.topic, message.id, exc_info=error)
 
     def is_read_by_caller(self) -> bool:
         """Whether a drain needs the calling code to read on."""
@@ -253,6 +262,10 @@ class Consumer:
     def _call_deadline(deadline: float) -> float:
         now = monotonic()
         return min(now + _UNSUBSCRIBE_S, max(deadline, now + LAST_CALL_S))
+
+
+def _is_job_cancelled(message: Message) -> bool:
+    return isinstance(message._lease, Delivery) and message._lease.is_job_cancelled
 
 
 def _caller() -> object:

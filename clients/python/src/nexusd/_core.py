@@ -31,6 +31,7 @@ from ._receipts import AwaitedPublish
 from ._requests import Requests
 from ._standing import StandingCalls
 from ._status import ConnectionState, Statistics
+from ._tracked_jobs import TrackedJobs
 from ._waiting import Latch, Steps, new_lock, run, start_closing
 
 _FLUSH_S = 5.0
@@ -58,6 +59,7 @@ class Core:
         reply_topic = options.get("reply_topic") or "replies"
         self._requests = Requests(self._connector, self.outbox, reply_topic, self._subscribe_to_replies)
         self.standing = StandingCalls(self._connector, self._timeout_s, self._check_open)
+        self.jobs = TrackedJobs(self.standing, self._timeout_s, self._check_open)
         self._lock = new_lock()
         self._consumers: set[Consumer] = set()
         self._closing = Latch()
@@ -197,6 +199,8 @@ class Core:
         self.standing.cancel()
         self._publisher.close()
         self._connector.close()
+        if not self.is_inherited:
+            self.jobs.close()
         _log.flush()
         _open.discard(self)
         self._closed.set()

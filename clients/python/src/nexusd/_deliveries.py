@@ -3,7 +3,6 @@
 import math
 import random
 import time
-from collections import OrderedDict
 from collections.abc import Callable, Sequence
 from time import monotonic
 from typing import cast
@@ -11,12 +10,15 @@ from typing import cast
 from . import _checks as checks
 from . import _log, _time_limit
 from ._claims import Claims
+from ._delivery import Delivery
 from ._errors import NexusdError
 from ._inbox import Inbox
+from ._job_outputs import PROGRESS_INTERVAL_S, Acknowledged
 from ._message import Message, Outcome, Received
 from ._options import SubscribeOptions
 from ._prefetch import Prefetch
 from ._reports import Reports
+from ._steps import StepRunner
 from ._time_limit import GRACE_S, TimeLimit
 from ._waiting import Latch, Signal, start_thread
 from .generated import sidecar_pb2 as pb
@@ -27,7 +29,6 @@ _STALE_S = 0.1
 # The work after which outcomes are written before the next handler starts, which may keep the interpreter's lock.
 _MAX_UNWRITTEN_S = 0.0005
 
-_REMEMBERED_IDS = 16_384
 # The number of waiting deliveries from which a second call for acknowledgements pays.
 _BURST_DELIVERIES = 4
 
@@ -38,67 +39,6 @@ _MAX_TWIN_DELAY_S = 5.0
 def retry_delay_s(deliveries: int) -> float:
     """The four waits between five deliveries take at least 1.5 s."""
     return min(30.0, 0.2 * 2.0 ** min(max(deliveries - 1, 0), 10)) * random.uniform(0.5, 1)
-
-
-class Delivery:
-    """The lease of one message. Its reports go to the stream that has delivered it."""
-
-    # The state of the time limit. Most deliveries keep these defaults.
-    extended_until = renewed_until = 0.0
-    cancelled_at = math.inf
-    timeout = ""
-    """The reason, once the limit is reached."""
-    gives_up = False
-    was_stopped = False
-    """Whether the handler has learned of its cancellation, so that its return does not mean that the work is done."""
-    is_overdue = False
-    """Whether its timeout was reported while it is running. The daemon then waits for a second report."""
-    left_at = math.inf
-    """When the reader that has it asked for the next message."""
-    reader: object = None
-    stop: Callable[[Delivery], object] | None = None
-    is_reported = False
-    outcome: Outcome | None = None
-    is_held = False
-    """Whether a handler or the step of a loop has it. Otherwise its work ends with its report."""
-
-    def __init__(self, owner: Deliveries, raw: pb.Message, reports: Reports, now: float) -> None:
-        self._owner = owner
-        self.raw = raw
-        self.message_id = raw.message_id
-        self.reports = reports
-        # Its arrival, and later its start.
-        self.since = now
-
-    def is_cancelled(self) -> bool:
-        self.was_stopped = bool(self.timeout)
-        return self.was_stopped
-
-    def settle(self, outcome: Outcome, delay_s: float | None, waits: bool = True, error: str = "") -> None:
-        if waits and outcome == "acknowledged" and self._owner.acknowledge_in_burst(self):
-            return
-        self._owner.report(self, outcome, delay_s, error)
-        if waits:
-            self.reports.await_written()
-
-    def extend(self, limit_s: float | None) -> None:
-        with self._owner.lock:
-            if not self.is_reported and not self.timeout:
-                rules = self._owner.time_limit
-                self.extended_until = max(self.extended_until, monotonic() + (limit_s or rules.restart_s))
-                # The daemon gets a longer time too, since the handler may keep the client from renewing.
-                self.renew(max(limit_s or 0, self.lease_left_s()))
-        self.reports.await_written()
-
-    def lease_left_s(self) -> float:
-        return (self.renewed_until or self.since + self._owner.time_limit.lease_s) - monotonic()
-
-    def renew(self, at_least_s: float = 0) -> None:
-        lease_s = self._owner.time_limit.lease_s
-        extension_ms = checks.milliseconds(at_least_s) if at_least_s > lease_s else 0
-        self.renewed_until = monotonic() + max(at_least_s, lease_s)
-        if lease_s < math.inf:
-            self.reports.send(pb.AckRequest(extended=[self.raw.delivery_id], extension_ms=extension_ms))
 
 
 def _delivery(message: Message) -> Delivery:
@@ -124,7 +64,7 @@ class Deliveries(Inbox):
         # A name without `acknowledge`: the next step of a loop acknowledges a message.
         self.is_implicit = not options.get("acknowledge")
         self._concurrency = request.concurrency
-        self._is_in_group = bool(request.group)
+        self.is_in_group = bool(request.group)
         self._prefetch = Prefetch()
         self.time_limit = TimeLimit(options)
         self._running: set[Delivery] = set()
@@ -134,7 +74,8 @@ class Deliveries(Inbox):
         self._received: dict[object, Delivery] = {}
         self._overdue = 0
         self._claims: Claims[Delivery] = Claims(request.concurrency)
-        self._acknowledged: OrderedDict[str, None] = OrderedDict()
+        self._acknowledged = Acknowledged()
+        self.timer = StepRunner(2 * PROGRESS_INTERVAL_S)
         self._reports: Reports | None = None
         # Those of the current stream, and of draining daemons, which still take the outcomes of running handlers.
         self._open_reports: list[Reports] = []
@@ -163,7 +104,7 @@ class Deliveries(Inbox):
                 for delivery in self._running
                 if not (delivery.is_reported or delivery.is_overdue)
             )
-            if self._is_in_group and (claims := self._claims.renew(running)):
+            if self.is_in_group and (claims := self._claims.renew(running)):
                 reports.send(pb.AckRequest(claims=claims))
             self._count_overdue(0)
             return reports
@@ -217,10 +158,26 @@ class Deliveries(Inbox):
         if isinstance(claimed, Delivery):
             claimed.raw, claimed.reports = raw, reports
             claimed.renew(claimed.lease_left_s())
+            claimed.send_progress()
             self._state(self._slots())
         elif claimed is not None:
             reports.send(claimed)
         return claimed is not None
+
+    def cancel(self, delivery_ids: set[int]) -> None:
+        """The jobs of these deliveries of the current stream are cancelled."""
+
+        def is_named(delivery: Delivery) -> bool:
+            return delivery.reports is self._reports and delivery.raw.delivery_id in delivery_ids
+
+        with self.lock:
+            if unstarted := [message for message in self._waiting() if is_named(_delivery(message))]:
+                self._release(unstarted, self._slots())
+            for delivery in list(filter(is_named, self._running)):
+                if not (delivery.is_reported or delivery.is_job_cancelled):
+                    delivery.is_job_cancelled = True
+                    if delivery.stop is not None and not delivery.timeout:
+                        delivery.stop(delivery)
 
     def poll(self) -> Message | None:
         while True:
@@ -242,6 +199,8 @@ class Deliveries(Inbox):
         delivery = _delivery(message)
         delivery.is_held, delivery.stop = True, stop
         self._held[delivery.message_id] = delivery
+        if delivery.is_job_cancelled and stop is not None:
+            stop(delivery)
 
     def on_received(self, message: Message, reader: object) -> None:
         """`receive` returns a delivery."""
@@ -265,6 +224,9 @@ class Deliveries(Inbox):
             self._held.pop(delivery.message_id, None)
             if delivery.is_reported:
                 self._on_finished(delivery)
+            elif delivery.is_job_cancelled and not delivery.timeout and outcome != "acknowledged":
+                # Unlike a rejection, a release never makes a dead letter.
+                self.report(delivery, "postponed", 0)
             elif delivery.timeout and (delivery.was_stopped or outcome != "acknowledged"):
                 self.report(delivery, "given_up" if delivery.gives_up else "rejected", None, delivery.timeout)
             elif outcome is None:
@@ -288,7 +250,7 @@ class Deliveries(Inbox):
             delivery.is_reported = True
             delivery.outcome = "acknowledged"
             reports.acknowledge_later(delivery.raw.delivery_id)
-            self._remember(delivery.raw)
+            self._remember(delivery)
             if not delivery.is_held:
                 self._on_finished(delivery)
             # Otherwise the daemon would send the next messages one by one, which costs far more than batches.
@@ -297,11 +259,9 @@ class Deliveries(Inbox):
         reports.write_directly(call, delivery.raw.delivery_id, prefetch)
         return True
 
-    def _remember(self, raw: pb.Message) -> None:
-        self._claims.on_reported(raw, None)
-        self._acknowledged[raw.message_id] = None
-        if len(self._acknowledged) > _REMEMBERED_IDS:
-            self._acknowledged.popitem(last=False)
+    def _remember(self, delivery: Delivery) -> None:
+        self._claims.on_reported(delivery.raw, delivery.result)
+        self._acknowledged.add(delivery.message_id, delivery.result)
 
     def await_written(self) -> None:
         for reports in self._open_reports:
@@ -313,13 +273,13 @@ class Deliveries(Inbox):
             if delivery.is_reported:
                 if outcome == "acknowledged" and delivery.timeout and delivery.left_at < math.inf:
                     # It was done after all, so its next delivery here starts no work.
-                    self._remember(raw)
+                    self._remember(delivery)
                 return
             delivery.is_reported = True
             delivery.outcome = outcome
             if outcome == "acknowledged":
-                delivery.reports.acknowledge(raw.delivery_id)
-                self._remember(raw)
+                delivery.reports.acknowledge(raw.delivery_id, delivery.result)
+                self._remember(delivery)
             elif outcome == "postponed":
                 delay_ms = checks.milliseconds(retry_after_s)
                 self._return(delivery, pb.AckRequest(released=[raw.delivery_id], release_delay_ms=delay_ms))
@@ -370,9 +330,9 @@ class Deliveries(Inbox):
             self._tell_poller()
 
     def _start(self, delivery: Delivery) -> bool:
-        if delivery.message_id in self._acknowledged:
+        if delivery.message_id in self._acknowledged.ids:
             # The acknowledgement was lost or late.
-            delivery.reports.acknowledge(delivery.raw.delivery_id)
+            delivery.reports.acknowledge(delivery.raw.delivery_id, self._acknowledged.result_of(delivery.message_id))
             return False
         if (earlier := self._held.get(delivery.message_id)) is not None:
             # Another worker can take it, or this one when that handler has ended.
@@ -424,7 +384,8 @@ class Deliveries(Inbox):
         # Nothing shows that anybody works on a message that its reader has left, so the default is one lease.
         usual = delivery.left_at + rules.lease_s if is_left and rules.is_default else delivery.since + rules.limit_s
         deadline = max(usual, delivery.extended_until)
-        if now >= deadline and not delivery.timeout:
+        # The handler of a cancelled job was told to stop already, and keeps its lease until it has ended.
+        if now >= deadline and not delivery.timeout and (is_left or not delivery.is_job_cancelled):
             delivery.gives_up = rules.is_default and not is_left and deadline == usual
             delivery.timeout = _time_limit.reason(deadline - delivery.since, delivery.gives_up)
             delivery.cancelled_at = now
@@ -460,7 +421,7 @@ class Deliveries(Inbox):
         if self._reports is None or not self._items:
             return
         # Without a group nobody else can start them, but their time must not run while they wait.
-        if self._is_in_group or (self._prefetch.messages == 0 and self._slots() < self._stated):
+        if self.is_in_group or (self._prefetch.messages == 0 and self._slots() < self._stated):
             surplus = self._waiting()[max(0, self._concurrency - len(self._running)) :]
             if surplus and monotonic() - _delivery(surplus[0]).since >= _STALE_S:
                 self._release(surplus, self._slots())

@@ -47,6 +47,10 @@ class NoReplyError(NexusdError, TimeoutError):
     """The request was sent, and no reply came in time."""
 
 
+class JobNotFoundError(NexusdError, LookupError):
+    """No tracked job of this principal has the id, or its outcome has expired."""
+
+
 def fresh(error: NexusdError) -> NexusdError:
     """Returns a copy to raise. A stored exception would collect the frames, and so the payloads, of all its callers."""
     return copy.copy(error)

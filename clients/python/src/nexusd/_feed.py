@@ -185,6 +185,8 @@ class Feed:
                 self._on_info(link, stream, event.subscription_info)
             case "heartbeat" if event.heartbeat.position:
                 self._position.move_to(event.heartbeat.position)
+            case "cancelled_jobs" if self._deliveries is not None:
+                self._deliveries.cancel(set(event.cancelled_jobs.delivery_ids))
             case "gap":
                 self._inbox.add_event(_gap(None, [event.gap]))
             case "backpressure_warning":

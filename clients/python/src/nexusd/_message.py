@@ -96,6 +96,10 @@ class Lease(Protocol):
 
     def is_cancelled(self) -> bool: ...
 
+    def set_result(self, value: object, content_type: str) -> str: ...
+
+    def set_progress(self, value: object) -> None: ...
+
 
 class _RecordingLease:
     outcome: Outcome | None = None
@@ -108,6 +112,12 @@ class _RecordingLease:
 
     def is_cancelled(self) -> bool:
         return False
+
+    def set_result(self, value: object, content_type: str) -> str:
+        return ""
+
+    def set_progress(self, value: object) -> None:
+        """Nobody reads it."""
 
 
 class Message:
@@ -134,7 +144,7 @@ class Message:
                 message_id=str(uuid.uuid4()),
                 timestamp_ms=clock.time_ns() // 1_000_000,
                 topic=topic,
-                payload=_to_bytes(payload),
+                payload=checks.payload("the payload", payload),
                 headers=dict(headers or {}),
                 content_type=content_type,
                 correlation_id=correlation_id,
@@ -218,15 +228,28 @@ class Message:
         """What was reported about a delivery, or about a message that a test has created."""
         return None if self._lease is None else self._lease.outcome
 
-    def ack(self, *, wait: bool = True) -> None:
+    def ack(self, *, wait: bool = True, result: Payload | None = None, content_type: str = "") -> None:
         """Acknowledges the message. Only the first outcome counts, and only in an acknowledged subscription.
 
         Without `wait` it is much faster, but the acknowledgement leaves only when other threads get to run.
+        A tracked job keeps the `result` with its `content_type`, and fails if that is above 65,536 bytes.
         """
         if type(wait) is not bool:
             checks.flag("wait", wait)
-        if self._lease is not None:
+        if self._lease is None:
+            return
+        if result is not None and (problem := self._lease.set_result(result, content_type)):
+            self._lease.settle("given_up", None, wait, problem)
+        else:
             self._lease.settle("acknowledged", None, wait)
+
+    def progress(self, value: object) -> None:
+        """States the progress of a tracked job: bytes, a str, or another value as JSON, of up to 1,024 bytes.
+
+        It neither blocks nor raises an error, and has no effect on other messages.
+        """
+        if self._lease is not None:
+            self._lease.set_progress(value)
 
     def reject(self, delay: float | None = None, *, error: BaseException | str | None = None) -> None:
         """Has the message delivered again after `delay` seconds; by default, a time that grows with each delivery.
@@ -245,7 +268,11 @@ class Message:
 
     @property
     def is_cancelled(self) -> bool:
-        """Whether the handler has reached its time limit. One that has seen this fails, unless it calls `ack`."""
+        """Whether the handler is to stop, because it has reached its time limit or its job is cancelled.
+
+        A handler that has seen its time limit fails, unless it calls `ack`. A cancelled job is done if its handler
+        returns, and cancelled if the handler raises an exception or calls `reject`.
+        """
         return self._lease is not None and self._lease.is_cancelled()
 
     def give_up(self) -> None:
@@ -300,7 +327,7 @@ def encode(topic: str, payload: Payload, options: PublishOptions, resends: bool 
     if type(topic) is not str or not topic.isascii():
         checks.text("the topic", topic)
     if type(payload) is not bytes:
-        payload = _to_bytes(payload)
+        payload = checks.payload("the payload", payload)
     if not options:
         # Creating a message of protobuf takes several times as long.
         name = topic.encode()
@@ -324,15 +351,6 @@ def encode(topic: str, payload: Payload, options: PublishOptions, resends: bool 
         wait_timeout_ms=checks.milliseconds(options.get("await_delivery")),
     ).SerializeToString()
     return _head(1, len(body)) + body
-
-
-def _to_bytes(payload: object) -> bytes:
-    if isinstance(payload, str):
-        checks.text("the payload", payload)
-        return payload.encode()
-    if isinstance(payload, bytes | bytearray | memoryview):
-        return bytes(payload)
-    raise checks.wrong_type("the payload", payload, "bytes or a str; encode other values, for example with json.dumps")
 
 
 def _head(field: int, size: int) -> bytes:

@@ -67,12 +67,8 @@ class RequestOptions(TypedDict, total=False):
     """The time after which the message is not delivered any more."""
 
 
-class PublishOptions(RequestOptions, total=False):
+class JobOptions(RequestOptions, total=False):
     correlation_id: str | None
-    retain: bool | None
-    """Keeps the message for later subscriptions. An empty payload removes the kept one."""
-    require_job: bool | None
-    """Fails the publish unless the message becomes a job: if its topic has no group of workers, or if one is full."""
     delay: float | timedelta | None
     """The job starts no earlier than this, at most 366 days from now. The topic must have a consumer group."""
     deliver_at: datetime | None
@@ -81,6 +77,13 @@ class PublishOptions(RequestOptions, total=False):
     """Publishes with this id, topic and principal within the daemon's window, by default five minutes, are one job."""
     order_key: str | None
     """The jobs with this key run one at a time, in order. It cannot be combined with a delay."""
+
+
+class PublishOptions(JobOptions, total=False):
+    retain: bool | None
+    """Keeps the message for later subscriptions. An empty payload removes the kept one."""
+    require_job: bool | None
+    """Fails the publish unless the message becomes a job: if its topic has no group of workers, or if one is full."""
     await_delivery: float | None
     """For `publish`: the longest wait until each receiver has the message. `nodes` of the receipt has the outcome."""
 
@@ -158,15 +161,19 @@ REQUEST_RULES: dict[str, checks.Rule] = {
     "ttl": checks.duration,
 }
 
-PUBLISH_RULES: dict[str, checks.Rule] = {
+JOB_RULES: dict[str, checks.Rule] = {
     **REQUEST_RULES,
     "correlation_id": checks.text,
-    "retain": checks.flag,
-    "require_job": checks.flag,
     "delay": checks.delay,
     "deliver_at": checks.aware_time,
     "dedup_id": checks.text,
     "order_key": checks.text,
+}
+
+PUBLISH_RULES: dict[str, checks.Rule] = {
+    **JOB_RULES,
+    "retain": checks.flag,
+    "require_job": checks.flag,
     "await_delivery": checks.seconds(0.001, 600),
 }
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from . import _checks as checks
 from . import _log
 from ._errors import ClosedError, NexusdError, fresh
-from ._message import Payload, _to_bytes
+from ._message import Payload
 from ._standing import StandingCall, StandingCalls
 from ._waiting import Latch, Signal, Steps, Wait, new_lock, run, run_async
 from .generated import sidecar_pb2 as pb
@@ -39,7 +39,7 @@ class Hold:
         rules = {"content_type": checks.text, "headers": checks.texts_by_name}
         checks.options({"content_type": content_type, "headers": headers}, rules)
         request = self._request()
-        request.payload = _to_bytes(payload)
+        request.payload = checks.payload("the payload", payload)
         if not request.payload:
             raise ValueError("the payload is empty; a present value needs a payload")
         request.content_type = content_type or ""

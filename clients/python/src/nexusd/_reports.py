@@ -6,6 +6,7 @@ from time import monotonic
 
 from ._burst import CALL_S, Burst
 from ._direct import DirectCall
+from ._job_outputs import acknowledgements
 from ._link import CALL_ERRORS, OK, Link, Status
 from ._message import varint
 from ._waiting import Signal, start_thread
@@ -32,6 +33,8 @@ class Reports:
         self._written = Signal(lock)
         self._writes = 0
         self._acknowledged: list[int] = []
+        # The acknowledged deliveries that have results.
+        self._results: list[tuple[int, pb.JobOutput]] = []
         # Those of a burst. They get no answers there, so they are sent here too, and the daemon ignores one.
         self._repeated: list[int] = []
         self._heads: dict[int, bytes] = {}
@@ -42,7 +45,10 @@ class Reports:
 
     @property
     def is_written(self) -> bool:
-        return self.is_closed or not (self._acknowledged or self._requests or self._is_writing)
+        return self.is_closed or not (self._has_unsent() or self._is_writing)
+
+    def _has_unsent(self) -> bool:
+        return bool(self._acknowledged or self._requests or self._results)
 
     def start(self, link: Link, on_broken: Callable[[Status], None]) -> None:
         """Opens the call at once, since a draining daemon takes no new one when the first report is due."""
@@ -50,9 +56,12 @@ class Reports:
         self.burst = Burst(link, self._subscription_id, self._repeat)
         start_thread("reports", lambda: self._run(link, on_broken))
 
-    def acknowledge(self, delivery_id: int) -> None:
+    def acknowledge(self, delivery_id: int, result: pb.JobOutput | None = None) -> None:
         if not self.is_closed:
-            self._acknowledged.append(delivery_id)
+            if result is None:
+                self._acknowledged.append(delivery_id)
+            else:
+                self._results.append((delivery_id, result))
             self._changed.wake_all()
 
     def acknowledge_later(self, delivery_id: int) -> None:
@@ -99,14 +108,14 @@ class Reports:
     def await_written(self) -> None:
         """Waits until the reports so far have left. The caller may then keep the interpreter's lock, or exit."""
         with self._lock:
-            needed = self._writes + self._is_writing + bool(self._acknowledged or self._requests)
+            needed = self._writes + self._is_writing + self._has_unsent()
         for _ in range(_WRITE_WAITS):
             if self._written.block(lambda: self._writes >= needed or self.is_closed, monotonic() + _WRITE_WAIT_S):
                 return
 
     def await_answers(self, deadline: float) -> None:
         def is_answered() -> bool:
-            return self.is_over or not (self._acknowledged or self._requests or self._unanswered)
+            return self.is_over or not (self._has_unsent() or self._unanswered)
 
         self._answered.block(is_answered, deadline)
 
@@ -129,7 +138,7 @@ class Reports:
             on_broken(status)
 
     def _encoded(self) -> Iterator[bytes]:
-        while self._changed.block(lambda: self._acknowledged or self._requests or self.is_closed):
+        while self._changed.block(lambda: self._has_unsent() or self.is_closed):
             with self._lock:
                 requests, self._requests = self._requests, []
                 if self._acknowledged:
@@ -137,6 +146,9 @@ class Reports:
                     requests = requests or [pb.AckRequest()]
                     requests[0].delivery_ids.extend(self._acknowledged)
                     self._acknowledged = []
+                if self._results:
+                    requests.extend(acknowledgements(self._results))
+                    self._results = []
                 if self.is_over or not requests:
                     return
                 self._unanswered += len(requests)

@@ -48,6 +48,7 @@ class StandingCall:
         self.is_forked = False
         self.is_single = False
         """Whether the call has one response, and ends with it."""
+        self.error_of: Callable[[Status], NexusdError] = Status.error
         self._connector = connector
         self.request = request
         self._receiver = receiver
@@ -153,7 +154,7 @@ class StandingCall:
         if status.is_passing:
             self._connector.retire(link, status)
         elif not (self._is_answered and status.code in _LATER):
-            raise status.error()
+            raise self.error_of(status)
 
     def _attempt(self, link: Link) -> Generator[None, None, Status]:
         carrier = None
@@ -220,11 +221,13 @@ class StandingCalls:
         self._open.add(call)
         yield from call.start(self._timeout_s, self._runner)
 
-    def ask(self, method: str, request: bytes) -> Steps[bytes]:
+    def ask(
+        self, method: str, request: bytes, error_of: Callable[[Status], NexusdError] = Status.error
+    ) -> Steps[bytes]:
         """Makes a call with one response."""
         responses: list[bytes] = []
         call = StandingCall(self.connector, method, request, lambda response, _: responses.append(response))
-        call.is_single = True
+        call.is_single, call.error_of = True, error_of
         yield from self.start(call)
         return responses[0]
 

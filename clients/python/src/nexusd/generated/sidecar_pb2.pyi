@@ -39,6 +39,18 @@ class ChangeKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     CHANGE_EXPIRED: _ClassVar[ChangeKind]
     CHANGE_EVICTED: _ClassVar[ChangeKind]
     CHANGE_LEFT: _ClassVar[ChangeKind]
+
+class JobStage(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    JOB_NOT_FOUND: _ClassVar[JobStage]
+    JOB_DELAYED: _ClassVar[JobStage]
+    JOB_WAITING: _ClassVar[JobStage]
+    JOB_RUNNING: _ClassVar[JobStage]
+    JOB_FAILED: _ClassVar[JobStage]
+    JOB_DONE: _ClassVar[JobStage]
+    JOB_CANCELLED: _ClassVar[JobStage]
+    JOB_DELETED: _ClassVar[JobStage]
+    JOB_EXPIRED: _ClassVar[JobStage]
 WAIT_ACCEPTED: WaitFor
 WAIT_DELIVERED: WaitFor
 RECEIPT_DELIVERED: ReceiptOutcome
@@ -57,6 +69,15 @@ CHANGE_CLEARED: ChangeKind
 CHANGE_EXPIRED: ChangeKind
 CHANGE_EVICTED: ChangeKind
 CHANGE_LEFT: ChangeKind
+JOB_NOT_FOUND: JobStage
+JOB_DELAYED: JobStage
+JOB_WAITING: JobStage
+JOB_RUNNING: JobStage
+JOB_FAILED: JobStage
+JOB_DONE: JobStage
+JOB_CANCELLED: JobStage
+JOB_DELETED: JobStage
+JOB_EXPIRED: JobStage
 
 class RenewTokenRequest(_message.Message):
     __slots__ = ("stream_ids",)
@@ -213,7 +234,7 @@ class ResumeSubscribeRequest(_message.Message):
     def __init__(self, subscription_id: _Optional[str] = ..., topics: _Optional[_Iterable[str]] = ..., receive_retained: _Optional[bool] = ..., options: _Optional[_Union[SubscribeRequest, _Mapping]] = ..., position: _Optional[str] = ..., last_sequence_per_source: _Optional[_Mapping[str, int]] = ...) -> None: ...
 
 class MessageEvent(_message.Message):
-    __slots__ = ("subscription_info", "message", "retained_message", "heartbeat", "replay_message", "backpressure_warning", "message_batch", "gap")
+    __slots__ = ("subscription_info", "message", "retained_message", "heartbeat", "replay_message", "backpressure_warning", "message_batch", "gap", "cancelled_jobs")
     SUBSCRIPTION_INFO_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_FIELD_NUMBER: _ClassVar[int]
     RETAINED_MESSAGE_FIELD_NUMBER: _ClassVar[int]
@@ -222,6 +243,7 @@ class MessageEvent(_message.Message):
     BACKPRESSURE_WARNING_FIELD_NUMBER: _ClassVar[int]
     MESSAGE_BATCH_FIELD_NUMBER: _ClassVar[int]
     GAP_FIELD_NUMBER: _ClassVar[int]
+    CANCELLED_JOBS_FIELD_NUMBER: _ClassVar[int]
     subscription_info: SubscriptionInfo
     message: Message
     retained_message: Message
@@ -230,7 +252,8 @@ class MessageEvent(_message.Message):
     backpressure_warning: BackpressureWarning
     message_batch: MessageBatch
     gap: Gap
-    def __init__(self, subscription_info: _Optional[_Union[SubscriptionInfo, _Mapping]] = ..., message: _Optional[_Union[Message, _Mapping]] = ..., retained_message: _Optional[_Union[Message, _Mapping]] = ..., heartbeat: _Optional[_Union[Heartbeat, _Mapping]] = ..., replay_message: _Optional[_Union[Message, _Mapping]] = ..., backpressure_warning: _Optional[_Union[BackpressureWarning, _Mapping]] = ..., message_batch: _Optional[_Union[MessageBatch, _Mapping]] = ..., gap: _Optional[_Union[Gap, _Mapping]] = ...) -> None: ...
+    cancelled_jobs: CancelledJobs
+    def __init__(self, subscription_info: _Optional[_Union[SubscriptionInfo, _Mapping]] = ..., message: _Optional[_Union[Message, _Mapping]] = ..., retained_message: _Optional[_Union[Message, _Mapping]] = ..., heartbeat: _Optional[_Union[Heartbeat, _Mapping]] = ..., replay_message: _Optional[_Union[Message, _Mapping]] = ..., backpressure_warning: _Optional[_Union[BackpressureWarning, _Mapping]] = ..., message_batch: _Optional[_Union[MessageBatch, _Mapping]] = ..., gap: _Optional[_Union[Gap, _Mapping]] = ..., cancelled_jobs: _Optional[_Union[CancelledJobs, _Mapping]] = ...) -> None: ...
 
 class SubscriptionInfo(_message.Message):
     __slots__ = ("subscription_id", "topics", "timestamp_ms", "gap_detected", "missed_message_count", "replay_started", "members_total", "members_informed", "position", "node_id", "leases", "gaps", "durable")
@@ -324,7 +347,7 @@ class RetainedVersion(_message.Message):
     def __init__(self, timestamp_ms: _Optional[int] = ..., source_node_id: _Optional[str] = ..., message_id: _Optional[str] = ..., cleared: _Optional[bool] = ...) -> None: ...
 
 class AckRequest(_message.Message):
-    __slots__ = ("subscription_id", "delivery_ids", "up_to", "rejected", "redelivery_delay_ms", "released", "extended", "extension_ms", "concurrency", "prefetch", "give_up", "error", "stop_responses", "release_delay_ms", "timed_out", "still_running", "overdue_handlers", "blocked_after", "claims")
+    __slots__ = ("subscription_id", "delivery_ids", "up_to", "rejected", "redelivery_delay_ms", "released", "extended", "extension_ms", "concurrency", "prefetch", "give_up", "error", "stop_responses", "release_delay_ms", "timed_out", "still_running", "overdue_handlers", "blocked_after", "claims", "results", "progress")
     SUBSCRIPTION_ID_FIELD_NUMBER: _ClassVar[int]
     DELIVERY_IDS_FIELD_NUMBER: _ClassVar[int]
     UP_TO_FIELD_NUMBER: _ClassVar[int]
@@ -344,6 +367,8 @@ class AckRequest(_message.Message):
     OVERDUE_HANDLERS_FIELD_NUMBER: _ClassVar[int]
     BLOCKED_AFTER_FIELD_NUMBER: _ClassVar[int]
     CLAIMS_FIELD_NUMBER: _ClassVar[int]
+    RESULTS_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
     subscription_id: str
     delivery_ids: _containers.RepeatedScalarFieldContainer[int]
     up_to: int
@@ -363,7 +388,25 @@ class AckRequest(_message.Message):
     overdue_handlers: int
     blocked_after: int
     claims: _containers.RepeatedCompositeFieldContainer[JobClaim]
-    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: _Optional[bool] = ..., error: _Optional[str] = ..., stop_responses: _Optional[bool] = ..., release_delay_ms: _Optional[int] = ..., timed_out: _Optional[bool] = ..., still_running: _Optional[bool] = ..., overdue_handlers: _Optional[int] = ..., blocked_after: _Optional[int] = ..., claims: _Optional[_Iterable[_Union[JobClaim, _Mapping]]] = ...) -> None: ...
+    results: _containers.RepeatedCompositeFieldContainer[JobOutput]
+    progress: _containers.RepeatedCompositeFieldContainer[JobOutput]
+    def __init__(self, subscription_id: _Optional[str] = ..., delivery_ids: _Optional[_Iterable[int]] = ..., up_to: _Optional[int] = ..., rejected: _Optional[_Iterable[int]] = ..., redelivery_delay_ms: _Optional[int] = ..., released: _Optional[_Iterable[int]] = ..., extended: _Optional[_Iterable[int]] = ..., extension_ms: _Optional[int] = ..., concurrency: _Optional[int] = ..., prefetch: _Optional[int] = ..., give_up: _Optional[bool] = ..., error: _Optional[str] = ..., stop_responses: _Optional[bool] = ..., release_delay_ms: _Optional[int] = ..., timed_out: _Optional[bool] = ..., still_running: _Optional[bool] = ..., overdue_handlers: _Optional[int] = ..., blocked_after: _Optional[int] = ..., claims: _Optional[_Iterable[_Union[JobClaim, _Mapping]]] = ..., results: _Optional[_Iterable[_Union[JobOutput, _Mapping]]] = ..., progress: _Optional[_Iterable[_Union[JobOutput, _Mapping]]] = ...) -> None: ...
+
+class JobOutput(_message.Message):
+    __slots__ = ("payload", "content_type", "delivery_id")
+    PAYLOAD_FIELD_NUMBER: _ClassVar[int]
+    CONTENT_TYPE_FIELD_NUMBER: _ClassVar[int]
+    DELIVERY_ID_FIELD_NUMBER: _ClassVar[int]
+    payload: bytes
+    content_type: str
+    delivery_id: int
+    def __init__(self, payload: _Optional[bytes] = ..., content_type: _Optional[str] = ..., delivery_id: _Optional[int] = ...) -> None: ...
+
+class CancelledJobs(_message.Message):
+    __slots__ = ("delivery_ids",)
+    DELIVERY_IDS_FIELD_NUMBER: _ClassVar[int]
+    delivery_ids: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, delivery_ids: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class JobClaim(_message.Message):
     __slots__ = ("source_node_id", "source_sequence", "delivery_count", "rejected")
@@ -620,3 +663,55 @@ class BacklogResponse(_message.Message):
     workers: int
     partial: bool
     def __init__(self, waiting: _Optional[int] = ..., delayed: _Optional[int] = ..., running: _Optional[int] = ..., failed: _Optional[int] = ..., workers: _Optional[int] = ..., partial: _Optional[bool] = ...) -> None: ...
+
+class JobRequest(_message.Message):
+    __slots__ = ("id",)
+    ID_FIELD_NUMBER: _ClassVar[int]
+    id: str
+    def __init__(self, id: _Optional[str] = ...) -> None: ...
+
+class TrackedJob(_message.Message):
+    __slots__ = ("id", "state", "topic", "group", "attempts", "error", "published_ms", "due_ms", "started_ms", "ended_ms", "kept_until_ms", "stopping", "progress", "result")
+    ID_FIELD_NUMBER: _ClassVar[int]
+    STATE_FIELD_NUMBER: _ClassVar[int]
+    TOPIC_FIELD_NUMBER: _ClassVar[int]
+    GROUP_FIELD_NUMBER: _ClassVar[int]
+    ATTEMPTS_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    PUBLISHED_MS_FIELD_NUMBER: _ClassVar[int]
+    DUE_MS_FIELD_NUMBER: _ClassVar[int]
+    STARTED_MS_FIELD_NUMBER: _ClassVar[int]
+    ENDED_MS_FIELD_NUMBER: _ClassVar[int]
+    KEPT_UNTIL_MS_FIELD_NUMBER: _ClassVar[int]
+    STOPPING_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
+    RESULT_FIELD_NUMBER: _ClassVar[int]
+    id: str
+    state: JobStage
+    topic: str
+    group: str
+    attempts: int
+    error: str
+    published_ms: int
+    due_ms: int
+    started_ms: int
+    ended_ms: int
+    kept_until_ms: int
+    stopping: bool
+    progress: JobOutput
+    result: JobOutput
+    def __init__(self, id: _Optional[str] = ..., state: _Optional[_Union[JobStage, str]] = ..., topic: _Optional[str] = ..., group: _Optional[str] = ..., attempts: _Optional[int] = ..., error: _Optional[str] = ..., published_ms: _Optional[int] = ..., due_ms: _Optional[int] = ..., started_ms: _Optional[int] = ..., ended_ms: _Optional[int] = ..., kept_until_ms: _Optional[int] = ..., stopping: _Optional[bool] = ..., progress: _Optional[_Union[JobOutput, _Mapping]] = ..., result: _Optional[_Union[JobOutput, _Mapping]] = ...) -> None: ...
+
+class WatchJobsRequest(_message.Message):
+    __slots__ = ("add", "remove")
+    ADD_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_FIELD_NUMBER: _ClassVar[int]
+    add: _containers.RepeatedScalarFieldContainer[str]
+    remove: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, add: _Optional[_Iterable[str]] = ..., remove: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class WatchJobsResponse(_message.Message):
+    __slots__ = ("jobs",)
+    JOBS_FIELD_NUMBER: _ClassVar[int]
+    jobs: _containers.RepeatedCompositeFieldContainer[TrackedJob]
+    def __init__(self, jobs: _Optional[_Iterable[_Union[TrackedJob, _Mapping]]] = ...) -> None: ...
