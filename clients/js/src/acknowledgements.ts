@@ -3,6 +3,7 @@ import { retryDelayMs } from './backoff.js';
 import { reportedText } from './errors.js';
 import { exceptHeartbeats } from './heartbeats.js';
 import { type Int64, fromNumber } from './int64.js';
+import { type Output, acknowledgementsOf } from './job-outputs.js';
 import type { Link } from './link.js';
 import type { Acknowledger, Message, Settlement } from './message.js';
 import { ReportGuard } from './report-guard.js';
@@ -25,6 +26,8 @@ export interface SettlementListener {
 export class Acknowledgements implements Acknowledger {
   #stream: AcknowledgeStream | undefined;
   #processed: Int64[] = [];
+  /** The processed deliveries that have results. */
+  #results: (Output & { readonly deliveryId: Int64 })[] = [];
   #released: Int64[] = [];
   #limits: { concurrency: number; prefetch: number } | undefined;
   /** Rejections and extensions, each of which has its own time. */
@@ -61,10 +64,16 @@ export class Acknowledgements implements Acknowledger {
   settle(message: Message, outcome: Settlement, delayMs: number, isExplicit: boolean, error?: string): void {
     this.#schedule();
     if (outcome === 'acknowledged') {
-      this.#processed.push(message.deliveryId);
+      const { deliveryId } = message;
+      const result = message.result && { ...message.result, deliveryId };
+      if (result === undefined) {
+        this.#processed.push(deliveryId);
+      } else if (!this.#isClosed) {
+        this.#results.push(result);
+      }
       this.listener.onProcessed(message);
       if (isExplicit) {
-        this.guard?.add({ deliveryIds: [message.deliveryId] } as sidecar.IAckRequest);
+        this.guard?.add({ deliveryIds: [deliveryId], results: result && [result] } as object as sidecar.IAckRequest);
       }
     } else if (outcome === 'postponed') {
       this.#addTimed({ released: [message.deliveryId], releaseDelayMs: fromNumber(delayMs) }, isExplicit);
@@ -80,6 +89,10 @@ export class Acknowledgements implements Acknowledger {
       this.#schedule();
       this.#addTimed({ extended: [message.deliveryId], extensionMs: fromNumber(limitMs) }, isExplicit);
     }
+  }
+
+  progress(message: Message, progress: Output): void {
+    this.#add({ progress: [{ ...progress, deliveryId: message.deliveryId }] });
   }
 
   reportOverdue(message: Message, run: Run): void {
@@ -175,6 +188,9 @@ export class Acknowledgements implements Acknowledger {
       this.#limits = undefined;
     }
     this.#timed.splice(0).forEach((request) => this.#write(request));
+    if (this.#results.length > 0) {
+      acknowledgementsOf(this.#results.splice(0)).forEach((request) => this.#write(request));
+    }
   }
 
   #write(request: object): void {

@@ -1,4 +1,5 @@
 import type { Int64 } from './int64.js';
+import type { Output } from './job-outputs.js';
 import type { Message, Settlement } from './message.js';
 import type { sidecar } from './rpc.js';
 
@@ -15,6 +16,7 @@ export interface Claim {
   message: Message | undefined;
   extensionMs: number;
   report: readonly [outcome: Settlement, delayMs: number, error: string | undefined] | undefined;
+  result: Output | undefined;
 }
 
 /**
@@ -53,6 +55,7 @@ export class Claims {
     }
     if (claim.report) {
       const [outcome, delayMs, error] = claim.report;
+      delivery.result = claim.result;
       delivery.settle(outcome, delayMs, false, error);
     } else {
       claim.message?.continueAs(delivery);

@@ -5,6 +5,7 @@ import { Connector, defaultAddress } from './connector.js';
 import { Credentials, type TlsOptions } from './credentials.js';
 import { NexusdError } from './errors.js';
 import { filterHint } from './filter-hint.js';
+import type { JobOutput, JobState } from './job-state.js';
 import type { Message } from './message.js';
 import { type AnnounceOptions, Presence } from './presence.js';
 import { JSON_TYPE, toJson, toRequest } from './publish.js';
@@ -18,6 +19,7 @@ import type { SubscribeOptions } from './subscribe.js';
 import { type CloseOptions, type Handler, Subscription, type SubscriptionLifecycle, deadlineOf } from './subscription.js';
 import { LAST_CALL_MS, after, endsBy } from './timers.js';
 import { isTracing, traceHeaders } from './tracing.js';
+import { type Job, type JobResultOptions, type SubmitOptions, TrackedJobs, type WatchJobOptions, tracked } from './tracked-jobs.js';
 import { emit, emitOrWarn } from './warnings.js';
 
 export interface ClientOptions {
@@ -108,6 +110,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   readonly #subscriptions = new Set<Subscription>();
   readonly #requests: Requests;
   readonly #standing: StandingCalls;
+  readonly #jobs: TrackedJobs;
   readonly #timeoutMs: number;
   readonly #traces: boolean;
   /** While it is closing, running handlers may still publish. */
@@ -149,6 +152,7 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
     });
     this.#timeoutMs = options.timeoutMs ?? 30_000;
     this.#standing = new StandingCalls(this.#connector, this.#timeoutMs, () => this.#checkOpen());
+    this.#jobs = new TrackedJobs(this.#standing, this.#timeoutMs, () => this.#checkOpen());
     this.#requests = new Requests(
       this.#connector,
       this.#publisher,
@@ -180,6 +184,36 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   /** Publishes a value as JSON, which `message.json()` reads. */
   async publishJson(topic: string, value: unknown, options: PublishOptions = {}): Promise<PublishReceipt> {
     return this.#publish(topic, toJson(value), options, JSON_TYPE);
+  }
+
+  /** Publishes a tracked job, whose state and result any process of the same principal can read. */
+  async submit(topic: string, payload: Payload, options: SubmitOptions = {}): Promise<Job> {
+    return this.#jobOf(await this.#publish(topic, payload, tracked(options)));
+  }
+
+  /** As {@link submit}, with a value in JSON. */
+  async submitJson(topic: string, value: unknown, options: SubmitOptions = {}): Promise<Job> {
+    return this.#jobOf(await this.#publish(topic, toJson(value), tracked(options), JSON_TYPE));
+  }
+
+  /** Returns the state of a tracked job, or fails with `NOT_FOUND`. */
+  job(id: string): Promise<JobState> {
+    return this.#jobs.ask('GetJob', id);
+  }
+
+  /** Yields the present state of a tracked job and its changes, until it has ended or failed. A slow reader gets only the latest state. */
+  watchJob(id: string, options: WatchJobOptions = {}): AsyncGenerator<JobState, void, undefined> {
+    return this.#jobs.watch(id, options);
+  }
+
+  /** Waits for the result of a tracked job. Fails with a `JobFailedError` if the job ends without one, or with `NOT_FOUND`. */
+  jobResult(id: string, options: JobResultOptions = {}): Promise<JobOutput> {
+    return this.#jobs.result(id, options);
+  }
+
+  /** Cancels a tracked job. Returns its state: `cancelled`, one with `stopping`, or the one in which it had ended. */
+  cancel(id: string): Promise<JobState> {
+    return this.#jobs.ask('CancelJob', id);
   }
 
   /** Publishes a request, and returns the first reply. */
@@ -321,8 +355,13 @@ export class NexusdClient extends EventEmitter<ClientEvents> {
   #disconnect(): void {
     this.#isClosed = true;
     this.#standing.cancel();
+    this.#jobs.close(closed());
     this.#publisher.close(closed());
     this.#connector.close();
+  }
+
+  #jobOf(receipt: PublishReceipt): Job {
+    return { id: receipt.messageId, receipt, result: (options) => this.#jobs.result(receipt.messageId, options) };
   }
 
   #traceHeaders(): PublishOptions['headers'] {

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Acknowledgements } from './acknowledgements.js';
 import { Claims } from './claims.js';
 import type { Inbox } from './inbox.js';
-import { toNumber } from './int64.js';
+import { type Int64, toNumber } from './int64.js';
 import type { Message } from './message.js';
 import { Prefetch } from './prefetch.js';
 import { MAX_CONCURRENCY } from './subscribe.js';
@@ -34,6 +34,8 @@ export class Deliveries {
   /** Whether nothing starts, because the daemon has taken back deliveries while the event loop was blocked. */
   #isResuming = false;
   #isStopped = false;
+  /** The deliveries that were cancelled in this turn. One may be on its way from the inbox to a reader. */
+  readonly #justCancelled = new Set<number>();
 
   constructor(
     private readonly inbox: Inbox,
@@ -99,8 +101,27 @@ export class Deliveries {
     }
   }
 
+  /** The jobs of these deliveries of the current stream are cancelled. */
+  cancel(deliveryIds: readonly Int64[]): void {
+    deliveryIds.forEach((id) => this.#justCancelled.add(toNumber(id)));
+    setImmediate(() => this.#justCancelled.clear());
+    const unstarted = this.inbox.remove((message) => this.#isJustCancelled(message));
+    if (unstarted.length > 0) {
+      this.#state(this.#stated, unstarted);
+    }
+    [...this.#running.keys()].filter((message) => this.#isJustCancelled(message)).forEach((message) => message.run?.cancel());
+  }
+
+  #isJustCancelled(message: Message): boolean {
+    return this.#justCancelled.size > 0 && message.isOpenAt(this.#stream) && this.#justCancelled.has(toNumber(message.deliveryId));
+  }
+
   /** Returns whether a delivery may start. Otherwise it has gone back to the daemon. */
   admit(message: Message): boolean {
+    if (this.#isJustCancelled(message)) {
+      message.settle('postponed');
+      return false;
+    }
     const earlier = this.#runs.get(message.id)?.run;
     if (earlier !== undefined) {
       // Another worker can take it, or this one when that handler has ended.
@@ -151,7 +172,8 @@ export class Deliveries {
       return;
     }
     this.#guard(run);
-    if (nowMs >= run.deadlineMs && run.timeout === undefined) {
+    // The handler of a cancelled job was told to stop already, and keeps its lease until it has ended.
+    if (nowMs >= run.deadlineMs && run.timeout === undefined && run.cancellation === undefined) {
       run.abort(nowMs);
     }
     if (nowMs >= run.abortedMs + GRACE_MS) {

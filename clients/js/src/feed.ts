@@ -6,6 +6,7 @@ import type { Deliveries } from './deliveries.js';
 import { NexusdError, isDraining, isPassing, isPositionRefused } from './errors.js';
 import { type Heartbeat, exceptHeartbeats } from './heartbeats.js';
 import type { Int64 } from './int64.js';
+import { RecentResults } from './job-outputs.js';
 import type { Link } from './link.js';
 import { MeshPosition } from './mesh-position.js';
 import { Message, type MessageKind } from './message.js';
@@ -52,6 +53,8 @@ type EventStream = ClientReadableStream<StreamEvent | Heartbeat>;
 /** The streams of one subscription, one after the other: when one breaks, the subscription is resumed where it was. */
 export class Feed implements SettlementListener {
   readonly #seen: SeenMessages;
+  /** The acknowledged messages that have results. They are not among the seen ones. */
+  readonly #results = new RecentResults();
   readonly #inMesh = new MeshPosition();
   /** The messages of batches, which are added to the seen ones only when the stream ends. */
   readonly #recent = new RecentIds(RECENT_MESSAGES);
@@ -165,16 +168,24 @@ export class Feed implements SettlementListener {
   }
 
   onProcessed(message: Message): void {
-    this.#seen.add(message.id);
+    if (message.result === undefined) {
+      this.#seen.add(message.id);
+    } else {
+      this.#results.add(message.id, message.result);
+    }
   }
 
   onTooLate(count: number): void {
     this.listener.onTooLate(count);
   }
 
-  /** Whether an acknowledged message was delivered again, because its acknowledgement was lost or late. */
+  /** Whether an acknowledged message was delivered again, because its acknowledgement was lost or late. It then gets its result back. */
   isRepeated(message: Message): boolean {
-    return this.isAcknowledged && this.#seen.has(message.id);
+    if (!this.isAcknowledged) {
+      return false;
+    }
+    message.result = this.#results.get(message.id);
+    return message.result !== undefined || this.#seen.has(message.id);
   }
 
   /** Reads one stream to its end. */
@@ -266,6 +277,8 @@ export class Feed implements SettlementListener {
       this.#onInfo(link, event.subscriptionInfo);
     } else if (event.heartbeat?.position) {
       this.#inMesh.moveTo(event.heartbeat.position);
+    } else if (event.cancelledJobs) {
+      this.deliveries.cancel((event.cancelledJobs.deliveryIds ?? []) as Int64[]);
     } else if (event.gap) {
       this.listener.onGap(event.gap);
     } else if (event.backpressureWarning) {

@@ -79,6 +79,13 @@ export class Inbox {
     return new Promise((resolve, reject) => this.#readers.push({ resolve, reject }));
   }
 
+  /** Removes and returns some messages. */
+  remove(isRemoved: (message: Message) => boolean): Message[] {
+    const all = this.clear();
+    this.#messages.putBack(all.filter((message) => !isRemoved(message)));
+    return all.filter(isRemoved);
+  }
+
   /** Removes and returns all messages. */
   clear(): Message[] {
     this.onFull(false);

@@ -1,7 +1,8 @@
 export { type ClientEvents, type ClientOptions, type ConnectionState, type Disconnection, NexusdClient } from './client.js';
 export type { TlsOptions } from './credentials.js';
 export { type ErrorCode, NexusdError } from './errors.js';
-export type { Message, MessageKind, Outcome } from './message.js';
+export { JobFailedError, type JobOutput, type JobStage, type JobState } from './job-state.js';
+export type { AckOptions, Message, MessageKind, Outcome } from './message.js';
 export type { AnnounceOptions, Presence, PresenceEvents, PresenceOptions } from './presence.js';
 export type { NodeReceipt, Payload, PublishOptions, PublishReceipt, PublishStatistics } from './publish.js';
 export type { JsonResponder, RequestOptions, Responder } from './requests.js';
@@ -20,3 +21,4 @@ export type {
   SubscriptionStatistics,
 } from './subscription.js';
 export { type TestDaemon, type TestDaemonOptions, type TestMessageOptions, createTestMessage, startTestDaemon } from './testing.js';
+export type { Job, JobResultOptions, SubmitOptions, WatchJobOptions } from './tracked-jobs.js';

@@ -1,4 +1,4 @@
-const JOB_HEADERS = ['nexusd-delay-ms', 'nexusd-deliver-at', 'nexusd-dedup-id', 'nexusd-order-key'];
+const JOB_HEADERS = ['nexusd-delay-ms', 'nexusd-deliver-at', 'nexusd-dedup-id', 'nexusd-order-key', 'nexusd-keep-ms', 'nexusd-keep-group'];
 
 /** The headers without the job options of a received message, which equal their markers. */
 export function withoutCopiedOptions(headers: Record<string, string>): Record<string, string> {

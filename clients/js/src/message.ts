@@ -1,7 +1,9 @@
 import * as checks from './checks.js';
 import type { Claim } from './claims.js';
-import { reportedText } from './errors.js';
+import { reportedText, textOf } from './errors.js';
 import { type Int64, toNumber } from './int64.js';
+import { type Output, Progress, encodeResult } from './job-outputs.js';
+import type { Payload } from './publish.js';
 import type { sidecar } from './rpc.js';
 import type { Run } from './time-limit.js';
 
@@ -11,6 +13,13 @@ export type MessageKind = 'live' | 'retained' | 'replayed';
 /** What the application has reported about a message. */
 export type Outcome = 'acknowledged' | 'rejected' | 'given-up';
 
+/** What a tracked job keeps. Other messages ignore it. */
+export interface AckOptions {
+  /** Up to 65,536 bytes. A larger result fails the job without a retry. */
+  readonly result?: Payload;
+  readonly contentType?: string;
+}
+
 /** What the daemon learns about a message. @internal */
 export type Settlement = Outcome | 'postponed';
 
@@ -19,6 +28,7 @@ export interface Acknowledger {
   /** @param isExplicit whether the application has made the report, and may block the event loop next */
   settle(message: Message, outcome: Settlement, delayMs: number, isExplicit: boolean, error?: string): void;
   extend(message: Message, limitMs: number, isExplicit: boolean): void;
+  progress(message: Message, progress: Output): void;
   /** Reports the timeout of a handler that goes on. */
   reportOverdue(message: Message, run: Run): void;
   written(): Promise<void>;
@@ -46,6 +56,9 @@ export class Message {
   arrivedMs = 0;
   /** Undefined unless it is a delivery that was started. @internal */
   run: Run | undefined;
+  /** What the acknowledgement of a tracked job carries. @internal */
+  result: Output | undefined;
+  #progress: Progress | undefined;
 
   /** @internal */
   constructor(
@@ -130,13 +143,14 @@ export class Message {
 
   /** @internal */
   startAsJob(): void {
-    this.#claim = { id: this.id, job: this.job, message: this, extensionMs: 0, report: undefined };
+    this.#claim = { id: this.id, job: this.job, message: this, extensionMs: 0, report: undefined, result: undefined };
   }
 
   /** @internal */
   continueAs(delivery: Message): void {
     this.#acknowledger = delivery.#acknowledger;
     this.#successorId = delivery.deliveryId;
+    this.#progress?.send();
   }
 
   /** The payload as text. */
@@ -173,8 +187,36 @@ export class Message {
    * Acknowledges the message at once, not when the handler or the step of the loop ends. Without an acknowledged subscription, and after
    * the first call, it has no effect.
    */
-  ack(): void {
-    this.settle('acknowledged', 0, true);
+  ack(options?: AckOptions): void {
+    this.complete(options?.result, options?.contentType ?? '', true);
+  }
+
+  /** Acknowledges the message, or gives a tracked job up whose result cannot be sent. @internal */
+  complete(result: unknown, contentType: string, isExplicit: boolean): void {
+    if (result !== undefined && result !== null && this.#isOpenAndTracked) {
+      try {
+        this.result = encodeResult(result, contentType);
+      } catch (error) {
+        this.settle('given-up', 0, isExplicit, textOf(error));
+        process.emitWarning(`job ${this.id} on ${this.topic} has failed: ${textOf(error)}`, { type: 'NexusdWarning', code: 'NEXUSD_RESULT' });
+      }
+    }
+    this.settle('acknowledged', 0, isExplicit);
+  }
+
+  /**
+   * States the progress of a tracked job: a string, bytes, or another value as JSON, of up to 1,024 bytes. It never throws, and has no effect
+   * on other messages.
+   */
+  progress(value: unknown): void {
+    if (this.#isOpenAndTracked) {
+      this.#progress ??= new Progress(this.id, (progress) => this.isSettled || this.#acknowledger?.progress(this, progress));
+      this.#progress.set(value);
+    }
+  }
+
+  get #isOpenAndTracked(): boolean {
+    return this.#claim !== undefined && !this.isSettled && 'nexusd-keep-ms' in this.headers && 'nexusd-tracked-by' in this.headers;
   }
 
   /** Has the message delivered again, to another member if the subscription is one of a group. A job keeps the `error`. */
@@ -189,7 +231,10 @@ export class Message {
     this.settle('postponed', delayMs, true);
   }
 
-  /** Aborts at the time limit of the handler. A handler that has taken the signal then fails, unless it calls {@link ack}. */
+  /**
+   * Aborts at the time limit of the handler. A handler that has taken the signal then fails, unless it calls {@link ack}.
+   * It also aborts when a tracked job is cancelled. That job is done if its handler returns, and cancelled if the handler throws.
+   */
   get signal(): AbortSignal {
     return this.run?.signal ?? new AbortController().signal;
   }
@@ -256,6 +301,7 @@ export class Message {
       this.#acknowledger?.settle(this, outcome, delayMs, isExplicit, text);
       if (this.#claim) {
         this.#claim.report = [outcome, delayMs, text];
+        this.#claim.result = this.result;
         this.#claim.message = undefined;
       }
     }

@@ -164,6 +164,15 @@ export function publishBatches(client: Client, metadata: Metadata): Exchange<Buf
   return client.makeBidiStreamRequest(`${SERVICE}PublishBatchStream`, asItIs, orHeartbeat(asItIs), metadata);
 }
 
+export function watchJobs(client: Client, metadata: Metadata): Exchange<sidecar.IWatchJobsRequest, sidecar.WatchJobsResponse> {
+  return client.makeBidiStreamRequest(
+    `${SERVICE}WatchJobs`,
+    serializer(sidecar.WatchJobsRequest),
+    orHeartbeat(deserializer(sidecar.WatchJobsResponse)),
+    metadata,
+  );
+}
+
 export function acknowledge(
   client: Client,
   metadata: Metadata,

@@ -82,7 +82,7 @@ export interface SubscriptionStatistics {
   readonly lateAcknowledgements: number;
 }
 
-/** Processes a message. A promise that it returns is awaited. */
+/** Processes a message. A promise that it returns is awaited. What it returns for a tracked job is the result: a string or bytes. */
 export type Handler = (message: Message) => unknown;
 
 export interface CloseOptions {
@@ -325,6 +325,8 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       message.settle('acknowledged');
     } else if (message.isSettled) {
       this.#passed = undefined;
+    } else if (message.run?.cancellation) {
+      message.settle('postponed');
     } else {
       const outcome = message.run?.timeout && message.run.givesUp ? 'given-up' : 'rejected';
       message.settle(outcome, retryDelayMs(message.deliveryCount), false, message.run?.timeout ?? 'the loop has passed over it without ack()');
@@ -359,6 +361,11 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       if (!survivesErrors) {
         throw thrown;
       }
+      if (message.run?.cancellation) {
+        // Unlike a rejection, a release never makes a dead letter.
+        message.settle('postponed');
+        return;
+      }
       const timeout = message.run?.timeout;
       const error = timeout ?? thrown;
       const reported = timeout ?? (this.#sendsErrors ? error : undefined);
@@ -389,13 +396,14 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       }
       try {
         const result = isAwaited ? handled.run(message, handler, message) : handler(message);
-        if ((isAwaited || result !== undefined) && types.isGeneratorObject(await result)) {
+        const value: unknown = isAwaited || result !== undefined ? await result : undefined;
+        if (value !== undefined && types.isGeneratorObject(value)) {
           throw new TypeError('the handler has returned a generator, which nobody runs, so its work is not done; do not yield in a handler');
         }
         if (message.run?.wasStopped && !message.isSettled) {
           throw message.run.timeout as Error;
         }
-        message.settle('acknowledged');
+        message.complete(value, '', false);
       } catch (error) {
         onError(message, error);
       } finally {

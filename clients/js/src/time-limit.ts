@@ -38,6 +38,8 @@ export class Run {
   /** Undefined until the deadline has passed. */
   timeout: NexusdError | undefined;
   abortedMs = Infinity;
+  /** Undefined unless its job was cancelled before the deadline. */
+  cancellation: NexusdError | undefined;
   /** Whether the timeout was reported while it is running. The daemon then waits for a second report. */
   isOverdue = false;
   #controller: AbortController | undefined;
@@ -54,8 +56,8 @@ export class Run {
 
   get signal(): AbortSignal {
     this.#controller ??= new AbortController();
-    if (this.timeout) {
-      this.#controller.abort(this.timeout);
+    if (this.timeout ?? this.cancellation) {
+      this.#controller.abort(this.timeout ?? this.cancellation);
     }
     return this.#controller.signal;
   }
@@ -80,6 +82,13 @@ export class Run {
     const leftMs = Math.max(atLeastMs, this.leaseEndMs - nowMs, this.rules.leaseMs);
     this.leaseEndMs = nowMs + leftMs;
     return leftMs > this.rules.leaseMs ? Math.ceil(leftMs) : 0;
+  }
+
+  cancel(): void {
+    if (this.timeout === undefined) {
+      this.cancellation ??= new NexusdError('CANCELLED', 'the job is cancelled');
+      this.#controller?.abort(this.cancellation);
+    }
   }
 
   abort(nowMs: number): void {

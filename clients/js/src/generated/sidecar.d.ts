@@ -274,7 +274,8 @@ export namespace nexusd {
             backpressureWarning?: (nexusd.sidecar.BackpressureWarning.$Properties|null);
             messageBatch?: (nexusd.sidecar.MessageBatch.$Properties|null);
             gap?: (nexusd.sidecar.Gap.$Properties|null);
-            event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap");
+            cancelledJobs?: (nexusd.sidecar.CancelledJobs.$Properties|null);
+            event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap"|"cancelledJobs");
             static encode(message: nexusd.sidecar.MessageEvent.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.MessageEvent & nexusd.sidecar.MessageEvent.$Shape;
         }
@@ -289,7 +290,8 @@ export namespace nexusd {
                 backpressureWarning?: (nexusd.sidecar.BackpressureWarning.$Properties|null);
                 messageBatch?: (nexusd.sidecar.MessageBatch.$Properties|null);
                 gap?: (nexusd.sidecar.Gap.$Properties|null);
-                event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap");
+                cancelledJobs?: (nexusd.sidecar.CancelledJobs.$Properties|null);
+                event?: ("subscriptionInfo"|"message"|"retainedMessage"|"heartbeat"|"replayMessage"|"backpressureWarning"|"messageBatch"|"gap"|"cancelledJobs");
                 $unknowns?: Uint8Array[];
             }
             type $Shape = {
@@ -301,9 +303,10 @@ export namespace nexusd {
               backpressureWarning?: nexusd.sidecar.BackpressureWarning.$Shape|null;
               messageBatch?: nexusd.sidecar.MessageBatch.$Shape|null;
               gap?: nexusd.sidecar.Gap.$Shape|null;
+              cancelledJobs?: nexusd.sidecar.CancelledJobs.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ event?: undefined; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "subscriptionInfo"; subscriptionInfo: nexusd.sidecar.SubscriptionInfo.$Shape; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "message"; subscriptionInfo?: null; message: nexusd.sidecar.Message.$Shape; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "retainedMessage"; subscriptionInfo?: null; message?: null; retainedMessage: nexusd.sidecar.Message.$Shape; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "heartbeat"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat: nexusd.sidecar.Heartbeat.$Shape; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "replayMessage"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage: nexusd.sidecar.Message.$Shape; backpressureWarning?: null; messageBatch?: null; gap?: null }|{ event?: "backpressureWarning"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning: nexusd.sidecar.BackpressureWarning.$Shape; messageBatch?: null; gap?: null }|{ event?: "messageBatch"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch: nexusd.sidecar.MessageBatch.$Shape; gap?: null }|{ event?: "gap"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap: nexusd.sidecar.Gap.$Shape })
+              ({ event?: undefined; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null; cancelledJobs?: null }|{ event?: "subscriptionInfo"; subscriptionInfo: nexusd.sidecar.SubscriptionInfo.$Shape; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null; cancelledJobs?: null }|{ event?: "message"; subscriptionInfo?: null; message: nexusd.sidecar.Message.$Shape; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null; cancelledJobs?: null }|{ event?: "retainedMessage"; subscriptionInfo?: null; message?: null; retainedMessage: nexusd.sidecar.Message.$Shape; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null; cancelledJobs?: null }|{ event?: "heartbeat"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat: nexusd.sidecar.Heartbeat.$Shape; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null; cancelledJobs?: null }|{ event?: "replayMessage"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage: nexusd.sidecar.Message.$Shape; backpressureWarning?: null; messageBatch?: null; gap?: null; cancelledJobs?: null }|{ event?: "backpressureWarning"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning: nexusd.sidecar.BackpressureWarning.$Shape; messageBatch?: null; gap?: null; cancelledJobs?: null }|{ event?: "messageBatch"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch: nexusd.sidecar.MessageBatch.$Shape; gap?: null; cancelledJobs?: null }|{ event?: "gap"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap: nexusd.sidecar.Gap.$Shape; cancelledJobs?: null }|{ event?: "cancelledJobs"; subscriptionInfo?: null; message?: null; retainedMessage?: null; heartbeat?: null; replayMessage?: null; backpressureWarning?: null; messageBatch?: null; gap?: null; cancelledJobs: nexusd.sidecar.CancelledJobs.$Shape })
             );
         }
 
@@ -481,6 +484,8 @@ export namespace nexusd {
             overdueHandlers?: (number|null);
             blockedAfter: Long;
             claims: nexusd.sidecar.JobClaim.$Properties[];
+            results: nexusd.sidecar.JobOutput.$Properties[];
+            progress: nexusd.sidecar.JobOutput.$Properties[];
             static encode(message: nexusd.sidecar.AckRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.AckRequest & nexusd.sidecar.AckRequest.$Shape;
         }
@@ -506,9 +511,53 @@ export namespace nexusd {
                 overdueHandlers?: (number|null);
                 blockedAfter?: (Long|null);
                 claims?: (nexusd.sidecar.JobClaim.$Properties[]|null);
+                results?: (nexusd.sidecar.JobOutput.$Properties[]|null);
+                progress?: (nexusd.sidecar.JobOutput.$Properties[]|null);
                 $unknowns?: Uint8Array[];
             }
             type $Shape = nexusd.sidecar.AckRequest.$Properties;
+        }
+
+        interface IJobOutput extends nexusd.sidecar.JobOutput.$Properties {
+        }
+
+        class JobOutput {
+            constructor(properties?: nexusd.sidecar.JobOutput.$Properties);
+            $unknowns?: Uint8Array[];
+            payload: Uint8Array;
+            contentType: string;
+            deliveryId: Long;
+            static encode(message: nexusd.sidecar.JobOutput.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.JobOutput & nexusd.sidecar.JobOutput.$Shape;
+        }
+
+        namespace JobOutput {
+            interface $Properties {
+                payload?: (Uint8Array|null);
+                contentType?: (string|null);
+                deliveryId?: (Long|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.JobOutput.$Properties;
+        }
+
+        interface ICancelledJobs extends nexusd.sidecar.CancelledJobs.$Properties {
+        }
+
+        class CancelledJobs {
+            constructor(properties?: nexusd.sidecar.CancelledJobs.$Properties);
+            $unknowns?: Uint8Array[];
+            deliveryIds: Long[];
+            static encode(message: nexusd.sidecar.CancelledJobs.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.CancelledJobs & nexusd.sidecar.CancelledJobs.$Shape;
+        }
+
+        namespace CancelledJobs {
+            interface $Properties {
+                deliveryIds?: (Long[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.CancelledJobs.$Properties;
         }
 
         interface IJobClaim extends nexusd.sidecar.JobClaim.$Properties {
@@ -1098,6 +1147,122 @@ export namespace nexusd {
                 $unknowns?: Uint8Array[];
             }
             type $Shape = nexusd.sidecar.BacklogResponse.$Properties;
+        }
+
+        interface IJobRequest extends nexusd.sidecar.JobRequest.$Properties {
+        }
+
+        class JobRequest {
+            constructor(properties?: nexusd.sidecar.JobRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            id: string;
+            static encode(message: nexusd.sidecar.JobRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.JobRequest & nexusd.sidecar.JobRequest.$Shape;
+        }
+
+        namespace JobRequest {
+            interface $Properties {
+                id?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.JobRequest.$Properties;
+        }
+
+        interface ITrackedJob extends nexusd.sidecar.TrackedJob.$Properties {
+        }
+
+        class TrackedJob {
+            constructor(properties?: nexusd.sidecar.TrackedJob.$Properties);
+            $unknowns?: Uint8Array[];
+            id: string;
+            state: nexusd.sidecar.JobStage;
+            topic: string;
+            group: string;
+            attempts: number;
+            error: string;
+            publishedMs: Long;
+            dueMs: Long;
+            startedMs: Long;
+            endedMs: Long;
+            keptUntilMs: Long;
+            stopping: boolean;
+            progress?: (nexusd.sidecar.JobOutput.$Properties|null);
+            result?: (nexusd.sidecar.JobOutput.$Properties|null);
+            static encode(message: nexusd.sidecar.TrackedJob.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.TrackedJob & nexusd.sidecar.TrackedJob.$Shape;
+        }
+
+        namespace TrackedJob {
+            interface $Properties {
+                id?: (string|null);
+                state?: (nexusd.sidecar.JobStage|null);
+                topic?: (string|null);
+                group?: (string|null);
+                attempts?: (number|null);
+                error?: (string|null);
+                publishedMs?: (Long|null);
+                dueMs?: (Long|null);
+                startedMs?: (Long|null);
+                endedMs?: (Long|null);
+                keptUntilMs?: (Long|null);
+                stopping?: (boolean|null);
+                progress?: (nexusd.sidecar.JobOutput.$Properties|null);
+                result?: (nexusd.sidecar.JobOutput.$Properties|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.TrackedJob.$Properties;
+        }
+
+        enum JobStage {
+            JOB_NOT_FOUND = 0,
+            JOB_DELAYED = 1,
+            JOB_WAITING = 2,
+            JOB_RUNNING = 3,
+            JOB_FAILED = 4,
+            JOB_DONE = 5,
+            JOB_CANCELLED = 6,
+            JOB_DELETED = 7,
+            JOB_EXPIRED = 8
+        }
+
+        interface IWatchJobsRequest extends nexusd.sidecar.WatchJobsRequest.$Properties {
+        }
+
+        class WatchJobsRequest {
+            constructor(properties?: nexusd.sidecar.WatchJobsRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            add: string[];
+            remove: string[];
+            static encode(message: nexusd.sidecar.WatchJobsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchJobsRequest & nexusd.sidecar.WatchJobsRequest.$Shape;
+        }
+
+        namespace WatchJobsRequest {
+            interface $Properties {
+                add?: (string[]|null);
+                remove?: (string[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.WatchJobsRequest.$Properties;
+        }
+
+        interface IWatchJobsResponse extends nexusd.sidecar.WatchJobsResponse.$Properties {
+        }
+
+        class WatchJobsResponse {
+            constructor(properties?: nexusd.sidecar.WatchJobsResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            jobs: nexusd.sidecar.TrackedJob.$Properties[];
+            static encode(message: nexusd.sidecar.WatchJobsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.WatchJobsResponse & nexusd.sidecar.WatchJobsResponse.$Shape;
+        }
+
+        namespace WatchJobsResponse {
+            interface $Properties {
+                jobs?: (nexusd.sidecar.TrackedJob.$Properties[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.WatchJobsResponse.$Properties;
         }
     }
 }
