@@ -71,9 +71,10 @@ func (c *claims) adopt(delivery *lease) bool {
 			Rejected: ids, RedeliveryDelayMs: r.RedeliveryDelayMs, GiveUp: r.GiveUp, Error: r.Error, TimedOut: r.TimedOut, StillRunning: !l.isReported,
 		})
 	case l.isReported:
-		l.reports.acknowledge(l.deliveryID)
+		l.reports.acknowledge(l.deliveryID, l.result())
 	default:
 		l.renew(0)
+		l.sendProgress()
 	}
 	return true
 }

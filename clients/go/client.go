@@ -23,6 +23,7 @@ type Client struct {
 	connector *connector
 	outbox    *outbox
 	requests  *requests
+	watches   *jobWatches
 	log       *logQueue
 	endLife   context.CancelFunc
 	// The parent of the calls that hold present values.
@@ -58,6 +59,7 @@ func New(config Config) (*Client, error) {
 	c.connector = &connector{life: life, config: &c.config, addresses: addresses, tokens: tokens}
 	c.outbox = &outbox{config: &c.config, counters: &c.connector.counters, explain: c.connector.explain}
 	c.requests = &requests{client: c, topic: config.ReplyTopic + "/" + rand.Text(), calls: map[string]chan *Delivery{}}
+	c.watches = &jobWatches{connector: c.connector, watchers: map[string]map[*watcher]bool{}}
 	p := &publisher{outbox: c.outbox, connector: c.connector}
 	go p.expire(life)
 	go func() {

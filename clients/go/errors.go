@@ -37,6 +37,10 @@ var (
 	ErrUnreadable = errors.New("nexusd: unreadable message")
 	// ErrTimeLimit is the [context.Cause] of a handler that has reached its time limit.
 	ErrTimeLimit = errors.New("nexusd: the handler has reached its time limit")
+	// ErrCancelled is the [context.Cause] of a handler whose tracked job is cancelled.
+	ErrCancelled = errors.New("nexusd: the job is cancelled")
+	// ErrJobNotFound means that no tracked job of this principal has the id, or that its outcome has expired.
+	ErrJobNotFound = errors.New("nexusd: no tracked job has the id")
 	// ErrNoReply means that a request was sent and no reply came in time.
 	ErrNoReply = errors.New("nexusd: no reply")
 )
@@ -130,6 +134,13 @@ func (e ending) isPassing() bool {
 	default:
 		return false
 	}
+}
+
+func (e ending) isOK() bool { return e.code == codes.OK }
+
+// mayPassAfterAnswer reports whether a call that was answered before may succeed again: after a limit, or with a renewed token.
+func (e ending) mayPassAfterAnswer() bool {
+	return e.code == codes.ResourceExhausted || e.code == codes.Aborted || e.code == codes.Unauthenticated
 }
 
 func (e ending) isDraining() bool { return e.refusalCode == "draining" }

@@ -242,6 +242,8 @@ func (f *feed) onEvent(ctx context.Context, l *link, abort context.CancelCauseFu
 		f.onInfo(ctx, l, abort, info)
 	} else if token := event.GetHeartbeat().GetPosition(); token != "" {
 		f.position.moveTo(token)
+	} else if cancelled := event.GetCancelledJobs(); cancelled != nil && f.inbox.leases != nil {
+		f.inbox.leases.cancel(cancelled.DeliveryIds)
 	} else if gap := event.GetGap(); gap != nil {
 		f.inbox.addEvent(ctx, gapOf(-1, gap))
 	} else if warning := event.GetBackpressureWarning(); warning != nil {

@@ -11,6 +11,9 @@ const (
 	deliverAtHeader = "nexusd-deliver-at"
 	dedupIDHeader   = "nexusd-dedup-id"
 	orderKeyHeader  = "nexusd-order-key"
+	keepHeader      = "nexusd-keep-ms"
+	keepGroupHeader = "nexusd-keep-group"
+	trackedByHeader = "nexusd-tracked-by"
 )
 
 // A received message repeats each of its options in a marker. An option that equals its marker is a copy, and does not apply.
@@ -19,6 +22,8 @@ var jobMarkers = map[string]string{
 	deliverAtHeader: "nexusd-applied-deliver-at",
 	dedupIDHeader:   "nexusd-applied-dedup-id",
 	orderKeyHeader:  "nexusd-applied-order-key",
+	keepHeader:      "nexusd-applied-keep-ms",
+	keepGroupHeader: "nexusd-applied-keep-group",
 }
 
 // WithDelay returns a message whose job starts no earlier than this long after the daemon has accepted it. The publish
@@ -43,6 +48,15 @@ func (m Message) WithDedupID(id string) Message { return m.withHeader(dedupIDHea
 // WithOrderKey returns a message with a key of 1 to 256 bytes. The jobs with this key run one at a time, in order.
 // It cannot be combined with a delay.
 func (m Message) WithOrderKey(key string) Message { return m.withHeader(orderKeyHeader, key) }
+
+// WithKeep returns a message whose job is tracked, and whose outcome is kept for this long after its end. The publish
+// fails unless that is from 1 ms to 14 days. See [Client.Submit].
+func (m Message) WithKeep(keep time.Duration) Message {
+	return m.withHeader(keepHeader, strconv.FormatInt(milliseconds(keep), 10))
+}
+
+// WithKeepGroup returns a message that names the group whose job is tracked, for a topic that has several.
+func (m Message) WithKeepGroup(group string) Message { return m.withHeader(keepGroupHeader, group) }
 
 func (m Message) withHeader(name, value string) Message {
 	headers := make(map[string]string, len(m.Headers)+1)

@@ -48,6 +48,10 @@ type lease struct {
 	// Whether a handler has it. Otherwise its work ends with its report.
 	isHeld     bool
 	isReported bool
+	// Whether its job is cancelled.
+	isCancelled bool
+	// nil until the application states a result or a progress.
+	tracking *tracking
 }
 
 // leases decides which deliveries start, which go back to the daemon, and how many it may send.
@@ -72,6 +76,8 @@ type leases struct {
 	idle              broadcast
 	acknowledged      map[string]bool
 	acknowledgedOrder ring
+	// The acknowledged messages that have results. They are not among the others.
+	results recentResults
 	// current is nil without a stream. Draining daemons still take the outcomes of running handlers on the other calls.
 	current    *reports
 	open       []*reports
@@ -91,6 +97,7 @@ func newLeases(b *inbox, options *subscribeOptions) *leases {
 		running:           map[*lease]bool{},
 		acknowledged:      map[string]bool{},
 		acknowledgedOrder: ring{limit: rememberedIDs},
+		results:           recentResults{byID: map[string]*JobOutput{}},
 	}
 }
 
@@ -154,8 +161,8 @@ func (s *leases) add(messages []Delivery, all []numbers) {
 
 // start reports whether the application gets the delivery: not if its earlier acknowledgement was lost or late.
 func (s *leases) start(l *lease, isHeld bool) bool {
-	if s.acknowledged[l.messageID] {
-		l.reports.acknowledge(l.deliveryID)
+	if result := s.results.byID[l.messageID]; result != nil || s.acknowledged[l.messageID] {
+		l.reports.acknowledge(l.deliveryID, result)
 		return false
 	}
 	if earlier := s.held[l.messageID]; earlier != nil {
@@ -178,6 +185,12 @@ func (s *leases) report(l *lease, outcome Outcome, delay time.Duration, cause st
 }
 
 func (s *leases) settle(l *lease, outcome Outcome, delay time.Duration, cause string) {
+	if t := l.tracking; outcome == Acked && t != nil && t.resultFailure != nil {
+		outcome, cause = GivenUp, errorText(t.resultFailure)
+		if !l.isReported {
+			s.inbox.logger.Error("nexusd: a job has failed", "error", t.resultFailure, "id", l.messageID)
+		}
+	}
 	if l.isReported {
 		if outcome == Acked && l.isLeft && l.timeout != nil {
 			// It was done after all, so its next delivery here starts no work.
@@ -190,7 +203,7 @@ func (s *leases) settle(l *lease, outcome Outcome, delay time.Duration, cause st
 	switch outcome {
 	case Acked:
 		l.rejection = nil
-		l.reports.acknowledge(l.deliveryID)
+		l.reports.acknowledge(l.deliveryID, l.result())
 		s.remember(l)
 	case Postponed:
 		l.rejection = &pb.AckRequest{Released: []int64{l.deliveryID}, ReleaseDelayMs: milliseconds(delay)}
@@ -205,6 +218,10 @@ func (s *leases) settle(l *lease, outcome Outcome, delay time.Duration, cause st
 }
 
 func (s *leases) remember(l *lease) {
+	if result := l.result(); result != nil {
+		s.results.add(l.messageID, result)
+		return
+	}
 	delete(s.acknowledged, s.acknowledgedOrder.add(l.messageID))
 	s.acknowledged[l.messageID] = true
 }
@@ -371,9 +388,13 @@ func (s *leases) release(kept int, slots int32) {
 		}
 		c.messages, kept = c.messages[:count], kept-count
 	}
-	s.inbox.chunks = slices.DeleteFunc(s.inbox.chunks, func(c chunk) bool { return c.event == nil && len(c.messages) == 0 })
+	s.dropEmptyChunks()
 	s.prefetch = prefetch{}
 	s.state(slots, released)
+}
+
+func (s *leases) dropEmptyChunks() {
+	s.inbox.chunks = slices.DeleteFunc(s.inbox.chunks, func(c chunk) bool { return c.event == nil && len(c.messages) == 0 })
 }
 
 // state sends the limits with the released deliveries in one request, so that these do not come back.

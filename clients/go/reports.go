@@ -10,8 +10,14 @@ import (
 	pb "nexusd.io/nexusd/internal/generated"
 )
 
-// answerTime is the longest wait of the application for the answer to a report.
-const answerTime = time.Second
+const (
+	// answerTime is the longest wait of the application for the answer to a report.
+	answerTime = time.Second
+	// Half of what the daemon takes in a request.
+	resultRequestBytes = 512 << 10
+	// An upper bound for the tags, lengths and ids of one result.
+	resultFrameBytes = 40
+)
 
 // reports is the call on which a worker reports about the deliveries of one stream.
 type reports struct {
@@ -23,10 +29,25 @@ type reports struct {
 	requests          []*pb.AckRequest
 	sent, answers     int
 	isClosed, isOver  bool
+	// The requests that acknowledge deliveries with results, and the size of the last one.
+	withResults []*pb.AckRequest
+	resultBytes int
 }
 
-func (r *reports) acknowledge(deliveryID int64) {
-	r.change(func() { r.acknowledged = append(r.acknowledged, deliveryID) })
+// acknowledge takes nil for no result.
+func (r *reports) acknowledge(deliveryID int64, result *JobOutput) {
+	r.change(func() {
+		if result == nil {
+			r.acknowledged = append(r.acknowledged, deliveryID)
+			return
+		}
+		if len(r.withResults) == 0 || r.resultBytes >= resultRequestBytes {
+			r.withResults, r.resultBytes = append(r.withResults, &pb.AckRequest{}), 0
+		}
+		last := r.withResults[len(r.withResults)-1]
+		last.DeliveryIds, last.Results = append(last.DeliveryIds, deliveryID), append(last.Results, result.about(deliveryID))
+		r.resultBytes += len(result.Payload) + len(result.ContentType) + resultFrameBytes
+	})
 }
 
 func (r *reports) send(request *pb.AckRequest) {
@@ -65,11 +86,11 @@ func (r *reports) awaitTaken() {
 	defer cancel()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	due := r.sent + max(len(r.requests), min(1, len(r.acknowledged)))
+	due := r.sent + max(len(r.requests), min(1, len(r.acknowledged))) + len(r.withResults)
 	r.answered.await(ctx, &r.mu, func() bool { return r.isOver || r.answers >= due })
 }
 
-func (r *reports) hasUnsent() bool { return len(r.acknowledged) > 0 || len(r.requests) > 0 }
+func (r *reports) hasUnsent() bool { return len(r.acknowledged)+len(r.requests)+len(r.withResults) > 0 }
 
 // run makes the call. It reports whether that has ended by itself, so that reports may be lost.
 func (r *reports) run(life context.Context, l *link) (isBroken bool, end ending) {
@@ -118,7 +139,8 @@ func (r *reports) take(ctx context.Context) []*pb.AckRequest {
 		}
 		requests[0].DeliveryIds = r.acknowledged
 	}
-	r.requests, r.acknowledged = nil, nil
+	requests = append(requests, r.withResults...)
+	r.requests, r.acknowledged, r.withResults = nil, nil, nil
 	r.sent += len(requests)
 	return requests
 }

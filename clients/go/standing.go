@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/proto"
 )
 
@@ -28,6 +27,8 @@ type standingCall struct {
 	// onResponse gets each response, and whether it is the first one of its attempt. It may be nil, like onBreak.
 	onResponse func(response encoded, isFirst bool) error
 	onBreak    func()
+	// errorOf returns the error for a refusal. It may be nil.
+	errorOf func(ending) error
 
 	cancel          context.CancelFunc
 	answered, ended chan struct{}
@@ -137,14 +138,14 @@ func (s *standingCall) judge(l *link, end ending) error {
 	s.mu.Lock()
 	s.problem = end.text
 	s.mu.Unlock()
-	// After an answer these may pass: a limit, or a renewed token.
-	mayPass := end.code == codes.ResourceExhausted || end.code == codes.Aborted || end.code == codes.Unauthenticated
 	switch {
 	case end.isPassing():
 		s.connector.retire(l, end)
 		return nil
-	case mayPass && isClosed(s.answered):
+	case end.mayPassAfterAnswer() && isClosed(s.answered):
 		return nil
+	case s.errorOf != nil:
+		return s.errorOf(end)
 	default:
 		return end.err()
 	}

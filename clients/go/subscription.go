@@ -26,7 +26,8 @@ const (
 )
 
 // Handler processes a message. In an [Acknowledged] subscription, nil acknowledges it, and an error or a panic rejects it.
-// The context ends at the [TimeLimit], and when closing has waited long enough.
+// The context ends at the [TimeLimit], and when closing has waited long enough. It also ends when a tracked job is
+// cancelled. That job is done if the handler returns nil, and cancelled otherwise.
 type Handler func(ctx context.Context, message *Delivery) error
 
 // Subscription is a subscription that continues after every interruption. What the application does not take waits in the daemon.
@@ -333,6 +334,10 @@ func (s *Subscription) conclude(message *Delivery, err error) {
 		switch {
 		case err == nil:
 			message.report(Acked, 0, nil)
+		case timeout == nil && message.IsCancelled():
+			// Unlike a rejection, a release never makes a dead letter.
+			message.report(Postponed, 0, nil)
+			return
 		case s.isImplicit() && s.work.Err() != nil:
 			// Closing has interrupted it, so the successor gets the message.
 		case givesUp || isHopeless(err):

@@ -151,7 +151,8 @@ func (s *leases) check(l *lease, age time.Duration) {
 		// Nothing shows that anybody works on a message that its reader has left.
 		usual = l.leftAt + s.rules.lease
 	}
-	if allowed := max(usual, l.extendedUntil); age >= allowed && l.timeout == nil {
+	// The handler of a cancelled job was told to stop already, and keeps its lease until it has ended.
+	if allowed := max(usual, l.extendedUntil); age >= allowed && l.timeout == nil && (l.isLeft || !l.isCancelled) {
 		l.cancelledAt, l.givesUp = age, s.rules.isDefault && !l.isLeft && allowed == usual
 		if l.timeout = fmt.Errorf("%w of %s; raise TimeLimit, or call Extend", ErrTimeLimit, allowed.Round(time.Millisecond)); l.givesUp {
 			l.timeout = fmt.Errorf("%w, by default %s; raise it with the option TimeLimit", ErrTimeLimit, allowed)

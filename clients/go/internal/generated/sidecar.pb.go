@@ -290,6 +290,77 @@ func (ChangeKind) EnumDescriptor() ([]byte, []int) {
 	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{4}
 }
 
+type JobStage int32
+
+const (
+	// Only in a watch.
+	JobStage_JOB_NOT_FOUND JobStage = 0
+	JobStage_JOB_DELAYED   JobStage = 1
+	JobStage_JOB_WAITING   JobStage = 2
+	// A worker has the job, or has prefetched it.
+	JobStage_JOB_RUNNING JobStage = 3
+	// The job was given up. An operator can retry it.
+	JobStage_JOB_FAILED JobStage = 4
+	// This state and the following ones are final.
+	JobStage_JOB_DONE      JobStage = 5
+	JobStage_JOB_CANCELLED JobStage = 6
+	JobStage_JOB_DELETED   JobStage = 7
+	JobStage_JOB_EXPIRED   JobStage = 8
+)
+
+// Enum value maps for JobStage.
+var (
+	JobStage_name = map[int32]string{
+		0: "JOB_NOT_FOUND",
+		1: "JOB_DELAYED",
+		2: "JOB_WAITING",
+		3: "JOB_RUNNING",
+		4: "JOB_FAILED",
+		5: "JOB_DONE",
+		6: "JOB_CANCELLED",
+		7: "JOB_DELETED",
+		8: "JOB_EXPIRED",
+	}
+	JobStage_value = map[string]int32{
+		"JOB_NOT_FOUND": 0,
+		"JOB_DELAYED":   1,
+		"JOB_WAITING":   2,
+		"JOB_RUNNING":   3,
+		"JOB_FAILED":    4,
+		"JOB_DONE":      5,
+		"JOB_CANCELLED": 6,
+		"JOB_DELETED":   7,
+		"JOB_EXPIRED":   8,
+	}
+)
+
+func (x JobStage) Enum() *JobStage {
+	p := new(JobStage)
+	*p = x
+	return p
+}
+
+func (x JobStage) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (JobStage) Descriptor() protoreflect.EnumDescriptor {
+	return file_nexusd_generated_sidecar_proto_enumTypes[5].Descriptor()
+}
+
+func (JobStage) Type() protoreflect.EnumType {
+	return &file_nexusd_generated_sidecar_proto_enumTypes[5]
+}
+
+func (x JobStage) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use JobStage.Descriptor instead.
+func (JobStage) EnumDescriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{5}
+}
+
 // Extension.
 type RenewTokenRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -393,8 +464,8 @@ type PublishRequest struct {
 	CorrelationId string `protobuf:"bytes,5,opt,name=correlation_id,json=correlationId,proto3" json:"correlation_id,omitempty"`
 	// The lifetime of the message: it is not delivered afterwards. 0: the default of the daemon (delivery.default-message-ttl-ms).
 	TtlMs int64 `protobuf:"varint,6,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
-	// Extension: passed on to subscribers unchanged. The job options are nexusd-delay-ms, nexusd-deliver-at (RFC 3339), nexusd-dedup-id and
-	// nexusd-order-key.
+	// Extension: passed on to subscribers unchanged. The job options are nexusd-delay-ms, nexusd-deliver-at (RFC 3339), nexusd-dedup-id,
+	// nexusd-order-key, nexusd-keep-ms and nexusd-keep-group.
 	Headers map[string]string `protobuf:"bytes,7,rep,name=headers,proto3" json:"headers,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// Extension: the event after which the response is sent.
 	WaitFor WaitFor `protobuf:"varint,8,opt,name=wait_for,json=waitFor,proto3,enum=nexusd.client.WaitFor" json:"wait_for,omitempty"`
@@ -1068,6 +1139,7 @@ type MessageEvent struct {
 	//	*MessageEvent_BackpressureWarning
 	//	*MessageEvent_MessageBatch
 	//	*MessageEvent_Gap
+	//	*MessageEvent_CancelledJobs
 	Event         isMessageEvent_Event `protobuf_oneof:"event"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1182,6 +1254,15 @@ func (x *MessageEvent) GetGap() *Gap {
 	return nil
 }
 
+func (x *MessageEvent) GetCancelledJobs() *CancelledJobs {
+	if x != nil {
+		if x, ok := x.Event.(*MessageEvent_CancelledJobs); ok {
+			return x.CancelledJobs
+		}
+	}
+	return nil
+}
+
 type isMessageEvent_Event interface {
 	isMessageEvent_Event()
 }
@@ -1224,6 +1305,11 @@ type MessageEvent_Gap struct {
 	Gap *Gap `protobuf:"bytes,9,opt,name=gap,proto3,oneof"`
 }
 
+type MessageEvent_CancelledJobs struct {
+	// Extension: only for workers that have tracked jobs.
+	CancelledJobs *CancelledJobs `protobuf:"bytes,10,opt,name=cancelled_jobs,json=cancelledJobs,proto3,oneof"`
+}
+
 func (*MessageEvent_SubscriptionInfo) isMessageEvent_Event() {}
 
 func (*MessageEvent_Message) isMessageEvent_Event() {}
@@ -1239,6 +1325,8 @@ func (*MessageEvent_BackpressureWarning) isMessageEvent_Event() {}
 func (*MessageEvent_MessageBatch) isMessageEvent_Event() {}
 
 func (*MessageEvent_Gap) isMessageEvent_Event() {}
+
+func (*MessageEvent_CancelledJobs) isMessageEvent_Event() {}
 
 type SubscriptionInfo struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1744,7 +1832,12 @@ type AckRequest struct {
 	BlockedAfter int64 `protobuf:"varint,18,opt,name=blocked_after,json=blockedAfter,proto3" json:"blocked_after,omitempty"`
 	// The jobs that the worker has started on earlier streams, and whose outcomes may not have arrived; at most 10,000. Each that is still its
 	// own is delivered again with the same delivery_count, whatever the concurrency. That delivery takes the reports of the running handler.
-	Claims        []*JobClaim `protobuf:"bytes,140,rep,name=claims,proto3" json:"claims,omitempty"`
+	Claims []*JobClaim `protobuf:"bytes,140,rep,name=claims,proto3" json:"claims,omitempty"`
+	// The results of tracked jobs that this request acknowledges. A payload above 65,536 bytes fails its job without a retry. A delivery is
+	// a tracked job if it has the headers nexusd-keep-ms and nexusd-tracked-by. The whole request may have 1 MiB.
+	Results []*JobOutput `protobuf:"bytes,19,rep,name=results,proto3" json:"results,omitempty"`
+	// The progress of running tracked jobs. A payload above 1024 bytes is ignored. Progress does not extend a delivery.
+	Progress      []*JobOutput `protobuf:"bytes,20,rep,name=progress,proto3" json:"progress,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1912,6 +2005,129 @@ func (x *AckRequest) GetClaims() []*JobClaim {
 	return nil
 }
 
+func (x *AckRequest) GetResults() []*JobOutput {
+	if x != nil {
+		return x.Results
+	}
+	return nil
+}
+
+func (x *AckRequest) GetProgress() []*JobOutput {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+// Extension: a result or a progress.
+type JobOutput struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Payload []byte                 `protobuf:"bytes,1,opt,name=payload,proto3" json:"payload,omitempty"`
+	// At most 256 characters.
+	ContentType string `protobuf:"bytes,2,opt,name=content_type,json=contentType,proto3" json:"content_type,omitempty"`
+	// In an AckRequest only.
+	DeliveryId    int64 `protobuf:"varint,3,opt,name=delivery_id,json=deliveryId,proto3" json:"delivery_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JobOutput) Reset() {
+	*x = JobOutput{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobOutput) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobOutput) ProtoMessage() {}
+
+func (x *JobOutput) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JobOutput.ProtoReflect.Descriptor instead.
+func (*JobOutput) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *JobOutput) GetPayload() []byte {
+	if x != nil {
+		return x.Payload
+	}
+	return nil
+}
+
+func (x *JobOutput) GetContentType() string {
+	if x != nil {
+		return x.ContentType
+	}
+	return ""
+}
+
+func (x *JobOutput) GetDeliveryId() int64 {
+	if x != nil {
+		return x.DeliveryId
+	}
+	return 0
+}
+
+// Extension: the jobs of these deliveries are cancelled. The worker releases those that it has not started, and stops the handlers of the
+// others. It then reports as usual: an acknowledged job is done, and a rejected or released one is cancelled.
+type CancelledJobs struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	DeliveryIds   []int64                `protobuf:"varint,1,rep,packed,name=delivery_ids,json=deliveryIds,proto3" json:"delivery_ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CancelledJobs) Reset() {
+	*x = CancelledJobs{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CancelledJobs) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CancelledJobs) ProtoMessage() {}
+
+func (x *CancelledJobs) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CancelledJobs.ProtoReflect.Descriptor instead.
+func (*CancelledJobs) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *CancelledJobs) GetDeliveryIds() []int64 {
+	if x != nil {
+		return x.DeliveryIds
+	}
+	return nil
+}
+
 // Extension: names a delivery by the fields of its Message.
 type JobClaim struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
@@ -1926,7 +2142,7 @@ type JobClaim struct {
 
 func (x *JobClaim) Reset() {
 	*x = JobClaim{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1938,7 +2154,7 @@ func (x *JobClaim) String() string {
 func (*JobClaim) ProtoMessage() {}
 
 func (x *JobClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[14]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1951,7 +2167,7 @@ func (x *JobClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobClaim.ProtoReflect.Descriptor instead.
 func (*JobClaim) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{14}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *JobClaim) GetSourceNodeId() string {
@@ -1997,7 +2213,7 @@ type AckResponse struct {
 
 func (x *AckResponse) Reset() {
 	*x = AckResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2009,7 +2225,7 @@ func (x *AckResponse) String() string {
 func (*AckResponse) ProtoMessage() {}
 
 func (x *AckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[15]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2022,7 +2238,7 @@ func (x *AckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AckResponse.ProtoReflect.Descriptor instead.
 func (*AckResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{15}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *AckResponse) GetAccepted() int32 {
@@ -2056,7 +2272,7 @@ type PublishBatch struct {
 
 func (x *PublishBatch) Reset() {
 	*x = PublishBatch{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2068,7 +2284,7 @@ func (x *PublishBatch) String() string {
 func (*PublishBatch) ProtoMessage() {}
 
 func (x *PublishBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[16]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2081,7 +2297,7 @@ func (x *PublishBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishBatch.ProtoReflect.Descriptor instead.
 func (*PublishBatch) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{16}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PublishBatch) GetRequests() []*PublishRequest {
@@ -2101,7 +2317,7 @@ type PublishBatchResponse struct {
 
 func (x *PublishBatchResponse) Reset() {
 	*x = PublishBatchResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2113,7 +2329,7 @@ func (x *PublishBatchResponse) String() string {
 func (*PublishBatchResponse) ProtoMessage() {}
 
 func (x *PublishBatchResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[17]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2126,7 +2342,7 @@ func (x *PublishBatchResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishBatchResponse.ProtoReflect.Descriptor instead.
 func (*PublishBatchResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{17}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PublishBatchResponse) GetResponses() []*PublishResponse {
@@ -2146,7 +2362,7 @@ type MessageBatch struct {
 
 func (x *MessageBatch) Reset() {
 	*x = MessageBatch{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2158,7 +2374,7 @@ func (x *MessageBatch) String() string {
 func (*MessageBatch) ProtoMessage() {}
 
 func (x *MessageBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[18]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2171,7 +2387,7 @@ func (x *MessageBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessageBatch.ProtoReflect.Descriptor instead.
 func (*MessageBatch) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{18}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *MessageBatch) GetMessages() []*Message {
@@ -2192,7 +2408,7 @@ type Heartbeat struct {
 
 func (x *Heartbeat) Reset() {
 	*x = Heartbeat{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2204,7 +2420,7 @@ func (x *Heartbeat) String() string {
 func (*Heartbeat) ProtoMessage() {}
 
 func (x *Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[19]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2217,7 +2433,7 @@ func (x *Heartbeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
 func (*Heartbeat) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{19}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Heartbeat) GetTimestampMs() int64 {
@@ -2250,7 +2466,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2262,7 +2478,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[20]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2275,7 +2491,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{20}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Gap) GetReason() string {
@@ -2324,7 +2540,7 @@ type BackpressureWarning struct {
 
 func (x *BackpressureWarning) Reset() {
 	*x = BackpressureWarning{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2336,7 +2552,7 @@ func (x *BackpressureWarning) String() string {
 func (*BackpressureWarning) ProtoMessage() {}
 
 func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[21]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2349,7 +2565,7 @@ func (x *BackpressureWarning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BackpressureWarning.ProtoReflect.Descriptor instead.
 func (*BackpressureWarning) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{21}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *BackpressureWarning) GetMessagesDropped() uint64 {
@@ -2407,7 +2623,7 @@ type UnsubscribeRequest struct {
 
 func (x *UnsubscribeRequest) Reset() {
 	*x = UnsubscribeRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2419,7 +2635,7 @@ func (x *UnsubscribeRequest) String() string {
 func (*UnsubscribeRequest) ProtoMessage() {}
 
 func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[22]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2432,7 +2648,7 @@ func (x *UnsubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeRequest.ProtoReflect.Descriptor instead.
 func (*UnsubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{22}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *UnsubscribeRequest) GetSubscriptionId() string {
@@ -2469,7 +2685,7 @@ type UnsubscribeResponse struct {
 
 func (x *UnsubscribeResponse) Reset() {
 	*x = UnsubscribeResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2481,7 +2697,7 @@ func (x *UnsubscribeResponse) String() string {
 func (*UnsubscribeResponse) ProtoMessage() {}
 
 func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[23]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2494,7 +2710,7 @@ func (x *UnsubscribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnsubscribeResponse.ProtoReflect.Descriptor instead.
 func (*UnsubscribeResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{23}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *UnsubscribeResponse) GetSuccess() bool {
@@ -2528,7 +2744,7 @@ type GetTopicsRequest struct {
 
 func (x *GetTopicsRequest) Reset() {
 	*x = GetTopicsRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2540,7 +2756,7 @@ func (x *GetTopicsRequest) String() string {
 func (*GetTopicsRequest) ProtoMessage() {}
 
 func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[24]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2553,7 +2769,7 @@ func (x *GetTopicsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsRequest.ProtoReflect.Descriptor instead.
 func (*GetTopicsRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{24}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *GetTopicsRequest) GetIncludeCounts() bool {
@@ -2575,7 +2791,7 @@ type GetTopicsResponse struct {
 
 func (x *GetTopicsResponse) Reset() {
 	*x = GetTopicsResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2587,7 +2803,7 @@ func (x *GetTopicsResponse) String() string {
 func (*GetTopicsResponse) ProtoMessage() {}
 
 func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[25]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2600,7 +2816,7 @@ func (x *GetTopicsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetTopicsResponse.ProtoReflect.Descriptor instead.
 func (*GetTopicsResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{25}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *GetTopicsResponse) GetTopics() map[string]int32 {
@@ -2627,7 +2843,7 @@ type GetPeersRequest struct {
 
 func (x *GetPeersRequest) Reset() {
 	*x = GetPeersRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2639,7 +2855,7 @@ func (x *GetPeersRequest) String() string {
 func (*GetPeersRequest) ProtoMessage() {}
 
 func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[26]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2652,7 +2868,7 @@ func (x *GetPeersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersRequest.ProtoReflect.Descriptor instead.
 func (*GetPeersRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{26}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *GetPeersRequest) GetIncludeState() bool {
@@ -2673,7 +2889,7 @@ type GetPeersResponse struct {
 
 func (x *GetPeersResponse) Reset() {
 	*x = GetPeersResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2685,7 +2901,7 @@ func (x *GetPeersResponse) String() string {
 func (*GetPeersResponse) ProtoMessage() {}
 
 func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[27]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2698,7 +2914,7 @@ func (x *GetPeersResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetPeersResponse.ProtoReflect.Descriptor instead.
 func (*GetPeersResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{27}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *GetPeersResponse) GetPeers() []*PeerInfo {
@@ -2734,7 +2950,7 @@ type PeerInfo struct {
 
 func (x *PeerInfo) Reset() {
 	*x = PeerInfo{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2746,7 +2962,7 @@ func (x *PeerInfo) String() string {
 func (*PeerInfo) ProtoMessage() {}
 
 func (x *PeerInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[28]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2759,7 +2975,7 @@ func (x *PeerInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeerInfo.ProtoReflect.Descriptor instead.
 func (*PeerInfo) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{28}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *PeerInfo) GetInstanceUuid() string {
@@ -2821,7 +3037,7 @@ type GetRetainedRequest struct {
 
 func (x *GetRetainedRequest) Reset() {
 	*x = GetRetainedRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2833,7 +3049,7 @@ func (x *GetRetainedRequest) String() string {
 func (*GetRetainedRequest) ProtoMessage() {}
 
 func (x *GetRetainedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[29]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2846,7 +3062,7 @@ func (x *GetRetainedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRetainedRequest.ProtoReflect.Descriptor instead.
 func (*GetRetainedRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{29}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *GetRetainedRequest) GetTopic() string {
@@ -2867,7 +3083,7 @@ type GetRetainedResponse struct {
 
 func (x *GetRetainedResponse) Reset() {
 	*x = GetRetainedResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2879,7 +3095,7 @@ func (x *GetRetainedResponse) String() string {
 func (*GetRetainedResponse) ProtoMessage() {}
 
 func (x *GetRetainedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[30]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2892,7 +3108,7 @@ func (x *GetRetainedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetRetainedResponse.ProtoReflect.Descriptor instead.
 func (*GetRetainedResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{30}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *GetRetainedResponse) GetMessage() *Message {
@@ -2916,7 +3132,7 @@ type ListRetainedRequest struct {
 
 func (x *ListRetainedRequest) Reset() {
 	*x = ListRetainedRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2928,7 +3144,7 @@ func (x *ListRetainedRequest) String() string {
 func (*ListRetainedRequest) ProtoMessage() {}
 
 func (x *ListRetainedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[31]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2941,7 +3157,7 @@ func (x *ListRetainedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRetainedRequest.ProtoReflect.Descriptor instead.
 func (*ListRetainedRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{31}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ListRetainedRequest) GetFilter() string {
@@ -2978,7 +3194,7 @@ type ListRetainedResponse struct {
 
 func (x *ListRetainedResponse) Reset() {
 	*x = ListRetainedResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2990,7 +3206,7 @@ func (x *ListRetainedResponse) String() string {
 func (*ListRetainedResponse) ProtoMessage() {}
 
 func (x *ListRetainedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[32]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3003,7 +3219,7 @@ func (x *ListRetainedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRetainedResponse.ProtoReflect.Descriptor instead.
 func (*ListRetainedResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{32}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ListRetainedResponse) GetMessages() []*Message {
@@ -3032,7 +3248,7 @@ type WatchRetainedRequest struct {
 
 func (x *WatchRetainedRequest) Reset() {
 	*x = WatchRetainedRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3044,7 +3260,7 @@ func (x *WatchRetainedRequest) String() string {
 func (*WatchRetainedRequest) ProtoMessage() {}
 
 func (x *WatchRetainedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[33]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3057,7 +3273,7 @@ func (x *WatchRetainedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRetainedRequest.ProtoReflect.Descriptor instead.
 func (*WatchRetainedRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{33}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *WatchRetainedRequest) GetFilter() string {
@@ -3086,7 +3302,7 @@ type WatchRetainedResponse struct {
 
 func (x *WatchRetainedResponse) Reset() {
 	*x = WatchRetainedResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3098,7 +3314,7 @@ func (x *WatchRetainedResponse) String() string {
 func (*WatchRetainedResponse) ProtoMessage() {}
 
 func (x *WatchRetainedResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[34]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3111,7 +3327,7 @@ func (x *WatchRetainedResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchRetainedResponse.ProtoReflect.Descriptor instead.
 func (*WatchRetainedResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{34}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *WatchRetainedResponse) GetChanges() []*RetainedChange {
@@ -3140,7 +3356,7 @@ type RetainedChange struct {
 
 func (x *RetainedChange) Reset() {
 	*x = RetainedChange{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3152,7 +3368,7 @@ func (x *RetainedChange) String() string {
 func (*RetainedChange) ProtoMessage() {}
 
 func (x *RetainedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[35]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3165,7 +3381,7 @@ func (x *RetainedChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RetainedChange.ProtoReflect.Descriptor instead.
 func (*RetainedChange) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{35}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RetainedChange) GetKind() ChangeKind {
@@ -3201,7 +3417,7 @@ type AnnounceRequest struct {
 
 func (x *AnnounceRequest) Reset() {
 	*x = AnnounceRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3213,7 +3429,7 @@ func (x *AnnounceRequest) String() string {
 func (*AnnounceRequest) ProtoMessage() {}
 
 func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[36]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3226,7 +3442,7 @@ func (x *AnnounceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceRequest.ProtoReflect.Descriptor instead.
 func (*AnnounceRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{36}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *AnnounceRequest) GetTopic() string {
@@ -3282,7 +3498,7 @@ type AnnounceResponse struct {
 
 func (x *AnnounceResponse) Reset() {
 	*x = AnnounceResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3294,7 +3510,7 @@ func (x *AnnounceResponse) String() string {
 func (*AnnounceResponse) ProtoMessage() {}
 
 func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[37]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3307,7 +3523,7 @@ func (x *AnnounceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceResponse.ProtoReflect.Descriptor instead.
 func (*AnnounceResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{37}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *AnnounceResponse) GetMessageId() string {
@@ -3329,7 +3545,7 @@ type BacklogRequest struct {
 
 func (x *BacklogRequest) Reset() {
 	*x = BacklogRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3341,7 +3557,7 @@ func (x *BacklogRequest) String() string {
 func (*BacklogRequest) ProtoMessage() {}
 
 func (x *BacklogRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[38]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3354,7 +3570,7 @@ func (x *BacklogRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BacklogRequest.ProtoReflect.Descriptor instead.
 func (*BacklogRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{38}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *BacklogRequest) GetGroup() string {
@@ -3391,7 +3607,7 @@ type BacklogResponse struct {
 
 func (x *BacklogResponse) Reset() {
 	*x = BacklogResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[39]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3403,7 +3619,7 @@ func (x *BacklogResponse) String() string {
 func (*BacklogResponse) ProtoMessage() {}
 
 func (x *BacklogResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[39]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3416,7 +3632,7 @@ func (x *BacklogResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BacklogResponse.ProtoReflect.Descriptor instead.
 func (*BacklogResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{39}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *BacklogResponse) GetWaiting() int64 {
@@ -3459,6 +3675,310 @@ func (x *BacklogResponse) GetPartial() bool {
 		return x.Partial
 	}
 	return false
+}
+
+// Extension.
+type JobRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The message_id from the response to the publish.
+	Id            string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JobRequest) Reset() {
+	*x = JobRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobRequest) ProtoMessage() {}
+
+func (x *JobRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JobRequest.ProtoReflect.Descriptor instead.
+func (*JobRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *JobRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+// Extension: the state of a job that was published with the header nexusd-keep-ms. A time is 0 where it does not apply.
+type TrackedJob struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	State JobStage               `protobuf:"varint,2,opt,name=state,proto3,enum=nexusd.client.JobStage" json:"state,omitempty"`
+	Topic string                 `protobuf:"bytes,3,opt,name=topic,proto3" json:"topic,omitempty"`
+	// As name/filter.
+	Group string `protobuf:"bytes,4,opt,name=group,proto3" json:"group,omitempty"`
+	// The attempts that have begun, a running one included.
+	Attempts int32 `protobuf:"varint,5,opt,name=attempts,proto3" json:"attempts,omitempty"`
+	// Why the last unsuccessful attempt has failed.
+	Error       string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
+	PublishedMs int64  `protobuf:"varint,7,opt,name=published_ms,json=publishedMs,proto3" json:"published_ms,omitempty"`
+	// With JOB_DELAYED.
+	DueMs int64 `protobuf:"varint,8,opt,name=due_ms,json=dueMs,proto3" json:"due_ms,omitempty"`
+	// When a worker got the running or the last attempt, if the present owner of the job knows that.
+	StartedMs int64 `protobuf:"varint,9,opt,name=started_ms,json=startedMs,proto3" json:"started_ms,omitempty"`
+	// When the job has ended or failed.
+	EndedMs int64 `protobuf:"varint,10,opt,name=ended_ms,json=endedMs,proto3" json:"ended_ms,omitempty"`
+	// When the outcome will be deleted.
+	KeptUntilMs int64 `protobuf:"varint,11,opt,name=kept_until_ms,json=keptUntilMs,proto3" json:"kept_until_ms,omitempty"`
+	// The job is cancelled, and a handler may still be running. It will be JOB_CANCELLED, or JOB_DONE if that handler returns normally.
+	Stopping bool `protobuf:"varint,12,opt,name=stopping,proto3" json:"stopping,omitempty"`
+	// With JOB_RUNNING, once the handler has stated one.
+	Progress *JobOutput `protobuf:"bytes,13,opt,name=progress,proto3" json:"progress,omitempty"`
+	// With JOB_DONE.
+	Result        *JobOutput `protobuf:"bytes,14,opt,name=result,proto3" json:"result,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TrackedJob) Reset() {
+	*x = TrackedJob{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TrackedJob) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TrackedJob) ProtoMessage() {}
+
+func (x *TrackedJob) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TrackedJob.ProtoReflect.Descriptor instead.
+func (*TrackedJob) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *TrackedJob) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *TrackedJob) GetState() JobStage {
+	if x != nil {
+		return x.State
+	}
+	return JobStage_JOB_NOT_FOUND
+}
+
+func (x *TrackedJob) GetTopic() string {
+	if x != nil {
+		return x.Topic
+	}
+	return ""
+}
+
+func (x *TrackedJob) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *TrackedJob) GetAttempts() int32 {
+	if x != nil {
+		return x.Attempts
+	}
+	return 0
+}
+
+func (x *TrackedJob) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *TrackedJob) GetPublishedMs() int64 {
+	if x != nil {
+		return x.PublishedMs
+	}
+	return 0
+}
+
+func (x *TrackedJob) GetDueMs() int64 {
+	if x != nil {
+		return x.DueMs
+	}
+	return 0
+}
+
+func (x *TrackedJob) GetStartedMs() int64 {
+	if x != nil {
+		return x.StartedMs
+	}
+	return 0
+}
+
+func (x *TrackedJob) GetEndedMs() int64 {
+	if x != nil {
+		return x.EndedMs
+	}
+	return 0
+}
+
+func (x *TrackedJob) GetKeptUntilMs() int64 {
+	if x != nil {
+		return x.KeptUntilMs
+	}
+	return 0
+}
+
+func (x *TrackedJob) GetStopping() bool {
+	if x != nil {
+		return x.Stopping
+	}
+	return false
+}
+
+func (x *TrackedJob) GetProgress() *JobOutput {
+	if x != nil {
+		return x.Progress
+	}
+	return nil
+}
+
+func (x *TrackedJob) GetResult() *JobOutput {
+	if x != nil {
+		return x.Result
+	}
+	return nil
+}
+
+// Extension: at most 10,000 ids. One call watches at most 100,000 jobs at a time.
+type WatchJobsRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The present state is sent again for a job that is watched already.
+	Add           []string `protobuf:"bytes,1,rep,name=add,proto3" json:"add,omitempty"`
+	Remove        []string `protobuf:"bytes,2,rep,name=remove,proto3" json:"remove,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WatchJobsRequest) Reset() {
+	*x = WatchJobsRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WatchJobsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WatchJobsRequest) ProtoMessage() {}
+
+func (x *WatchJobsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WatchJobsRequest.ProtoReflect.Descriptor instead.
+func (*WatchJobsRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *WatchJobsRequest) GetAdd() []string {
+	if x != nil {
+		return x.Add
+	}
+	return nil
+}
+
+func (x *WatchJobsRequest) GetRemove() []string {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+// Extension.
+type WatchJobsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Jobs          []*TrackedJob          `protobuf:"bytes,1,rep,name=jobs,proto3" json:"jobs,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WatchJobsResponse) Reset() {
+	*x = WatchJobsResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WatchJobsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WatchJobsResponse) ProtoMessage() {}
+
+func (x *WatchJobsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WatchJobsResponse.ProtoReflect.Descriptor instead.
+func (*WatchJobsResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *WatchJobsResponse) GetJobs() []*TrackedJob {
+	if x != nil {
+		return x.Jobs
+	}
+	return nil
 }
 
 var File_nexusd_generated_sidecar_proto protoreflect.FileDescriptor
@@ -3544,7 +4064,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x18last_sequence_per_source\x18\t \x03(\v2@.nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntryR\x15lastSequencePerSource\x1aH\n" +
 	"\x1aLastSequencePerSourceEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\x06R\x05value:\x028\x01J\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x04\b\x05\x10\x06R\x0flast_message_idR\x17last_sequence_per_topicR\x11gap_recovery_mode\"\xb7\x04\n" +
+	"\x05value\x18\x02 \x01(\x06R\x05value:\x028\x01J\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x04\b\x05\x10\x06R\x0flast_message_idR\x17last_sequence_per_topicR\x11gap_recovery_mode\"\xfe\x04\n" +
 	"\fMessageEvent\x12N\n" +
 	"\x11subscription_info\x18\x01 \x01(\v2\x1f.nexusd.client.SubscriptionInfoH\x00R\x10subscriptionInfo\x122\n" +
 	"\amessage\x18\x02 \x01(\v2\x16.nexusd.client.MessageH\x00R\amessage\x12C\n" +
@@ -3553,7 +4073,9 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0ereplay_message\x18\x05 \x01(\v2\x16.nexusd.client.MessageH\x00R\rreplayMessage\x12W\n" +
 	"\x14backpressure_warning\x18\a \x01(\v2\".nexusd.client.BackpressureWarningH\x00R\x13backpressureWarning\x12B\n" +
 	"\rmessage_batch\x18\b \x01(\v2\x1b.nexusd.client.MessageBatchH\x00R\fmessageBatch\x12&\n" +
-	"\x03gap\x18\t \x01(\v2\x12.nexusd.client.GapH\x00R\x03gapB\a\n" +
+	"\x03gap\x18\t \x01(\v2\x12.nexusd.client.GapH\x00R\x03gap\x12E\n" +
+	"\x0ecancelled_jobs\x18\n" +
+	" \x01(\v2\x1c.nexusd.client.CancelledJobsH\x00R\rcancelledJobsB\a\n" +
 	"\x05eventJ\x04\b\x06\x10\aR\x0freplay_complete\"\xd1\x03\n" +
 	"\x10SubscriptionInfo\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12\x16\n" +
@@ -3599,7 +4121,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0esource_node_id\x18\x02 \x01(\tR\fsourceNodeId\x12\x1d\n" +
 	"\n" +
 	"message_id\x18\x03 \x01(\tR\tmessageId\x12\x18\n" +
-	"\acleared\x18\x04 \x01(\bR\acleared\"\xd7\x05\n" +
+	"\acleared\x18\x04 \x01(\bR\acleared\"\xc1\x06\n" +
 	"\n" +
 	"AckRequest\x12'\n" +
 	"\x0fsubscription_id\x18\x01 \x01(\tR\x0esubscriptionId\x12!\n" +
@@ -3621,10 +4143,19 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\rstill_running\x18\x10 \x01(\bR\fstillRunning\x12.\n" +
 	"\x10overdue_handlers\x18\x11 \x01(\x05H\x02R\x0foverdueHandlers\x88\x01\x01\x12#\n" +
 	"\rblocked_after\x18\x12 \x01(\x03R\fblockedAfter\x120\n" +
-	"\x06claims\x18\x8c\x01 \x03(\v2\x17.nexusd.client.JobClaimR\x06claimsB\x0e\n" +
+	"\x06claims\x18\x8c\x01 \x03(\v2\x17.nexusd.client.JobClaimR\x06claims\x122\n" +
+	"\aresults\x18\x13 \x03(\v2\x18.nexusd.client.JobOutputR\aresults\x124\n" +
+	"\bprogress\x18\x14 \x03(\v2\x18.nexusd.client.JobOutputR\bprogressB\x0e\n" +
 	"\f_concurrencyB\v\n" +
 	"\t_prefetchB\x13\n" +
-	"\x11_overdue_handlers\"\x9c\x01\n" +
+	"\x11_overdue_handlers\"i\n" +
+	"\tJobOutput\x12\x18\n" +
+	"\apayload\x18\x01 \x01(\fR\apayload\x12!\n" +
+	"\fcontent_type\x18\x02 \x01(\tR\vcontentType\x12\x1f\n" +
+	"\vdelivery_id\x18\x03 \x01(\x03R\n" +
+	"deliveryId\"2\n" +
+	"\rCancelledJobs\x12!\n" +
+	"\fdelivery_ids\x18\x01 \x03(\x03R\vdeliveryIds\"\x9c\x01\n" +
 	"\bJobClaim\x12$\n" +
 	"\x0esource_node_id\x18\x01 \x01(\tR\fsourceNodeId\x12'\n" +
 	"\x0fsource_sequence\x18\x02 \x01(\x06R\x0esourceSequence\x12%\n" +
@@ -3731,7 +4262,33 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\arunning\x18\x03 \x01(\x03R\arunning\x12\x16\n" +
 	"\x06failed\x18\x04 \x01(\x03R\x06failed\x12\x18\n" +
 	"\aworkers\x18\x05 \x01(\x05R\aworkers\x12\x18\n" +
-	"\apartial\x18\x06 \x01(\bR\apartial*0\n" +
+	"\apartial\x18\x06 \x01(\bR\apartial\"\x1c\n" +
+	"\n" +
+	"JobRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\"\xc5\x03\n" +
+	"\n" +
+	"TrackedJob\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12-\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x17.nexusd.client.JobStageR\x05state\x12\x14\n" +
+	"\x05topic\x18\x03 \x01(\tR\x05topic\x12\x14\n" +
+	"\x05group\x18\x04 \x01(\tR\x05group\x12\x1a\n" +
+	"\battempts\x18\x05 \x01(\x05R\battempts\x12\x14\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\x12!\n" +
+	"\fpublished_ms\x18\a \x01(\x03R\vpublishedMs\x12\x15\n" +
+	"\x06due_ms\x18\b \x01(\x03R\x05dueMs\x12\x1d\n" +
+	"\n" +
+	"started_ms\x18\t \x01(\x03R\tstartedMs\x12\x19\n" +
+	"\bended_ms\x18\n" +
+	" \x01(\x03R\aendedMs\x12\"\n" +
+	"\rkept_until_ms\x18\v \x01(\x03R\vkeptUntilMs\x12\x1a\n" +
+	"\bstopping\x18\f \x01(\bR\bstopping\x124\n" +
+	"\bprogress\x18\r \x01(\v2\x18.nexusd.client.JobOutputR\bprogress\x120\n" +
+	"\x06result\x18\x0e \x01(\v2\x18.nexusd.client.JobOutputR\x06result\"<\n" +
+	"\x10WatchJobsRequest\x12\x10\n" +
+	"\x03add\x18\x01 \x03(\tR\x03add\x12\x16\n" +
+	"\x06remove\x18\x02 \x03(\tR\x06remove\"B\n" +
+	"\x11WatchJobsResponse\x12-\n" +
+	"\x04jobs\x18\x01 \x03(\v2\x19.nexusd.client.TrackedJobR\x04jobs*0\n" +
 	"\aWaitFor\x12\x11\n" +
 	"\rWAIT_ACCEPTED\x10\x00\x12\x12\n" +
 	"\x0eWAIT_DELIVERED\x10\x01*l\n" +
@@ -3756,7 +4313,18 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x0eCHANGE_CLEARED\x10\x02\x12\x12\n" +
 	"\x0eCHANGE_EXPIRED\x10\x03\x12\x12\n" +
 	"\x0eCHANGE_EVICTED\x10\x04\x12\x0f\n" +
-	"\vCHANGE_LEFT\x10\x052\xd6\v\n" +
+	"\vCHANGE_LEFT\x10\x05*\xa3\x01\n" +
+	"\bJobStage\x12\x11\n" +
+	"\rJOB_NOT_FOUND\x10\x00\x12\x0f\n" +
+	"\vJOB_DELAYED\x10\x01\x12\x0f\n" +
+	"\vJOB_WAITING\x10\x02\x12\x0f\n" +
+	"\vJOB_RUNNING\x10\x03\x12\x0e\n" +
+	"\n" +
+	"JOB_FAILED\x10\x04\x12\f\n" +
+	"\bJOB_DONE\x10\x05\x12\x11\n" +
+	"\rJOB_CANCELLED\x10\x06\x12\x0f\n" +
+	"\vJOB_DELETED\x10\a\x12\x0f\n" +
+	"\vJOB_EXPIRED\x10\b2\xad\r\n" +
 	"\x0eSidecarService\x12H\n" +
 	"\aPublish\x12\x1d.nexusd.client.PublishRequest\x1a\x1e.nexusd.client.PublishResponse\x12K\n" +
 	"\tSubscribe\x12\x1f.nexusd.client.SubscribeRequest\x1a\x1b.nexusd.client.MessageEvent0\x01\x12W\n" +
@@ -3777,7 +4345,10 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\bAnnounce\x12\x1e.nexusd.client.AnnounceRequest\x1a\x1f.nexusd.client.AnnounceResponse0\x01\x12K\n" +
 	"\n" +
 	"GetBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponse\x12M\n" +
-	"\fPurgeBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponseB\x1b\n" +
+	"\fPurgeBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponse\x12>\n" +
+	"\x06GetJob\x12\x19.nexusd.client.JobRequest\x1a\x19.nexusd.client.TrackedJob\x12A\n" +
+	"\tCancelJob\x12\x19.nexusd.client.JobRequest\x1a\x19.nexusd.client.TrackedJob\x12R\n" +
+	"\tWatchJobs\x12\x1f.nexusd.client.WatchJobsRequest\x1a .nexusd.client.WatchJobsResponse(\x010\x01B\x1b\n" +
 	"\x17io.nexusd.proto.sidecarP\x01b\x06proto3"
 
 var (
@@ -3792,134 +4363,154 @@ func file_nexusd_generated_sidecar_proto_rawDescGZIP() []byte {
 	return file_nexusd_generated_sidecar_proto_rawDescData
 }
 
-var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 5)
-var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
+var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
+var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
 var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(WaitFor)(0),                   // 0: nexusd.client.WaitFor
 	(ReceiptOutcome)(0),            // 1: nexusd.client.ReceiptOutcome
 	(AckMode)(0),                   // 2: nexusd.client.AckMode
 	(Backpressure)(0),              // 3: nexusd.client.Backpressure
 	(ChangeKind)(0),                // 4: nexusd.client.ChangeKind
-	(*RenewTokenRequest)(nil),      // 5: nexusd.client.RenewTokenRequest
-	(*RenewTokenResponse)(nil),     // 6: nexusd.client.RenewTokenResponse
-	(*PublishRequest)(nil),         // 7: nexusd.client.PublishRequest
-	(*NodeReceipt)(nil),            // 8: nexusd.client.NodeReceipt
-	(*PublishResponse)(nil),        // 9: nexusd.client.PublishResponse
-	(*SubscribeRequest)(nil),       // 10: nexusd.client.SubscribeRequest
-	(*ResumeSubscribeRequest)(nil), // 11: nexusd.client.ResumeSubscribeRequest
-	(*MessageEvent)(nil),           // 12: nexusd.client.MessageEvent
-	(*SubscriptionInfo)(nil),       // 13: nexusd.client.SubscriptionInfo
-	(*Message)(nil),                // 14: nexusd.client.Message
-	(*RestoreRequest)(nil),         // 15: nexusd.client.RestoreRequest
-	(*RestoreResponse)(nil),        // 16: nexusd.client.RestoreResponse
-	(*RetainedVersion)(nil),        // 17: nexusd.client.RetainedVersion
-	(*AckRequest)(nil),             // 18: nexusd.client.AckRequest
-	(*JobClaim)(nil),               // 19: nexusd.client.JobClaim
-	(*AckResponse)(nil),            // 20: nexusd.client.AckResponse
-	(*PublishBatch)(nil),           // 21: nexusd.client.PublishBatch
-	(*PublishBatchResponse)(nil),   // 22: nexusd.client.PublishBatchResponse
-	(*MessageBatch)(nil),           // 23: nexusd.client.MessageBatch
-	(*Heartbeat)(nil),              // 24: nexusd.client.Heartbeat
-	(*Gap)(nil),                    // 25: nexusd.client.Gap
-	(*BackpressureWarning)(nil),    // 26: nexusd.client.BackpressureWarning
-	(*UnsubscribeRequest)(nil),     // 27: nexusd.client.UnsubscribeRequest
-	(*UnsubscribeResponse)(nil),    // 28: nexusd.client.UnsubscribeResponse
-	(*GetTopicsRequest)(nil),       // 29: nexusd.client.GetTopicsRequest
-	(*GetTopicsResponse)(nil),      // 30: nexusd.client.GetTopicsResponse
-	(*GetPeersRequest)(nil),        // 31: nexusd.client.GetPeersRequest
-	(*GetPeersResponse)(nil),       // 32: nexusd.client.GetPeersResponse
-	(*PeerInfo)(nil),               // 33: nexusd.client.PeerInfo
-	(*GetRetainedRequest)(nil),     // 34: nexusd.client.GetRetainedRequest
-	(*GetRetainedResponse)(nil),    // 35: nexusd.client.GetRetainedResponse
-	(*ListRetainedRequest)(nil),    // 36: nexusd.client.ListRetainedRequest
-	(*ListRetainedResponse)(nil),   // 37: nexusd.client.ListRetainedResponse
-	(*WatchRetainedRequest)(nil),   // 38: nexusd.client.WatchRetainedRequest
-	(*WatchRetainedResponse)(nil),  // 39: nexusd.client.WatchRetainedResponse
-	(*RetainedChange)(nil),         // 40: nexusd.client.RetainedChange
-	(*AnnounceRequest)(nil),        // 41: nexusd.client.AnnounceRequest
-	(*AnnounceResponse)(nil),       // 42: nexusd.client.AnnounceResponse
-	(*BacklogRequest)(nil),         // 43: nexusd.client.BacklogRequest
-	(*BacklogResponse)(nil),        // 44: nexusd.client.BacklogResponse
-	nil,                            // 45: nexusd.client.PublishRequest.HeadersEntry
-	nil,                            // 46: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	nil,                            // 47: nexusd.client.Message.HeadersEntry
-	nil,                            // 48: nexusd.client.GetTopicsResponse.TopicsEntry
-	nil,                            // 49: nexusd.client.AnnounceRequest.HeadersEntry
+	(JobStage)(0),                  // 5: nexusd.client.JobStage
+	(*RenewTokenRequest)(nil),      // 6: nexusd.client.RenewTokenRequest
+	(*RenewTokenResponse)(nil),     // 7: nexusd.client.RenewTokenResponse
+	(*PublishRequest)(nil),         // 8: nexusd.client.PublishRequest
+	(*NodeReceipt)(nil),            // 9: nexusd.client.NodeReceipt
+	(*PublishResponse)(nil),        // 10: nexusd.client.PublishResponse
+	(*SubscribeRequest)(nil),       // 11: nexusd.client.SubscribeRequest
+	(*ResumeSubscribeRequest)(nil), // 12: nexusd.client.ResumeSubscribeRequest
+	(*MessageEvent)(nil),           // 13: nexusd.client.MessageEvent
+	(*SubscriptionInfo)(nil),       // 14: nexusd.client.SubscriptionInfo
+	(*Message)(nil),                // 15: nexusd.client.Message
+	(*RestoreRequest)(nil),         // 16: nexusd.client.RestoreRequest
+	(*RestoreResponse)(nil),        // 17: nexusd.client.RestoreResponse
+	(*RetainedVersion)(nil),        // 18: nexusd.client.RetainedVersion
+	(*AckRequest)(nil),             // 19: nexusd.client.AckRequest
+	(*JobOutput)(nil),              // 20: nexusd.client.JobOutput
+	(*CancelledJobs)(nil),          // 21: nexusd.client.CancelledJobs
+	(*JobClaim)(nil),               // 22: nexusd.client.JobClaim
+	(*AckResponse)(nil),            // 23: nexusd.client.AckResponse
+	(*PublishBatch)(nil),           // 24: nexusd.client.PublishBatch
+	(*PublishBatchResponse)(nil),   // 25: nexusd.client.PublishBatchResponse
+	(*MessageBatch)(nil),           // 26: nexusd.client.MessageBatch
+	(*Heartbeat)(nil),              // 27: nexusd.client.Heartbeat
+	(*Gap)(nil),                    // 28: nexusd.client.Gap
+	(*BackpressureWarning)(nil),    // 29: nexusd.client.BackpressureWarning
+	(*UnsubscribeRequest)(nil),     // 30: nexusd.client.UnsubscribeRequest
+	(*UnsubscribeResponse)(nil),    // 31: nexusd.client.UnsubscribeResponse
+	(*GetTopicsRequest)(nil),       // 32: nexusd.client.GetTopicsRequest
+	(*GetTopicsResponse)(nil),      // 33: nexusd.client.GetTopicsResponse
+	(*GetPeersRequest)(nil),        // 34: nexusd.client.GetPeersRequest
+	(*GetPeersResponse)(nil),       // 35: nexusd.client.GetPeersResponse
+	(*PeerInfo)(nil),               // 36: nexusd.client.PeerInfo
+	(*GetRetainedRequest)(nil),     // 37: nexusd.client.GetRetainedRequest
+	(*GetRetainedResponse)(nil),    // 38: nexusd.client.GetRetainedResponse
+	(*ListRetainedRequest)(nil),    // 39: nexusd.client.ListRetainedRequest
+	(*ListRetainedResponse)(nil),   // 40: nexusd.client.ListRetainedResponse
+	(*WatchRetainedRequest)(nil),   // 41: nexusd.client.WatchRetainedRequest
+	(*WatchRetainedResponse)(nil),  // 42: nexusd.client.WatchRetainedResponse
+	(*RetainedChange)(nil),         // 43: nexusd.client.RetainedChange
+	(*AnnounceRequest)(nil),        // 44: nexusd.client.AnnounceRequest
+	(*AnnounceResponse)(nil),       // 45: nexusd.client.AnnounceResponse
+	(*BacklogRequest)(nil),         // 46: nexusd.client.BacklogRequest
+	(*BacklogResponse)(nil),        // 47: nexusd.client.BacklogResponse
+	(*JobRequest)(nil),             // 48: nexusd.client.JobRequest
+	(*TrackedJob)(nil),             // 49: nexusd.client.TrackedJob
+	(*WatchJobsRequest)(nil),       // 50: nexusd.client.WatchJobsRequest
+	(*WatchJobsResponse)(nil),      // 51: nexusd.client.WatchJobsResponse
+	nil,                            // 52: nexusd.client.PublishRequest.HeadersEntry
+	nil,                            // 53: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	nil,                            // 54: nexusd.client.Message.HeadersEntry
+	nil,                            // 55: nexusd.client.GetTopicsResponse.TopicsEntry
+	nil,                            // 56: nexusd.client.AnnounceRequest.HeadersEntry
 }
 var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
-	45, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
+	52, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
 	0,  // 1: nexusd.client.PublishRequest.wait_for:type_name -> nexusd.client.WaitFor
 	1,  // 2: nexusd.client.NodeReceipt.outcome:type_name -> nexusd.client.ReceiptOutcome
-	8,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
+	9,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
 	2,  // 4: nexusd.client.SubscribeRequest.ack_mode:type_name -> nexusd.client.AckMode
 	3,  // 5: nexusd.client.SubscribeRequest.backpressure:type_name -> nexusd.client.Backpressure
-	10, // 6: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
-	46, // 7: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	13, // 8: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
-	14, // 9: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
-	14, // 10: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
-	24, // 11: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
-	14, // 12: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
-	26, // 13: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
-	23, // 14: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
-	25, // 15: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
-	25, // 16: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
-	47, // 17: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
-	14, // 18: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
-	17, // 19: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
-	19, // 20: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
-	7,  // 21: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
-	9,  // 22: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
-	14, // 23: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
-	48, // 24: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
-	33, // 25: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
-	14, // 26: nexusd.client.GetRetainedResponse.message:type_name -> nexusd.client.Message
-	14, // 27: nexusd.client.ListRetainedResponse.messages:type_name -> nexusd.client.Message
-	40, // 28: nexusd.client.WatchRetainedResponse.changes:type_name -> nexusd.client.RetainedChange
-	4,  // 29: nexusd.client.RetainedChange.kind:type_name -> nexusd.client.ChangeKind
-	14, // 30: nexusd.client.RetainedChange.message:type_name -> nexusd.client.Message
-	49, // 31: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
-	7,  // 32: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
-	10, // 33: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
-	11, // 34: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
-	27, // 35: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
-	29, // 36: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
-	31, // 37: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
-	7,  // 38: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
-	21, // 39: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
-	18, // 40: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
-	18, // 41: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
-	15, // 42: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
-	5,  // 43: nexusd.client.SidecarService.RenewToken:input_type -> nexusd.client.RenewTokenRequest
-	34, // 44: nexusd.client.SidecarService.GetRetained:input_type -> nexusd.client.GetRetainedRequest
-	36, // 45: nexusd.client.SidecarService.ListRetained:input_type -> nexusd.client.ListRetainedRequest
-	38, // 46: nexusd.client.SidecarService.WatchRetained:input_type -> nexusd.client.WatchRetainedRequest
-	41, // 47: nexusd.client.SidecarService.Announce:input_type -> nexusd.client.AnnounceRequest
-	43, // 48: nexusd.client.SidecarService.GetBacklog:input_type -> nexusd.client.BacklogRequest
-	43, // 49: nexusd.client.SidecarService.PurgeBacklog:input_type -> nexusd.client.BacklogRequest
-	9,  // 50: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
-	12, // 51: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
-	12, // 52: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
-	28, // 53: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
-	30, // 54: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
-	32, // 55: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
-	9,  // 56: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
-	22, // 57: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
-	20, // 58: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
-	20, // 59: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
-	16, // 60: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
-	6,  // 61: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
-	35, // 62: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
-	37, // 63: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
-	39, // 64: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
-	42, // 65: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
-	44, // 66: nexusd.client.SidecarService.GetBacklog:output_type -> nexusd.client.BacklogResponse
-	44, // 67: nexusd.client.SidecarService.PurgeBacklog:output_type -> nexusd.client.BacklogResponse
-	50, // [50:68] is the sub-list for method output_type
-	32, // [32:50] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	11, // 6: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
+	53, // 7: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	14, // 8: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
+	15, // 9: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
+	15, // 10: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
+	27, // 11: nexusd.client.MessageEvent.heartbeat:type_name -> nexusd.client.Heartbeat
+	15, // 12: nexusd.client.MessageEvent.replay_message:type_name -> nexusd.client.Message
+	29, // 13: nexusd.client.MessageEvent.backpressure_warning:type_name -> nexusd.client.BackpressureWarning
+	26, // 14: nexusd.client.MessageEvent.message_batch:type_name -> nexusd.client.MessageBatch
+	28, // 15: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
+	21, // 16: nexusd.client.MessageEvent.cancelled_jobs:type_name -> nexusd.client.CancelledJobs
+	28, // 17: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
+	54, // 18: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	15, // 19: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
+	18, // 20: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
+	22, // 21: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
+	20, // 22: nexusd.client.AckRequest.results:type_name -> nexusd.client.JobOutput
+	20, // 23: nexusd.client.AckRequest.progress:type_name -> nexusd.client.JobOutput
+	8,  // 24: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
+	10, // 25: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
+	15, // 26: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
+	55, // 27: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	36, // 28: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
+	15, // 29: nexusd.client.GetRetainedResponse.message:type_name -> nexusd.client.Message
+	15, // 30: nexusd.client.ListRetainedResponse.messages:type_name -> nexusd.client.Message
+	43, // 31: nexusd.client.WatchRetainedResponse.changes:type_name -> nexusd.client.RetainedChange
+	4,  // 32: nexusd.client.RetainedChange.kind:type_name -> nexusd.client.ChangeKind
+	15, // 33: nexusd.client.RetainedChange.message:type_name -> nexusd.client.Message
+	56, // 34: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
+	5,  // 35: nexusd.client.TrackedJob.state:type_name -> nexusd.client.JobStage
+	20, // 36: nexusd.client.TrackedJob.progress:type_name -> nexusd.client.JobOutput
+	20, // 37: nexusd.client.TrackedJob.result:type_name -> nexusd.client.JobOutput
+	49, // 38: nexusd.client.WatchJobsResponse.jobs:type_name -> nexusd.client.TrackedJob
+	8,  // 39: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
+	11, // 40: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
+	12, // 41: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
+	30, // 42: nexusd.client.SidecarService.Unsubscribe:input_type -> nexusd.client.UnsubscribeRequest
+	32, // 43: nexusd.client.SidecarService.GetTopics:input_type -> nexusd.client.GetTopicsRequest
+	34, // 44: nexusd.client.SidecarService.GetPeers:input_type -> nexusd.client.GetPeersRequest
+	8,  // 45: nexusd.client.SidecarService.PublishStream:input_type -> nexusd.client.PublishRequest
+	24, // 46: nexusd.client.SidecarService.PublishBatchStream:input_type -> nexusd.client.PublishBatch
+	19, // 47: nexusd.client.SidecarService.Acknowledge:input_type -> nexusd.client.AckRequest
+	19, // 48: nexusd.client.SidecarService.AcknowledgeStream:input_type -> nexusd.client.AckRequest
+	16, // 49: nexusd.client.SidecarService.RestoreRetained:input_type -> nexusd.client.RestoreRequest
+	6,  // 50: nexusd.client.SidecarService.RenewToken:input_type -> nexusd.client.RenewTokenRequest
+	37, // 51: nexusd.client.SidecarService.GetRetained:input_type -> nexusd.client.GetRetainedRequest
+	39, // 52: nexusd.client.SidecarService.ListRetained:input_type -> nexusd.client.ListRetainedRequest
+	41, // 53: nexusd.client.SidecarService.WatchRetained:input_type -> nexusd.client.WatchRetainedRequest
+	44, // 54: nexusd.client.SidecarService.Announce:input_type -> nexusd.client.AnnounceRequest
+	46, // 55: nexusd.client.SidecarService.GetBacklog:input_type -> nexusd.client.BacklogRequest
+	46, // 56: nexusd.client.SidecarService.PurgeBacklog:input_type -> nexusd.client.BacklogRequest
+	48, // 57: nexusd.client.SidecarService.GetJob:input_type -> nexusd.client.JobRequest
+	48, // 58: nexusd.client.SidecarService.CancelJob:input_type -> nexusd.client.JobRequest
+	50, // 59: nexusd.client.SidecarService.WatchJobs:input_type -> nexusd.client.WatchJobsRequest
+	10, // 60: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	13, // 61: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	13, // 62: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	31, // 63: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	33, // 64: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	35, // 65: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	10, // 66: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	25, // 67: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	23, // 68: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	23, // 69: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	17, // 70: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
+	7,  // 71: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
+	38, // 72: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
+	40, // 73: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
+	42, // 74: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
+	45, // 75: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
+	47, // 76: nexusd.client.SidecarService.GetBacklog:output_type -> nexusd.client.BacklogResponse
+	47, // 77: nexusd.client.SidecarService.PurgeBacklog:output_type -> nexusd.client.BacklogResponse
+	49, // 78: nexusd.client.SidecarService.GetJob:output_type -> nexusd.client.TrackedJob
+	49, // 79: nexusd.client.SidecarService.CancelJob:output_type -> nexusd.client.TrackedJob
+	51, // 80: nexusd.client.SidecarService.WatchJobs:output_type -> nexusd.client.WatchJobsResponse
+	60, // [60:81] is the sub-list for method output_type
+	39, // [39:60] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_nexusd_generated_sidecar_proto_init() }
@@ -3937,6 +4528,7 @@ func file_nexusd_generated_sidecar_proto_init() {
 		(*MessageEvent_BackpressureWarning)(nil),
 		(*MessageEvent_MessageBatch)(nil),
 		(*MessageEvent_Gap)(nil),
+		(*MessageEvent_CancelledJobs)(nil),
 	}
 	file_nexusd_generated_sidecar_proto_msgTypes[13].OneofWrappers = []any{}
 	type x struct{}
@@ -3944,8 +4536,8 @@ func file_nexusd_generated_sidecar_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)),
-			NumEnums:      5,
-			NumMessages:   45,
+			NumEnums:      6,
+			NumMessages:   51,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
