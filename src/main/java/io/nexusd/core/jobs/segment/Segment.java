@@ -150,7 +150,8 @@ public final class Segment {
             index.addOrdered(slot, SegmentIndex.hash(order.key()), order.number());
         }
         addId(slot, job);
-        if ((hasOutcomes() || Tracked.is(job.message())) && Tracked.isId(job.message().messageId())) {
+        if ((hasOutcomes() || Tracked.is(job.message()))
+                && Tracked.isId(job.message().messageId())) {
             addTracked(slot, TrackedIndex.Key.of(job.message().messageId()));
         }
         setStatus(slot, item.revision(), job.status());
@@ -347,6 +348,11 @@ public final class Segment {
 
     public int jobs() {
         return bodies.cardinality();
+    }
+
+    /** A number of its bodies, as operators count jobs: outcomes are none. */
+    public long asJobs(long bodyCount) {
+        return hasOutcomes() ? 0 : bodyCount;
     }
 
     public boolean hasJobs() {
