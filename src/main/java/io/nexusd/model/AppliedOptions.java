@@ -1,6 +1,7 @@
 package io.nexusd.model;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -81,8 +82,11 @@ public final class AppliedOptions {
         headers.remove(MARKERS.get(option));
     }
 
-    /** Lets the options among the headers of a received message apply again. */
+    /** Lets the options among the headers of a received message apply again. Nobody knows the new id, so the new job is not tracked. */
     public static void reapply(Map<String, String> headers) {
+        if (headers.containsKey(MARKERS.get(JobHeaders.KEEP_MS))) {
+            headers.keySet().removeAll(List.of(JobHeaders.KEEP_MS, JobHeaders.KEEP_GROUP, JobHeaders.TRACKED_BY));
+        }
         headers.keySet().removeAll(MARKERS.values());
     }
 }

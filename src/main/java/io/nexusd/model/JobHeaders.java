@@ -31,7 +31,7 @@ public final class JobHeaders {
     /** The group whose job is tracked, by its name or as name/filter, if the topic has several. */
     public static final String KEEP_GROUP = "nexusd-keep-group";
 
-    /** A digest of the principal that has published a tracked job, which the daemon sets. */
+    /** A digest of the principal that has published a tracked job, which the daemon sets. Only the workers of that job see this header. */
     public static final String TRACKED_BY = "nexusd-tracked-by";
 
     /** Identifies the attempts of a client to send one publish. Receivers do not see this header. */
@@ -54,6 +54,9 @@ public final class JobHeaders {
 
     /** The group in which it has failed, as name/filter. */
     public static final String DEAD_LETTER_GROUP = DEAD_LETTER + "group";
+
+    /** The {@link #TRACKED_BY} of its job, which is tracked again if the dead letter is retried. */
+    public static final String DEAD_LETTER_TRACKED_BY = DEAD_LETTER + "tracked-by";
 
     /** The error of its last delivery. */
     public static final String DEAD_LETTER_ERROR = DEAD_LETTER + "error";

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
  * @param dueMs the wall clock before which the job does not start; 0 for none
  */
 public record JobOptions(
-        boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey, boolean isTracked) {
-    public static final JobOptions NONE = new JobOptions(false, "", 0, "", "", false);
+        boolean isRequired, String resendId, long dueMs, String dedupId, String orderKey, String trackedBy) {
+    public static final JobOptions NONE = new JobOptions(false, "", 0, "", "", "");
 
     private static final int MAX_KEY_BYTES = 256;
     private static final long MAX_DELAY_MS = Duration.ofDays(366).toMillis();
@@ -39,7 +39,7 @@ public record JobOptions(
                 delayMs > 0 ? message.timestampMs() + delayMs : 0,
                 headers.getOrDefault(JobHeaders.DEDUP_ID, ""),
                 headers.getOrDefault(JobHeaders.ORDER_KEY, ""),
-                headers.containsKey(JobHeaders.TRACKED_BY) && headers.containsKey(JobHeaders.KEEP_MS));
+                headers.containsKey(JobHeaders.KEEP_MS) ? headers.getOrDefault(JobHeaders.TRACKED_BY, "") : "");
     }
 
     /** The time from the publish of a message until it is due. */
@@ -52,9 +52,13 @@ public record JobOptions(
         return !dedupId.isEmpty() || !orderKey.isEmpty();
     }
 
+    public boolean isTracked() {
+        return !trackedBy.isEmpty();
+    }
+
     /** Whether the publish fails unless a group takes it. */
     public boolean needsGroup() {
-        return isRequired || dueMs > 0 || isTracked;
+        return isRequired || dueMs > 0 || isTracked();
     }
 
     /** The status of a new job. */

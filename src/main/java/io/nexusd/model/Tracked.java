@@ -23,7 +23,7 @@ public final class Tracked {
 
     private Tracked() {}
 
-    /** Whether a message is that of a tracked job. A dead letter has the headers of its job, but is not tracked. */
+    /** Whether a message is that of a tracked job. */
     public static boolean is(Packed message) {
         return !publisherOf(message).isEmpty()
                 && keepMs(message) > 0
@@ -70,12 +70,10 @@ public final class Tracked {
                         .toList();
     }
 
-    /** The message of a tracked publish as one of its groups gets it. */
-    public static Envelope forGroup(Envelope message, String group, List<String> groups) {
-        return candidates(message, groups).contains(group) ? message : untracked(message);
-    }
-
-    public static Envelope untracked(Envelope message) {
-        return message.without(JobHeaders.TRACKED_BY);
+    /** The message of a tracked publish as one of its groups gets it. No other receiver gets the header that makes a job tracked. */
+    public static Envelope forGroup(Envelope message, JobOptions options, String group, List<String> groups) {
+        return candidates(message, groups).contains(group)
+                ? message.with(JobHeaders.TRACKED_BY, options.trackedBy())
+                : message.without(JobHeaders.TRACKED_BY);
     }
 }

@@ -8,7 +8,6 @@ import io.nexusd.model.JobId;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.Packed;
 import io.nexusd.model.Topic;
-import io.nexusd.model.Tracked;
 import java.util.List;
 
 /** Makes jobs of the messages that were published here before their group was known. Does no I/O. Not thread-safe. */
@@ -31,8 +30,7 @@ public final class LateJobs {
                             && other.isTwinOf(group)
                             && Topic.matches(other.shared.filter(), message.topic()));
             if (isNew && !hasTwin) {
-                // A tracked publish has had a group, whose job is the tracked one.
-                add(group.key, Tracked.is(message) ? Packed.of(Tracked.untracked(message.unpack())) : message);
+                add(group.key, message);
             }
         }
     }

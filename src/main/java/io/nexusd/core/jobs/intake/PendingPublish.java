@@ -64,7 +64,7 @@ public final class PendingPublish {
 
     /** The message as one of its groups gets it. */
     Envelope messageFor(String group) {
-        return options.isTracked() ? Tracked.forGroup(message, group, groups) : message;
+        return options.isTracked() ? Tracked.forGroup(message, options, group, groups) : message;
     }
 
     void addGroup(String name) {

@@ -65,6 +65,7 @@ final class JobEdits {
         String topic = stated.getOrDefault(JobHeaders.DEAD_LETTER_TOPIC, "");
         Map<String, String> headers = new HashMap<>(stated);
         headers.keySet().removeIf(name -> name.startsWith(JobHeaders.DEAD_LETTER));
+        headers.compute(JobHeaders.TRACKED_BY, (name, none) -> stated.get(JobHeaders.DEAD_LETTER_TRACKED_BY));
         Envelope message = new Envelope(
                 id,
                 topic,
