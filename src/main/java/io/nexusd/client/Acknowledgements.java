@@ -12,23 +12,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * The reports about the deliveries of one stream, on an AcknowledgeStream of their own. Any thread adds them, and the event loop sends them
  * in its next turn. After the end of the call they have no effect, since the daemon delivers the messages again.
  */
 final class Acknowledgements implements Acknowledger, Link.CallHandler {
+    /** A request takes no further result or progress beyond this size. The daemon accepts 1 MiB. */
+    private static final int FULL_REQUEST_BYTES = 512 * 1024;
+
+    /** What an output adds to a request besides its payload, at most: its content type in UTF-8, ids and lengths. */
+    private static final int OUTPUT_BYTES = 3 * JobOutput.MAX_CONTENT_TYPE_CHARS + 48;
+
     private final ClientLoop loop;
     private final String subscriptionId;
-    private final Consumer<ReceivedMessage> onAcknowledged;
+    /** Gets a message and its result, which is null for none. */
+    private final BiConsumer<ReceivedMessage, JobOutput> onAcknowledged;
     private final Link.CallFailure onBroken;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** The unsent reports. These four fields are guarded by this object. */
+    /** The unsent reports. These six fields are guarded by this object. */
     private final AckRequest.Builder unsent = AckRequest.newBuilder();
 
     private final List<AckRequest.Builder> unsentWithTimes = new ArrayList<>();
+    private final List<AckRequest.Builder> unsentWithOutputs = new ArrayList<>();
+    private int lastRequestBytes;
     private boolean hasUnsent;
     private boolean ending;
     /** Null until the call is open. */
@@ -49,7 +58,7 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     Acknowledgements(
             ClientLoop loop,
             String subscriptionId,
-            Consumer<ReceivedMessage> onAcknowledged,
+            BiConsumer<ReceivedMessage, JobOutput> onAcknowledged,
             Link.CallFailure onBroken) {
         this.loop = loop;
         this.subscriptionId = subscriptionId;
@@ -59,8 +68,29 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
 
     @Override
     public void acknowledge(ReceivedMessage message) {
-        onAcknowledged.accept(message);
+        onAcknowledged.accept(message, null);
         report(() -> unsent.addDeliveryIds(message.deliveryId()));
+    }
+
+    @Override
+    public void acknowledge(ReceivedMessage message, JobOutput result) {
+        onAcknowledged.accept(message, result);
+        long id = message.deliveryId();
+        report(() -> requestFor(result).addDeliveryIds(id).addResults(result.toWire(id)));
+    }
+
+    @Override
+    public void progress(ReceivedMessage message, JobOutput progress) {
+        report(() -> requestFor(progress).addProgress(progress.toWire(message.deliveryId())));
+    }
+
+    private AckRequest.Builder requestFor(JobOutput output) {
+        if (unsentWithOutputs.isEmpty() || lastRequestBytes >= FULL_REQUEST_BYTES) {
+            unsentWithOutputs.add(AckRequest.newBuilder());
+            lastRequestBytes = 0;
+        }
+        lastRequestBytes += OUTPUT_BYTES + output.size();
+        return unsentWithOutputs.getLast();
     }
 
     @Override
@@ -176,9 +206,12 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
         if (unsent.getDeliveryIdsCount() > 0 || unsent.getReleasedCount() > 0 || unsent.hasConcurrency()) {
             requests.add(unsent.setSubscriptionId(subscriptionId).build());
         }
+        unsentWithOutputs.forEach(request ->
+                requests.add(request.setSubscriptionId(subscriptionId).build()));
         unsentWithTimes.forEach(request ->
                 requests.add(request.setSubscriptionId(subscriptionId).build()));
         unsent.clear();
+        unsentWithOutputs.clear();
         unsentWithTimes.clear();
         hasUnsent = false;
         return requests;

@@ -21,6 +21,14 @@ interface Acknowledger {
 
     void acknowledge(ReceivedMessage message);
 
+    /** Acknowledges a tracked job, with its result in the same request. */
+    default void acknowledge(ReceivedMessage message, JobOutput result) {
+        acknowledge(message);
+    }
+
+    /** States the progress of a tracked job. */
+    default void progress(ReceivedMessage message, JobOutput progress) {}
+
     void reject(ReceivedMessage message, long delayMs, String error);
 
     /** Makes a message a dead letter. */

@@ -6,6 +6,7 @@ import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -82,6 +83,11 @@ final class Claims {
         Claim claim = new Claim(job);
         open.put(job.id(), claim);
         job.setClaim(claim);
+    }
+
+    /** The started jobs without an outcome, also those that a handler has passed on. */
+    synchronized List<ReceivedMessage> unreported() {
+        return open.values().stream().map(claim -> claim.message.get()).filter(Objects::nonNull).toList();
     }
 
     /** Returns the claims for a new stream. */

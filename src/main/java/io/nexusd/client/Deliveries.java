@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The deliveries of an acknowledged subscription from their arrival to the end of their handlers. Decides which ones start, which ones go
@@ -34,6 +36,8 @@ final class Deliveries {
     private final Map<String, ReceivedMessage> running = new HashMap<>();
 
     private final Map<String, Boolean> acknowledgedIds = new BoundedMap<>(REMEMBERED_IDS);
+    /** The acknowledged jobs that have a result. They are not among the ids above. */
+    private final RecentResults results = new RecentResults();
     /** NONE while there is no stream. */
     private Acknowledger stream = Acknowledger.NONE;
 
@@ -55,6 +59,10 @@ final class Deliveries {
 
     int concurrency() {
         return concurrency;
+    }
+
+    boolean isInGroup() {
+        return inGroup;
     }
 
     /** A stream has begun. */
@@ -110,7 +118,11 @@ final class Deliveries {
         if (waiting.remove(message) == null || stopped) {
             return false;
         }
-        if (acknowledgedIds.containsKey(message.id())) {
+        JobOutput result = message.isTracked() ? results.get(message.id()) : null;
+        if (result != null) {
+            message.setResult(result);
+        }
+        if (result != null || acknowledgedIds.containsKey(message.id())) {
             counters.repeated();
             message.acknowledgeInTurn();
             return false;
@@ -131,6 +143,22 @@ final class Deliveries {
 
     synchronized void acknowledged(ReceivedMessage message) {
         acknowledgedIds.put(message.id(), true);
+    }
+
+    synchronized void acknowledged(ReceivedMessage message, JobOutput result) {
+        results.put(message.id(), result);
+    }
+
+    /** The jobs of these deliveries of the present stream are cancelled. Releases the unstarted jobs, and signals the others. */
+    synchronized void cancel(Set<Long> deliveryIds) {
+        Predicate<ReceivedMessage> isNamed = job -> job.isTracked()
+                && stream.equals(job.acknowledger())
+                && deliveryIds.contains(job.delivery().deliveryId());
+        for (ReceivedMessage job : waiting.keySet().stream().filter(isNamed).toList()) {
+            waiting.remove(job);
+            job.postponeInTurn(0);
+        }
+        claims.unreported().stream().filter(isNamed).forEach(job -> job.tracking().cancel());
     }
 
     synchronized void finished(ReceivedMessage message, long durationNs) {

@@ -30,12 +30,20 @@ final class HandlerReceiver implements Handover.Receiver {
 
     @Override
     public void onMessage(ReceivedMessage message) {
+        TrackedDelivery tracking = message.tracking();
+        if (tracking != null && !tracking.enter()) {
+            message.postponeInTurn(0);
+            return;
+        }
         Throwable failure = null;
         try (TraceContext.Scope scope = tracing.open(message)) {
             handler.onMessage(message);
         } catch (Throwable e) {
             // An error too: the next message may be processed, and the subscription must not stop silently.
             failure = e;
+        }
+        if (tracking != null) {
+            tracking.leave();
         }
         TimeLimits.Timeout timeout =
                 message.run() == null ? null : message.run().leave();
@@ -44,6 +52,8 @@ final class HandlerReceiver implements Handover.Receiver {
         if (timeout != null && !message.isReported()) {
             message.timeOut(timeout);
             logFailure(message, new TimeoutException(timeout.reason()).initCause(failure));
+        } else if (failure != null && message.isCancelled()) {
+            message.postponeInTurn(0);
         } else if (failure != null) {
             onFailure(message, failure);
         } else if (options.isAcknowledged() && options.acknowledgement() != Acknowledgement.MANUAL) {
@@ -70,7 +80,7 @@ final class HandlerReceiver implements Handover.Receiver {
     private void onFailure(ReceivedMessage message, Throwable failure) {
         String error = options.sendsErrors() ? ErrorTexts.of(failure) : "";
         if (failure instanceof UnreadableMessageException unreadable && !unreadable.isRetried()) {
-            message.giveUpWith(error);
+            message.giveUp(error);
         } else if (options.isAcknowledged()
                 && (options.acknowledgement() != Acknowledgement.MANUAL
                         || failure instanceof UnreadableMessageException)) {

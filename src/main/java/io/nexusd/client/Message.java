@@ -169,6 +169,32 @@ public final class Message {
         return option(JobHeaders.ORDER_KEY, key);
     }
 
+    /**
+     * Makes the job a tracked one, whose state and result are kept for this long after its end. See {@link NexusdClient#submit(Message)}.
+     *
+     * @throws IllegalArgumentException unless the time is from 1 ms to 14 days
+     */
+    public Message keep(Duration time) {
+        if (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(Duration.ofDays(14)) > 0) {
+            throw new IllegalArgumentException("the time to keep is " + time + "; it must be from 1 ms to 14 days");
+        }
+        return option(JobHeaders.KEEP_MS, Long.toString(time.toMillis()));
+    }
+
+    /**
+     * Names the group whose job is tracked, which is needed if the topic has several.
+     *
+     * @param group its name, or name/filter
+     */
+    public Message keepGroup(String group) {
+        return option(JobHeaders.KEEP_GROUP, group);
+    }
+
+    /** This message with the default time to keep, unless it has a time. */
+    Message tracked() {
+        return headers.keySet().stream().anyMatch(JobHeaders.KEEP_MS::equalsIgnoreCase) ? this : keep(Duration.ofDays(1));
+    }
+
     private Message option(String name, String value) {
         Map<String, String> all = new LinkedHashMap<>(headers);
         AppliedOptions.set(all, name, Objects.requireNonNull(value));

@@ -46,6 +46,7 @@ public final class NexusdClient implements AutoCloseable {
     private final Executor handlers;
     private final Subscriptions subscriptions;
     private final RetainedCalls retained;
+    private final TrackedJobs jobs;
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
     private final CompletableFuture<Void> connectedStage = loop.stages().relay(connected);
     private final Set<RestoreCall> restores = ConcurrentHashMap.newKeySet();
@@ -62,6 +63,7 @@ public final class NexusdClient implements AutoCloseable {
         requests = new Requests(this, new Subscriptions(loop, connections, settings, counters, false));
         handlers = settings.handlers().orElse(threads);
         retained = new RetainedCalls(loop, connections, settings);
+        jobs = new TrackedJobs(retained);
         loop.run(() -> connections.start(this::failed));
         loop.run(publisher::start);
         loop.run(() -> connections.whenConnected(link -> connected.complete(null)));
@@ -194,6 +196,94 @@ public final class NexusdClient implements AutoCloseable {
     /** Answers requests. With {@link Subscribe#group}, each request is answered by one member. */
     public Subscription respond(Subscribe options, Responder responder) {
         return subscribe(options, new Replies(this, responder));
+    }
+
+    /** Submits a text as a tracked job, whose outcome is kept for a day. */
+    public SubmittedJob submit(String topic, String text) {
+        return submit(Message.of(topic, text));
+    }
+
+    /**
+     * Publishes a tracked job and waits for the confirmation. Its outcome is kept for the time of {@link Message#keep}, by default a day.
+     *
+     * @throws NexusdException as {@link #publish(Message)}; also if the topic has no group, or several and no {@link Message#keepGroup}
+     */
+    public SubmittedJob submit(Message job) {
+        return new SubmittedJob(this, publish(job.tracked()));
+    }
+
+    /** As {@link #submit(Message)}. */
+    public CompletionStage<SubmittedJob> submitAsync(Message job) {
+        return publishAsync(job.tracked()).thenApply(receipt -> new SubmittedJob(this, receipt));
+    }
+
+    /**
+     * Returns the state of a tracked job; empty if the mesh has no such job of this principal.
+     *
+     * @throws NexusdException if a server that may have the job does not answer in time
+     */
+    public Optional<JobState> job(String id) {
+        return loop.await(() -> jobs.get(id));
+    }
+
+    /** As {@link #job}. */
+    public CompletionStage<Optional<JobState>> jobAsync(String id) {
+        return loop.stages().relay(jobs.get(id));
+    }
+
+    /**
+     * Waits for the result of a tracked job, also while the client reconnects.
+     *
+     * @throws JobException if the job has ended without being done, or is not found
+     * @throws NexusdException with NO_REPLY after the timeout, or with UNAVAILABLE if no daemon answers by then. The job continues
+     */
+    public JobOutput result(String id, Duration timeout) {
+        return loop.await(() -> jobs.result(id, timeout));
+    }
+
+    /** As {@link #result}. Cancelling the stage ends the wait, and not the job. */
+    public CompletionStage<JobOutput> resultAsync(String id, Duration timeout) {
+        return loop.stages().relay(jobs.result(id, timeout));
+    }
+
+    /**
+     * Passes the present state of a tracked job to a listener, and then its changes until the job {@linkplain JobState#hasEnded has ended}.
+     * Does not wait. The listener runs like the callback of a stage, so a watch needs no thread.
+     */
+    public JobWatch watchJob(String id, Consumer<JobState> listener) {
+        return jobs.watch(id, listener);
+    }
+
+    /**
+     * Cancels a tracked job. Repeating the call is harmless.
+     *
+     * @return {@code CANCELLED}, a state that {@linkplain JobState#isStopping is stopping}, or the state in which the job had ended
+     * @throws JobException if the job is not found
+     */
+    public JobState cancel(String id) {
+        return loop.await(() -> jobs.cancel(id));
+    }
+
+    /** As {@link #cancel}. */
+    public CompletionStage<JobState> cancelAsync(String id) {
+        return loop.stages().relay(jobs.cancel(id));
+    }
+
+    /**
+     * Runs the jobs of a group with a handler that returns their results. The subscription is {@link Subscribe#acknowledged}.
+     *
+     * @throws IllegalArgumentException if the options have no {@link Subscribe#group}
+     */
+    public Subscription work(Subscribe options, JobHandler handler) {
+        if (options.group().isEmpty()) {
+            throw new IllegalArgumentException("the options have no group; name the group of the workers with group()");
+        }
+        return subscribe(options.acknowledged(), job -> {
+            JobOutput result = handler.run(job);
+            if (result != null) {
+                job.setResult(result);
+            }
+        });
     }
 
     /**
@@ -374,6 +464,7 @@ public final class NexusdClient implements AutoCloseable {
 
     private void disconnect() {
         retained.end(new NexusdException(Reason.CLOSED, "the client is closed"));
+        jobs.end(new NexusdException(Reason.CLOSED, "the client is closed"));
         outbox.close();
         requests.end(new NexusdException(Reason.CLOSED, "the client was closed before the reply"));
         publisher.flush(CLOSE_WITHIN_MS, () -> {
@@ -397,6 +488,7 @@ public final class NexusdClient implements AutoCloseable {
         publisher.close(Reason.UNAVAILABLE, reason);
         requests.end(failure);
         retained.end(failure);
+        jobs.end(failure);
         restores.forEach(call -> call.completeExceptionally(failure));
     }
 

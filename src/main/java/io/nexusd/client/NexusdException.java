@@ -22,7 +22,7 @@ public class NexusdException extends RuntimeException {
         DISCARDED,
         /** Nobody receives requests on the topic. */
         NO_RESPONDERS,
-        /** There was no reply to a request within its time. */
+        /** There was no reply to a request, or no result of a job, within its time. */
         NO_REPLY,
         /** The client or the subscription is closed. */
         CLOSED,

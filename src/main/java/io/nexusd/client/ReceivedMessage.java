@@ -72,6 +72,9 @@ public final class ReceivedMessage {
     /** The delivery on a later stream that takes the reports about this one; null for none. */
     private volatile ReceivedMessage successor;
 
+    /** Null unless it is a tracked job. */
+    private volatile TrackedDelivery tracking;
+
     ReceivedMessage(Kind kind, MessageFields fields, Acknowledger acknowledger) {
         this.kind = kind;
         // Without a reference to the record, there is one object less for each message.
@@ -207,9 +210,61 @@ public final class ReceivedMessage {
 
     /** As {@link #acknowledge}, for the client itself: the reports of one turn of its event loop leave together. */
     void acknowledgeInTurn() {
-        if (REPORTED.compareAndSet(this, null, Outcome.ACKNOWLEDGED)) {
+        JobOutput result = tracking == null ? null : tracking.result();
+        if (result != null) {
+            acknowledgeWith(result);
+        } else if (REPORTED.compareAndSet(this, null, Outcome.ACKNOWLEDGED)) {
             report(Outcome.ACKNOWLEDGED, delivery -> delivery.acknowledger.acknowledge(delivery));
         }
+    }
+
+    private void acknowledgeWith(JobOutput result) {
+        String problem = isReported() ? "" : tracking.problemWith(result);
+        if (!problem.isEmpty()) {
+            giveUp(problem);
+        } else if (REPORTED.compareAndSet(this, null, Outcome.ACKNOWLEDGED)) {
+            report(Outcome.ACKNOWLEDGED, delivery -> delivery.acknowledger.acknowledge(delivery, result));
+        }
+    }
+
+    /** Whether the message is a tracked job, whose publisher can read its progress and result, and can cancel it. */
+    public boolean isTracked() {
+        return tracking != null;
+    }
+
+    /**
+     * Whether the tracked job was cancelled. A running handler is then interrupted. If the handler throws an exception, or rejects or releases
+     * the job, the job ends as cancelled. If the job is acknowledged, also by the return of the handler, the job is done.
+     */
+    public boolean isCancelled() {
+        return tracking != null && tracking.isCancelled();
+    }
+
+    /**
+     * Sets the result that the acknowledgement will carry. A result above {@link JobOutput#MAX_RESULT_BYTES} fails the job without a retry.
+     * Has no effect unless the job {@linkplain #isTracked is tracked}.
+     */
+    public void setResult(JobOutput result) {
+        Objects.requireNonNull(result, "result");
+        if (tracking != null) {
+            tracking.setResult(result);
+        }
+    }
+
+    /**
+     * States the progress of this attempt, without blocking. At most ten values a second are sent, each the latest. A progress above {@link
+     * JobOutput#MAX_PROGRESS_BYTES} is dropped and logged. Has no effect unless the job {@linkplain #isTracked is tracked}.
+     */
+    public void progress(JobOutput progress) {
+        Objects.requireNonNull(progress, "progress");
+        if (tracking != null) {
+            tracking.setProgress(progress);
+        }
+    }
+
+    /** As {@link #progress(JobOutput)}, with a text. */
+    public void progress(String text) {
+        progress(JobOutput.of(text));
     }
 
     /** Lets the message be delivered again, to this subscription or to another member of its group; as {@link #acknowledge}. */
@@ -278,10 +333,12 @@ public final class ReceivedMessage {
 
     /** Makes the message a dead letter at once, because no further delivery could succeed; as {@link #acknowledge}. */
     public void giveUp() {
-        giveUpWith("");
+        giveUp("");
     }
 
-    void giveUpWith(String error) {
+    /** As {@link #giveUp()}, with a reason that the job and its dead letter keep. It is cut to 1,024 bytes. */
+    public void giveUp(String error) {
+        Objects.requireNonNull(error, "error");
         if (REPORTED.compareAndSet(this, null, Outcome.GIVEN_UP)) {
             long delayMs = RetryDelay.afterMs(deliveryCount, ThreadLocalRandom.current());
             report(Outcome.GIVEN_UP, delivery -> delivery.acknowledger.giveUp(delivery, delayMs, error));
@@ -388,6 +445,17 @@ public final class ReceivedMessage {
 
     void continueAs(ReceivedMessage delivery) {
         successor = delivery;
+        if (tracking != null) {
+            tracking.sendProgress();
+        }
+    }
+
+    TrackedDelivery tracking() {
+        return tracking;
+    }
+
+    void setTracking(TrackedDelivery tracked) {
+        tracking = tracked;
     }
 
     ReceivedMessage delivery() {

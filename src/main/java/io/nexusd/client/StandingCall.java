@@ -26,6 +26,11 @@ final class StandingCall {
 
         /** An attempt that had responses has ended. */
         default void onBreak() {}
+
+        /** The failure of a call that is refused for good. */
+        default NexusdException failureOf(GrpcStatus status, String text) {
+            return Failures.of(status, text);
+        }
     }
 
     private final RetainedCalls owner;
@@ -190,7 +195,7 @@ final class StandingCall {
                                 StandingCall.this::begin);
                 delayMs = Math.min(MAX_DELAY_MS, Math.max(FIRST_DELAY_MS, 2 * delayMs));
             } else {
-                end(Failures.of(status, text));
+                end(receiver.failureOf(status, text));
             }
         }
     }

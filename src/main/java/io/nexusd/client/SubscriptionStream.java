@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -308,7 +309,7 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
         }
         List<Object> elements = read;
         read = new ArrayList<>(elements.size());
-        if (!closed && !elements.isEmpty() && handover.add(elements) && call != null) {
+        if (!closed && !elements.isEmpty() && handover.add(elements) && call != null && !worker.awaitsCancellations()) {
             call.pause();
         }
     }
@@ -345,6 +346,8 @@ final class SubscriptionStream implements Subscription, Link.CallHandler, Messag
             onInfo(event.getSubscriptionInfo());
         } else if (!event.getHeartbeat().getPosition().isEmpty()) {
             inMesh.moveTo(event.getHeartbeat().getPosition());
+        } else if (event.hasCancelledJobs()) {
+            dispatcher.deliveries().cancel(Set.copyOf(event.getCancelledJobs().getDeliveryIdsList()));
         } else if (event.hasGap()) {
             read.add(Gaps.of(options.filters(), SubscriptionEvent.Gap.UNKNOWN, List.of(event.getGap())));
         } else if (event.hasBackpressureWarning()) {

@@ -82,7 +82,8 @@ final class TimeLimits {
                 runs.remove(this);
                 return;
             }
-            if (thread != null && timeout == null && ageMs >= allowedMs) {
+            // A cancelled job keeps its lease until its handler has ended, because its order key is held that long.
+            if (thread != null && timeout == null && ageMs >= allowedMs && !message.isCancelled()) {
                 timeout = timeoutAfter(allowedMs);
                 interruptedMs = ageMs;
                 thread.interrupt();

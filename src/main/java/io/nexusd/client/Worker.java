@@ -27,6 +27,7 @@ final class Worker {
     private Acknowledgements current;
 
     private boolean checking;
+    private boolean hasTrackedJobs;
 
     Worker(ClientLoop loop, Deliveries deliveries, TimeLimits limits) {
         this.limits = limits;
@@ -56,12 +57,28 @@ final class Worker {
     }
 
     /** Called on any thread. */
-    private void onAcknowledged(ReceivedMessage message) {
-        deliveries.acknowledged(message);
+    private void onAcknowledged(ReceivedMessage message, JobOutput result) {
+        if (result == null) {
+            deliveries.acknowledged(message);
+        } else {
+            deliveries.acknowledged(message, result);
+        }
         limits.onAcknowledged(message);
     }
 
+    /**
+     * Whether the stream must be read although the handlers are busy, because a cancellation may come. The stated concurrency then limits the
+     * messages.
+     */
+    boolean awaitsCancellations() {
+        return hasTrackedJobs && deliveries.concurrency() > 0;
+    }
+
     void arrived(ReceivedMessage message) {
+        if (deliveries.isInGroup() && TrackedDelivery.hasHeaders(message)) {
+            message.setTracking(new TrackedDelivery(message, loop));
+            hasTrackedJobs = true;
+        }
         deliveries.arrived(message, MonotonicClock.nowMs());
         if (!checking) {
             checking = true;
