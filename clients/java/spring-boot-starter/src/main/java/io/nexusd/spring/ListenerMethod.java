@@ -1,6 +1,7 @@
 package io.nexusd.spring;
 
 import io.nexusd.client.Codec;
+import io.nexusd.client.JobOutput;
 import io.nexusd.client.MessageHandler;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
@@ -13,12 +14,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
@@ -30,15 +36,21 @@ final class ListenerMethod implements MessageHandler {
     private final String name;
     private final NexusdListener annotation;
     private final List<Codec.Conversion<ReceivedMessage, Object>> parameters = new ArrayList<>();
+    private final Payloads payloads;
     private boolean isNullable;
 
     ListenerMethod(Object bean, Method declared, NexusdListener annotation, Payloads payloads) {
         this.bean = bean;
         this.annotation = annotation;
+        this.payloads = payloads;
         name = declared.getDeclaringClass().getSimpleName() + "." + declared.getName();
         require(
-                declared.getReturnType() == void.class,
-                "returns a value, which nobody would use or wait for; make it void");
+                declared.getReturnType() == void.class
+                        || (annotation.acknowledged() && !annotation.group().isEmpty()),
+                "returns a value, which only a job can keep; make it void, or set group and acknowledged");
+        require(
+                !isDeferred(declared.getReturnType()),
+                "returns work that nobody would wait for; return the result itself, and set concurrency");
         require(
                 Stream.of(declared.getParameterTypes())
                                 .filter(type -> type != ReceivedMessage.class)
@@ -79,6 +91,12 @@ final class ListenerMethod implements MessageHandler {
                 parameters.add(message -> message.decode(codec));
             }
         }
+    }
+
+    private static boolean isDeferred(Class<?> type) {
+        return Stream.of(Future.class, CompletionStage.class, Flow.Publisher.class, Callable.class, Runnable.class)
+                        .anyMatch(deferred -> deferred.isAssignableFrom(type))
+                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
     }
 
     private void require(boolean condition, String problem) {
@@ -128,7 +146,13 @@ final class ListenerMethod implements MessageHandler {
             arguments[i] = parameters.get(i).apply(message);
         }
         try {
-            method.invoke(bean, arguments);
+            Object result = method.invoke(bean, arguments);
+            if (result != null && message.isTracked()) {
+                message.setResult(
+                        result instanceof JobOutput output
+                                ? output
+                                : JobOutput.encode(result, payloads.codec(result.getClass())));
+            }
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof NullPointerException
                     && !isNullable

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Subscribes a method of a singleton bean while the application runs. The method returns {@code void}. It may take a {@link
+ * Subscribes a method of a singleton bean while the application runs. The method returns {@code void}, or in an acknowledged group
+ * the result of a tracked job, which is encoded like a payload. It may take a {@link
  * io.nexusd.client.ReceivedMessage}, and the payload as a {@code String}, a {@code byte[]} or any type that is read from JSON. Texts in
  * this annotation may contain property placeholders.
  */

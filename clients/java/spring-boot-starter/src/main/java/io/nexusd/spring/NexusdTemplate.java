@@ -4,6 +4,7 @@ import io.nexusd.client.Codec;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Receipt;
+import io.nexusd.client.SubmittedJob;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -31,6 +32,16 @@ public final class NexusdTemplate {
     /** Publishes a job with options, such as {@code job -> job.dedupId(id).orderKey(customer)}. */
     public Receipt publishJob(String topic, Object payload, UnaryOperator<Message> options) {
         return client.publish(options.apply(message(topic, payload)).requireJob());
+    }
+
+    /** Submits a tracked job, whose outcome is kept for a day; see {@link NexusdClient#submit(Message)}. */
+    public SubmittedJob submit(String topic, Object payload) {
+        return client.submit(message(topic, payload));
+    }
+
+    /** Submits a tracked job with options, such as {@code job -> job.keep(Duration.ofHours(1))}. */
+    public SubmittedJob submit(String topic, Object payload, UnaryOperator<Message> options) {
+        return client.submit(options.apply(message(topic, payload)));
     }
 
     /** Publishes as {@link NexusdClient#publishAsync} does. */

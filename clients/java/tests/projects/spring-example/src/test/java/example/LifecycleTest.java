@@ -8,6 +8,8 @@ import io.nexusd.client.NexusdClient;
 import io.nexusd.junit.NexusdExtension;
 import io.nexusd.spring.NexusdAutoConfiguration;
 import io.nexusd.spring.NexusdListener;
+import io.nexusd.spring.NexusdTemplate;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,22 @@ class LifecycleTest {
         @Async
         @NexusdListener("news")
         void listen() {}
+    }
+
+    record Size(int width) {}
+
+    static class Thumbnails {
+        @NexusdListener(value = "thumbs", group = "render", acknowledged = true)
+        Size shrink(Size size) {
+            return new Size(size.width() / 2);
+        }
+    }
+
+    static class DeferredWorker {
+        @NexusdListener(value = "thumbs", group = "render", acknowledged = true)
+        CompletableFuture<String> work() {
+            return new CompletableFuture<>();
+        }
     }
 
     /** Stops in the first phase, before any web server does. */
@@ -79,6 +97,17 @@ class LifecycleTest {
             assertTrue(reason.contains("is @Async") && reason.contains("set concurrency"), reason);
         }
         start(AsyncListener.class).close();
+    }
+
+    @Test
+    void shouldKeepTheReturnedValueAsTheResultOfATrackedJob() {
+        try (AnnotationConfigApplicationContext context = start(Thumbnails.class)) {
+            NexusdTemplate nexusd = context.getBean(NexusdTemplate.class);
+            assertEquals("{\"width\":4}", nexusd.submit("thumbs", new Size(8)).result(Duration.ofMinutes(1)).text());
+        }
+        Throwable refusal = assertThrows(RuntimeException.class, () -> start(DeferredWorker.class));
+        String reason = NestedExceptionUtils.getMostSpecificCause(refusal).getMessage();
+        assertTrue(reason.contains("nobody would wait for"), reason);
     }
 
     @Test
