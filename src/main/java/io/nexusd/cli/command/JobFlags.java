@@ -1,8 +1,10 @@
 package io.nexusd.cli.command;
 
+import io.nexusd.cli.CliException;
 import io.nexusd.client.Message;
 import io.nexusd.model.Durations;
 import io.nexusd.model.JobTimes;
+import io.nexusd.model.Tracked;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
@@ -45,16 +47,50 @@ final class JobFlags {
             description = "Run the jobs with this key one at a time, in order.")
     private String orderKey;
 
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            converter = Keep.class,
+            description = "Track the job, keep its outcome for this time, such as 1d, and print only its id.")
+    private Duration keep;
+
+    @Option(
+            names = "--keep-group",
+            paramLabel = "G",
+            description = "The group whose job is tracked, if the topic has several.")
+    private String keepGroup;
+
     Message applyTo(Message plain) {
+        if (keepGroup != null && keep == null) {
+            throw new CliException(
+                    CliException.USAGE, "--keep-group has no effect without --keep; add --keep, such as --keep 1d");
+        }
         Message job = requireJob ? plain.requireJob() : plain;
         job = delay == null ? job : job.delay(delay);
         job = deliverAt == null ? job : job.deliverAt(deliverAt);
         job = dedupId == null ? job : job.dedupId(dedupId);
+        job = keep == null ? job : job.keep(keep);
+        job = keepGroup == null ? job : job.keepGroup(keepGroup);
         return orderKey == null ? job : job.orderKey(orderKey);
     }
 
     boolean hasDedupId() {
         return dedupId != null;
+    }
+
+    boolean isTracked() {
+        return keep != null;
+    }
+
+    static final class Keep implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return Durations.millis(text, TimeUnit.MILLISECONDS)
+                    .filter(ms -> ms.signum() > 0 && ms.compareTo(BigDecimal.valueOf(Tracked.MAX_KEEP_MS)) <= 0)
+                    .map(ms -> Duration.ofMillis(ms.setScale(0, RoundingMode.UP).longValue()))
+                    .orElseThrow(() -> new TypeConversionException(
+                            "'" + text + "' is not a time from 1 ms to 14 days; write it as 30s, 10m, 2h or 7d"));
+        }
     }
 
     static final class Delay implements ITypeConverter<Duration> {

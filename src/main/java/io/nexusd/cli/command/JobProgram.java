@@ -19,16 +19,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** The program of {@link Work}, which runs once for each job, without a shell. Thread-safe. */
 final class JobProgram implements AutoCloseable {
-    /** A child of the program may keep its standard error open. */
+    /** A child of the program may keep its standard error or output open. */
     private static final long LAST_OUTPUT_MS = 2000;
 
-    /** The time between SIGTERM and SIGKILL for a program that has exceeded its limit. */
+    /** The time between SIGTERM and SIGKILL for a program that has exceeded its limit, or whose job is cancelled. */
     private static final long GRACE_MS = 5000;
 
     /** The exit codes after SIGINT and SIGTERM. */
@@ -96,23 +97,56 @@ final class JobProgram implements AutoCloseable {
         return ProcessGroups.find(program, program.contains("/") ? "" : path).isPresent();
     }
 
-    /** Runs the program to its end. Returns false if the program was stopped with the worker, which says nothing about the job. */
+    /**
+     * Runs the program to its end. Returns false if the program was stopped with the worker or by a cancellation, which says nothing about
+     * the job.
+     */
     boolean run(ReceivedMessage job) throws Failure, InterruptedException {
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
+        if (!job.isTracked()) {
+            return run(job, cancelled);
+        }
+        // The client interrupts this thread for a cancellation, which must not break off the steps that end the
+        // program.
+        FutureTask<Boolean> run = new FutureTask<>(() -> run(job, cancelled));
+        inBackground(run);
+        while (true) {
+            try {
+                return run.get();
+            } catch (InterruptedException e) {
+                cancelled.complete(null);
+            } catch (ExecutionException e) {
+                switch (e.getCause()) {
+                    case Failure failure -> throw failure;
+                    case RuntimeException failure -> throw failure;
+                    default -> throw new IllegalStateException(e);
+                }
+            }
+        }
+    }
+
+    private boolean run(ReceivedMessage job, CompletableFuture<Void> cancelled) throws Failure, InterruptedException {
         if (isKilled) {
             return false;
         }
         Process process = start(job);
         AtomicReference<byte[]> tail = new AtomicReference<>(new byte[0]);
         Thread reader = inBackground(() -> read(process, tail));
+        ProgramResult result = job.isTracked() ? new ProgramResult() : null;
+        Thread resultReader = result == null ? null : inBackground(() -> result.read(process));
         boolean isInTime;
         try {
             inBackground(() -> write(job.payload(), process));
-            isInTime = awaitEnd(process, timeoutMs == 0 ? Long.MAX_VALUE : timeoutMs);
-            if (!isInTime) {
+            isInTime = awaitEnd(
+                    process,
+                    CompletableFuture.anyOf(process.onExit(), cancelled),
+                    timeoutMs == 0 ? Long.MAX_VALUE : timeoutMs);
+            boolean mustStop = !isInTime || (cancelled.isDone() && process.isAlive());
+            if (mustStop) {
                 groups.terminate(process);
-                awaitEnd(process, GRACE_MS);
+                awaitEnd(process, process.onExit(), GRACE_MS);
             }
-            if (!isInTime || process.isAlive()) {
+            if (mustStop || process.isAlive()) {
                 groups.kill(process);
             }
             process.waitFor();
@@ -130,15 +164,18 @@ final class JobProgram implements AutoCloseable {
             throw new Failure(reason, withEnd(reason, errorOutput));
         }
         int exitCode = process.exitValue();
-        if (exitCode != 0 && !wasStopped(exitCode)) {
+        if (exitCode != 0 && !cancelled.isDone() && !wasStopped(exitCode)) {
             throw new Failure("exit code " + exitCode, errorOutput);
+        }
+        if (exitCode == 0 && result != null) {
+            resultReader.join(LAST_OUTPUT_MS);
+            result.passTo(job);
         }
         return exitCode == 0;
     }
 
-    /** Waits until the program has ended or is to be killed; returns false if the time has passed before. */
-    private boolean awaitEnd(Process process, long withinMs) throws InterruptedException {
-        CompletableFuture<?> wait = process.onExit();
+    /** Waits until a future is complete or the program is to be killed; returns false if the time has passed before. */
+    private boolean awaitEnd(Process process, CompletableFuture<?> wait, long withinMs) throws InterruptedException {
         waits.put(process, wait);
         try {
             if (!isKilled) {
@@ -175,7 +212,8 @@ final class JobProgram implements AutoCloseable {
                     "the topic or a header has characters that the locale of this worker lacks; start it with LC_ALL=C.UTF-8";
             throw new Failure(reason, reason);
         }
-        ProcessBuilder program = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder program = new ProcessBuilder(command)
+                .redirectOutput(job.isTracked() ? ProcessBuilder.Redirect.PIPE : ProcessBuilder.Redirect.INHERIT);
         JobVariables.set(job, program.environment());
         try {
             return groups.start(program);

@@ -8,6 +8,7 @@ import io.nexusd.cli.render.Fields;
 import io.nexusd.cli.render.PayloadText;
 import io.nexusd.cli.render.Table;
 import io.nexusd.cli.render.Text;
+import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.GetJobErrorsRequest;
 import io.nexusd.proto.jobs.GetJobRequest;
 import io.nexusd.proto.jobs.JobContent;
@@ -31,11 +32,13 @@ import picocli.CommandLine.Parameters;
 /** The commands on the jobs of a group, and those of them that only read. */
 @Command(
         name = "JOBS",
-        description = "The jobs of a group on all nodes.",
+        description = "The jobs of a group on all nodes, and tracked jobs.",
         subcommands = {
             JobQueries.ListAll.class,
             JobQueries.Errors.class,
             JobQueries.Show.class,
+            TrackedJobCommands.Wait.class,
+            TrackedJobCommands.Cancel.class,
             JobActions.Retry.class,
             JobActions.Delete.class,
             JobActions.Move.class,
@@ -83,10 +86,13 @@ final class JobQueries {
     }
 
     /** A command on one group. */
-    abstract static class OnGroup extends Subcommand {
+    abstract static class OnGroup extends OnJobs {
         @Parameters(index = "0", paramLabel = "group", description = "Its name, or name/filter for one of its filters.")
         String group;
+    }
 
+    /** A command that asks all nodes about jobs. */
+    abstract static class OnJobs extends Subcommand {
         final <T> T call(String method, MessageLite request, Parser<T> parser) {
             return daemon().admin(
                             method,
@@ -241,9 +247,21 @@ final class JobQueries {
     }
 
     /** Shows one job. */
-    @Command(name = "SHOW", description = "Shows a job with its headers and payload.")
-    static final class Show extends OnGroup {
-        @Parameters(index = "1", paramLabel = "id", description = "The id that its publish has returned.")
+    @Command(
+            name = "SHOW",
+            description = "Shows a job with its headers and payload, or by its id alone the state of a tracked job.")
+    static final class Show extends OnJobs {
+        @Parameters(
+                index = "0",
+                paramLabel = "group|id",
+                description = "The name or name/filter of the group, or the id of a tracked job.")
+        private String group;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "id",
+                description = "After a group, the id that the publish has returned.")
         private String id;
 
         @Option(names = "--raw", description = "Print only the bytes of the payload.")
@@ -253,6 +271,10 @@ final class JobQueries {
         void run() {
             if (raw && output().isJson()) {
                 throw new CliException(CliException.USAGE, "--raw and --json exclude each other; choose one");
+            }
+            if (id == null) {
+                showTracked();
+                return;
             }
             JobPage page = call(
                     "GetJob",
@@ -277,6 +299,20 @@ final class JobQueries {
                 }
             }
             noteGaps(page);
+        }
+
+        private void showTracked() {
+            if (!Tracked.isId(group.toLowerCase(Locale.ROOT))) {
+                throw new CliException(
+                        CliException.USAGE,
+                        "'" + group + "' is no id of a job; give a group and an id, or the id of a tracked job");
+            }
+            if (raw) {
+                throw new CliException(
+                        CliException.USAGE,
+                        "--raw needs a group and an id; JOBS WAIT prints the result of a tracked job");
+            }
+            TrackedJobCommands.show(group, context(), output());
         }
 
         private void show(JobView job) {

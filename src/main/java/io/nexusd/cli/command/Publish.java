@@ -133,6 +133,15 @@ final class Publish extends Subcommand {
             showNodes(receipt);
             return;
         }
+        if (job.isTracked() && !output().isJson()) {
+            // A script passes the id on to JOBS WAIT.
+            if (receipt.isDuplicate()) {
+                output().note("duplicate; no new job was made");
+            }
+            output().line(receipt.messageId());
+            output().flush();
+            return;
+        }
         // Further columns are added only if needed, since scripts rely on the first three.
         List<String> columns = new ArrayList<>(List.of("id", "receivers", "dropped"));
         List<Object> cells = new ArrayList<>(List.of(receipt.messageId(), receipt.receivers(), receipt.dropped()));

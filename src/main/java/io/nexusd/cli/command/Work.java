@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "WORK",
         description =
-                "Runs a program for each job of a group, with the payload as its input. Exit code 0 completes the job.")
+                "Runs a program for each job of a group, with the payload as its input. Exit code 0 completes the job."
+                        + " Its output is the result of a tracked job.")
 final class Work extends Subcommand {
     private static final Duration AWAIT_INTEREST = Duration.ofSeconds(5);
     private static final Duration UNLIMITED = Duration.ofDays(365);
@@ -170,6 +171,9 @@ final class Work extends Subcommand {
             try {
                 if (!program.run(job)) {
                     job.release();
+                    if (job.isCancelled()) {
+                        note("job " + job.id() + " was cancelled");
+                    }
                 }
             } catch (JobProgram.Failure | UnreadableMessageException e) {
                 note("job " + job.id() + " has failed in attempt " + job.deliveryCount() + ": " + e.getMessage());
