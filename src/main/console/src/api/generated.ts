@@ -957,6 +957,30 @@ export interface Topics {
   filters_not_shown?: number;
 }
 
+export interface TrackedJobView {
+  id?: string;
+  state: "unknown" | "delayed" | "waiting" | "running" | "failed" | "done" | "cancelled" | "deleted" | "expired";
+  topic?: string;
+  group?: string;
+  attempts: number;
+  error?: string;
+  published_ms: number;
+  due_ms: number;
+  started_ms: number;
+  ended_ms: number;
+  kept_until_ms: number;
+  stopping: boolean;
+  progress?: TrackedOutput;
+  result?: TrackedOutput;
+  redacted: boolean;
+}
+
+export interface TrackedOutput {
+  payload?: string;
+  payload_base64?: string;
+  content_type?: string;
+}
+
 export interface Trafficz {
   at_mono_ms: number;
   topics: TopicCounts[];

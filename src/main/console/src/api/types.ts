@@ -14,6 +14,12 @@ export interface JobView extends Api.JobView {
   node: string;
 }
 
+export interface TrackedJobView extends Api.TrackedJobView {
+  id: string;
+  topic: string;
+  group: string;
+}
+
 export interface JobPage extends Api.JobPage {
   jobs: JobView[];
 }

@@ -8,6 +8,7 @@ import { Mark } from "../ui/mark";
 import { Loaded } from "../ui/notes";
 import { type Column, Table } from "../ui/table";
 import { GroupPage, Warnings } from "./group";
+import { TrackedJobForm, TrackedJobPage } from "./tracked-job";
 
 const COLUMNS: Column<JobGroup>[] = [
   {
@@ -40,7 +41,11 @@ const COLUMNS: Column<JobGroup>[] = [
 
 /** The acknowledged groups, each summed over the mesh. */
 export function Groups() {
-  const groups = useResource<JobGroups>("groups", 5000);
+  const tracked = route.value.parameters.get("tracked");
+  const groups = useResource<JobGroups>(tracked === null ? "groups" : undefined, 5000);
+  if (tracked !== null) {
+    return <TrackedJobPage key={tracked} id={tracked} />;
+  }
   const selected = route.value.parameters.get("group");
   if (selected !== null) {
     return <Loaded resource={groups.value}>{(data) => <GroupPage key={selected} group={selected} all={data} />}</Loaded>;
@@ -49,6 +54,7 @@ export function Groups() {
     <>
       <h1>Groups</h1>
       <Loaded resource={groups.value}>{(data) => <Figures data={data} />}</Loaded>
+      <TrackedJobForm />
     </>
   );
 }

@@ -1,6 +1,7 @@
 package io.nexusd.bus;
 
 import static io.nexusd.bus.Component.CORE_ROUTING;
+import static io.nexusd.bus.Component.FRONTEND_ADMIN;
 import static io.nexusd.bus.Component.FRONTEND_GRPC;
 
 import io.nexusd.proto.jobs.JobQuestion;
@@ -11,7 +12,9 @@ import java.util.Optional;
 /** The states of tracked jobs, wherever these are in the mesh. */
 public final class TrackedJobs {
     /** Requests the state of a job with a valid id, or cancels the job. */
-    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    @Flow(
+            from = {FRONTEND_GRPC, FRONTEND_ADMIN},
+            to = CORE_ROUTING)
     public static final Query<JobQuestion, TrackedState> LOOK_UP = Query.patient("tracked.look-up");
 
     /** Begins a watch, or changes its jobs. The reply says why that is refused. */

@@ -3,6 +3,7 @@ package io.nexusd.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.client.JobOutput;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
@@ -97,6 +98,32 @@ class ConsoleIT {
         } finally {
             daemons.forEach(TestDaemon::close);
             shop.forEach(TestDaemon::close);
+        }
+    }
+
+    @Test
+    void shouldShowAndCancelTrackedJobs() throws Exception {
+        Needs.CHROMIUM.require();
+        try (TestDaemon daemon =
+                        TestDaemon.onLoopback("console-tracked").start().awaitReady();
+                NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
+            client.work(Subscribe.to("thumbs").group("render"), job -> {
+                job.progress("<i>half</i>");
+                Thread.sleep(Duration.parse(job.text()));
+                return JobOutput.of("<b>result</b>");
+            });
+            String facts = String.join(
+                    " ",
+                    "http://" + daemon.adminAddress() + "/",
+                    client.submit("thumbs", "PT0S").id(),
+                    client.submit("thumbs", "PT1H").id());
+            project.run(
+                    "tracked",
+                    Map.of("NEXUSD_CONSOLE_TRACKED", facts),
+                    "npx",
+                    "vitest",
+                    "run",
+                    "tests/browser/tracked.test.ts");
         }
     }
 

@@ -175,7 +175,7 @@ final class JobCalls {
         return page;
     }
 
-    private static boolean mayRead(Call call, String group, String filter) {
+    static boolean mayRead(Call call, String group, String filter) {
         return Stream.of("", group)
                 .anyMatch(name -> call.access()
                         .subscription(call.caller(), List.of(filter), name)

@@ -131,6 +131,7 @@ public final class Operations {
         new RoamingCalls(bus, audit).declare(this);
         new GroupCalls(bus, audit).declare(this);
         new JobCalls(bus, audit).declare(this);
+        new TrackedCalls(bus, audit).declare(this);
     }
 
     /** Declares an operation, given the default instance of its request. */
