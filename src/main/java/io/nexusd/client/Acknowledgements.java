@@ -29,6 +29,7 @@ final class Acknowledgements implements Acknowledger, Link.CallHandler {
     private final String subscriptionId;
     /** Gets a message and its result, which is null for none. */
     private final BiConsumer<ReceivedMessage, JobOutput> onAcknowledged;
+
     private final Link.CallFailure onBroken;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 

@@ -87,7 +87,10 @@ final class Claims {
 
     /** The started jobs without an outcome, also those that a handler has passed on. */
     synchronized List<ReceivedMessage> unreported() {
-        return open.values().stream().map(claim -> claim.message.get()).filter(Objects::nonNull).toList();
+        return open.values().stream()
+                .map(claim -> claim.message.get())
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Returns the claims for a new stream. */

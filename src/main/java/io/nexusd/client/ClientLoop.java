@@ -140,7 +140,9 @@ final class ClientLoop {
 
     /** Adds the stack trace of the caller, since a failure arises on the event loop. */
     private static RuntimeException withCaller(Throwable cause) {
-        if (cause instanceof NoRespondersException || cause instanceof ResponderFailedException || cause instanceof JobException) {
+        if (cause instanceof NoRespondersException
+                || cause instanceof ResponderFailedException
+                || cause instanceof JobException) {
             return (NexusdException) cause;
         }
         return cause instanceof NexusdException failure

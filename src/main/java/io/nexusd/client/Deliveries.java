@@ -158,7 +158,9 @@ final class Deliveries {
             waiting.remove(job);
             job.postponeInTurn(0);
         }
-        claims.unreported().stream().filter(isNamed).forEach(job -> job.tracking().cancel());
+        claims.unreported().stream()
+                .filter(isNamed)
+                .forEach(job -> job.tracking().cancel());
     }
 
     synchronized void finished(ReceivedMessage message, long durationNs) {

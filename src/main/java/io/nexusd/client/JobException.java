@@ -18,7 +18,8 @@ public final class JobException extends NexusdException {
                     case NOT_FOUND ->
                         "is not found; it is not tracked, belongs to another principal, or its outcome is not kept any more";
                     case FAILED ->
-                        "has failed in attempt " + state.attempts() + (state.error().isEmpty() ? "" : ": " + state.error());
+                        "has failed in attempt " + state.attempts()
+                                + (state.error().isEmpty() ? "" : ": " + state.error());
                     case CANCELLED -> "was cancelled";
                     case DELETED -> "was deleted";
                     case EXPIRED -> "has expired";

@@ -146,6 +146,7 @@ public final class JobState {
     /** Id, stage and attempts. The other values may be secrets. */
     @Override
     public String toString() {
-        return "JobState[" + id() + ", " + stage() + (isStopping() ? ", stopping" : "") + ", attempts=" + attempts() + "]";
+        return "JobState[" + id() + ", " + stage() + (isStopping() ? ", stopping" : "") + ", attempts=" + attempts()
+                + "]";
     }
 }

@@ -105,7 +105,8 @@ final class JobWatches {
         } else if (byId.size() >= MAX_JOBS && !byId.containsKey(id)) {
             watcher.ended.completeExceptionally(new NexusdException(
                     Reason.REJECTED,
-                    "a client watches at most " + MAX_JOBS + " jobs at a time; close some watches, or use another client"));
+                    "a client watches at most " + MAX_JOBS
+                            + " jobs at a time; close some watches, or use another client"));
         } else {
             byId.computeIfAbsent(id, first -> new LinkedHashSet<>()).add(watcher);
             watcher.ended.whenComplete((last, reason) -> {
@@ -149,7 +150,10 @@ final class JobWatches {
             List<String> ids = new ArrayList<>(changed);
             ids.sort((one, other) -> Boolean.compare(byId.containsKey(one), byId.containsKey(other)));
             ClientCall call = attempt.call;
-            ids.stream().gather(Gatherers.windowFixed(MAX_IDS_PER_REQUEST)).map(this::request).toList()
+            ids.stream()
+                    .gather(Gatherers.windowFixed(MAX_IDS_PER_REQUEST))
+                    .map(this::request)
+                    .toList()
                     .forEach(request -> call.write(GrpcFrames.frame(request)));
         }
         changed.clear();
@@ -259,8 +263,9 @@ final class JobWatches {
                 isServed = true;
                 delayMs = 0;
                 calls.onStanding();
-                responses.forEach(response ->
-                        response.parsed(WatchJobsResponse.parser()).getJobsList().forEach(JobWatches.this::onState));
+                responses.forEach(response -> response.parsed(WatchJobsResponse.parser())
+                        .getJobsList()
+                        .forEach(JobWatches.this::onState));
                 closeWhenIdle();
             }
         }

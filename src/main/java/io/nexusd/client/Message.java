@@ -192,7 +192,9 @@ public final class Message {
 
     /** This message with the default time to keep, unless it has a time. */
     Message tracked() {
-        return headers.keySet().stream().anyMatch(JobHeaders.KEEP_MS::equalsIgnoreCase) ? this : keep(Duration.ofDays(1));
+        return headers.keySet().stream().anyMatch(JobHeaders.KEEP_MS::equalsIgnoreCase)
+                ? this
+                : keep(Duration.ofDays(1));
     }
 
     private Message option(String name, String value) {

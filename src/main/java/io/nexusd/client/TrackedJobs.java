@@ -57,8 +57,8 @@ final class TrackedJobs {
             return CompletableFuture.failedFuture(new JobException(JobState.notFound(id)));
         }
         Answer answer = new Answer(id);
-        StandingCall call =
-                new StandingCall(calls, method, JobRequest.newBuilder().setId(id).build(), answer);
+        StandingCall call = new StandingCall(
+                calls, method, JobRequest.newBuilder().setId(id).build(), answer);
         return calls.run(() -> call.start().thenApply(answered -> {
             call.finish();
             return answer.state;
@@ -66,8 +66,8 @@ final class TrackedJobs {
     }
 
     JobWatch watch(String id, Consumer<JobState> listener) {
-        JobWatch watch =
-                new JobWatch(Objects.requireNonNull(id, "id"), loop.stages(), Objects.requireNonNull(listener, "listener"));
+        JobWatch watch = new JobWatch(
+                Objects.requireNonNull(id, "id"), loop.stages(), Objects.requireNonNull(listener, "listener"));
         watch.start(watches);
         return watch;
     }

@@ -93,6 +93,22 @@ class DeliveriesTest {
         assertThat(RetryDelay.afterMs(Integer.MAX_VALUE, random)).isBetween(15_000L, 30_000L);
     }
 
+    @Test
+    void shouldRepeatTheResultOfAJobThatComesAgainOrElseRunIt() {
+        Deliveries deliveries = attached(1, true);
+        JobOutput result = JobOutput.of(new byte[JobOutput.MAX_RESULT_BYTES]);
+        for (int id = 1; id <= 1000; id++) {
+            deliveries.acknowledged(arrive(deliveries, id, stream), result);
+        }
+
+        for (int id : List.of(1, 1000)) {
+            ReceivedMessage again = arrive(deliveries, id, stream);
+            again.setTracking(new TrackedDelivery(again, null));
+            assertThat(deliveries.start(again)).isEqualTo(id == 1);
+        }
+        assertThat(reports).containsExactly("acknowledged 1000 with 65536 bytes");
+    }
+
     private Deliveries attached(int concurrency, boolean inGroup) {
         Deliveries deliveries = new Deliveries(concurrency, true, inGroup, new ClientCounters());
         deliveries.attach(stream);
@@ -120,6 +136,11 @@ class DeliveriesTest {
         @Override
         public void acknowledge(ReceivedMessage message) {
             reports.add("acknowledged " + message.deliveryId());
+        }
+
+        @Override
+        public void acknowledge(ReceivedMessage message, JobOutput result) {
+            reports.add("acknowledged " + message.deliveryId() + " with " + result.size() + " bytes");
         }
 
         @Override
