@@ -33,7 +33,7 @@ public final class JobWatch implements AutoCloseable {
     }
 
     void start(JobWatches watches) {
-        arrived.whenComplete((last, failure) -> {
+        var _ = arrived.whenComplete((last, failure) -> {
             if (failure != null) {
                 stages.addAll(List.<Runnable>of(() -> ended.completeExceptionally(failure)));
             }

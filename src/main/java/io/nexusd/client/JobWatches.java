@@ -109,7 +109,7 @@ final class JobWatches {
                             + " jobs at a time; close some watches, or use another client"));
         } else {
             byId.computeIfAbsent(id, first -> new LinkedHashSet<>()).add(watcher);
-            watcher.ended.whenComplete((last, reason) -> {
+            var _ = watcher.ended.whenComplete((last, reason) -> {
                 if (reason != null) {
                     loop.run(() -> remove(id, watcher));
                 }

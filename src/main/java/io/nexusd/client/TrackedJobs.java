@@ -81,7 +81,7 @@ final class TrackedJobs {
         CompletableFuture<JobOutput> result = new CompletableFuture<>();
         CompletableFuture<JobState> ended = new CompletableFuture<>();
         AtomicReference<JobState> latest = new AtomicReference<>();
-        ended.whenComplete((last, failure) -> {
+        var _ = ended.whenComplete((last, failure) -> {
             if (failure == null && last.result().isPresent()) {
                 result.complete(last.result().orElseThrow());
             } else {
@@ -89,7 +89,7 @@ final class TrackedJobs {
             }
         });
         // The application may cancel its stage.
-        result.whenComplete((output, failure) -> ended.cancel(false));
+        var _ = result.whenComplete((output, failure) -> ended.cancel(false));
         watches.add(id, latest::set, ended);
         loop.run(() -> loop.runUnlessDone(
                 ended, timeoutMs, () -> ended.completeExceptionally(timedOut(id, timeoutMs, latest.get()))));
