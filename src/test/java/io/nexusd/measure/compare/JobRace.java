@@ -5,6 +5,7 @@ import io.nats.client.ConsumerContext;
 import io.nats.client.JetStream;
 import io.nats.client.PublishOptions;
 import io.nats.client.api.StorageType;
+import io.nexusd.client.JobOutput;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.Subscribe;
@@ -55,6 +56,11 @@ public final class JobRace implements Callable<Integer> {
     private static final int KEYS = 10_000;
     private static final String SYNCED = "sync_interval: always";
 
+    private static final JobOutput RESULT = JobOutput.of(new byte[256]);
+
+    /** Short, so that the outcomes of all rounds do not fill their share. */
+    private static final Duration KEEP = Duration.ofSeconds(30);
+
     /** Publishes a job. */
     private interface Queue extends Function<byte[], CompletionStage<?>> {}
 
@@ -74,6 +80,11 @@ public final class JobRace implements Callable<Integer> {
             names = "--sync-always",
             description = "With --stored, JetStream also runs with sync_interval: always, on a fiftieth of the jobs.")
     boolean hasSyncedPeer;
+
+    @Option(
+            names = "--tracked",
+            description = "Tracked jobs whose results are awaited, beside plain jobs. Without JetStream.")
+    boolean isTracked;
 
     @Option(names = "--settle", description = "Rounds before those that count; 5.")
     int warmUpRounds = 5;
@@ -108,7 +119,9 @@ public final class JobRace implements Callable<Integer> {
     public Integer call() throws Exception {
         try {
             directory = isStored ? Optional.of(Launch.directory("data")) : directory;
-            if (otherJar == null) {
+            if (isTracked) {
+                runTracked();
+            } else if (otherJar == null) {
                 run();
             } else {
                 runBesideRelease();
@@ -138,6 +151,18 @@ public final class JobRace implements Callable<Integer> {
         }
         Table table = table();
         compare(table, "plain, beside " + otherJar, rates, queues.get(0), queues.get(1));
+        table.print();
+    }
+
+    private void runTracked() {
+        NexusdClient client = nexusd(Launch::bin);
+        Queue plain = job -> client.publishAsync(Message.of("jobs", job));
+        Queue tracked = job -> client.submitAsync(Message.of("jobs", job).keep(KEEP))
+                .thenCompose(submitted -> submitted.resultAsync(Duration.ofMinutes(5)));
+        Turns<Queue, Double> rates =
+                Turns.take(List.of(tracked, plain), warmUpRounds, rounds, queue -> rate(queue, JOBS / 5));
+        Table table = table();
+        compare(table, "tracked, with results of 256 bytes, beside plain jobs", rates, tracked, plain);
         table.print();
     }
 
@@ -261,7 +286,10 @@ public final class JobRace implements Callable<Integer> {
         fleet.awaitMesh();
         for (int i = 0; i < WORKERS; i++) {
             keep(NexusdClient.connect(fleet.address(hasSidecars ? nodes + 1 : (1 + i % 2) % nodes)))
-                    .subscribe(Subscribe.to("jobs").group("workers").acknowledged(), job -> work(job.payload()));
+                    .subscribe(Subscribe.to("jobs").group("workers").acknowledged(), job -> {
+                        work(job.payload());
+                        job.setResult(RESULT);
+                    });
         }
         return keep(NexusdClient.connect(fleet.address(hasSidecars ? nodes : 0)));
     }
