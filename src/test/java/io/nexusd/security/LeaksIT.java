@@ -70,6 +70,8 @@ class LeaksIT {
             Map.entry("JOBS LIST", List.of("workers")),
             Map.entry("JOBS ERRORS", List.of("workers")),
             Map.entry("JOBS SHOW", List.of("workers", RED)),
+            Map.entry("JOBS WAIT", List.of(RED)),
+            Map.entry("JOBS CANCEL", List.of(RED)),
             Map.entry("JOBS RETRY", List.of("workers", RED)),
             Map.entry("JOBS DELETE", List.of("workers", RED)),
             Map.entry("JOBS MOVE", List.of("workers", RED)),
