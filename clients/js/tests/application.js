@@ -1,14 +1,22 @@
 // The application that the scenarios of the daemon's tests drive. io.nexusd.client.scenario.Application describes its commands.
 'use strict';
 
+const { once } = require('node:events');
 const { writeSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { NexusdClient } = require('..');
+const { JobFailedError, NexusdClient } = require('..');
 
 const PUBLISH_INTERVAL_MS = 5;
 
+function describe(error) {
+  if (error instanceof JobFailedError) return `${error.state.state} ${error.state.error}`.trim();
+  return error.code === 'NOT_FOUND' ? error.code : error.message;
+}
+
 class Role {
+  #gate = Promise.withResolvers();
+
   constructor(name, options) {
     this.name = name;
     this.options = options;
@@ -134,6 +142,43 @@ class Role {
     return this.presence.withdraw();
   }
 
+  async submit() {
+    const { topic, text, count = 1, group, delay, waits } = this.options;
+    for (let i = 0; i < count; i++) {
+      const job = await this.client.submit(topic, text.replaceAll(',', ' '), { group, delayMs: delay });
+      this.#print('submitted', job.id);
+      if (waits) await this.#onResult(job.result({ timeoutMs: 120_000 }));
+    }
+  }
+
+  perform() {
+    return this.#subscribe((job) => this.#perform(job));
+  }
+
+  proceed() {
+    this.#gate.resolve();
+  }
+
+  state() {
+    return this.client.job(this.options.job).then(this.#onState, this.#onNoState);
+  }
+
+  cancel() {
+    return this.client.cancel(this.options.job).then(this.#onState, this.#onNoState);
+  }
+
+  async track() {
+    try {
+      for await (const state of this.client.watchJob(this.options.job)) this.#onState(state);
+    } catch (error) {
+      this.#onNoState(error);
+    }
+  }
+
+  result() {
+    return Promise.all(this.options.job.split(',').map((id) => this.#onResult(this.client.jobResult(id))));
+  }
+
   async close() {
     clearInterval(this.publishing);
     await this.lastPublish;
@@ -202,6 +247,41 @@ class Role {
       await sleep(ms);
     }
     this.#print('done', id);
+  }
+
+  async #perform(job) {
+    const [name, action, size] = job.text().split(' ');
+    this.#print('started', name);
+    if (action === 'throw') {
+      throw new Error('a fault');
+    } else if (action === 'odd') {
+      return Symbol('odd');
+    } else if (action === 'gate') {
+      for (let step = 1; step <= 1000; step++) job.progress([step]);
+      job.progress('x'.repeat(1025));
+      job.progress('x'.repeat(1025));
+      await this.#gate.promise;
+    } else if (action === 'obey' || action === 'finish') {
+      await once(job.signal, 'abort');
+      this.#print('stopped', name);
+      if (action === 'obey') job.signal.throwIfAborted();
+      await this.#gate.promise;
+    }
+    const result = 'x'.repeat(Number(size));
+    if (action === 'ack') job.ack({ result });
+    this.#print('done', name);
+    return action === 'ack' ? undefined : result;
+  }
+
+  #onState = ({ state, stopping, progress, result }) => {
+    const parts = [state, stopping && 'stopping', progress && `${progress.text()} ${progress.contentType}`, result && `${result.payload.length}`];
+    this.#print('state', parts.filter(Boolean).join(' '));
+  };
+
+  #onNoState = (error) => this.#print('state', describe(error));
+
+  async #onResult(promised) {
+    this.#print('result', await promised.then((result) => result.text().split('x').length - 1, describe));
   }
 
   #print(event, value) {

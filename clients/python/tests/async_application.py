@@ -92,6 +92,42 @@ class Role(BaseRole):
     async def withdraw(self) -> None:
         await self._presence.withdraw()
 
+    async def submit(self) -> None:
+        for _ in range(self.count):
+            job = await self._client.submit(
+                self.topic, self.job_text, group=self.options.get("group"), delay=self.delay_s()
+            )
+            self.print("submitted", job.id)
+            if "waits" in self.options:
+                with self.failing_as("result"):
+                    self.on_result(await job.result(timeout=120))
+
+    async def perform(self) -> None:
+        await self._client.subscribe(self.topic, self._perform, **self.subscribe_options())
+
+    async def proceed(self) -> None:
+        self.may_proceed = True
+
+    async def state(self) -> None:
+        with self.failing_as("state"):
+            self.on_state(await self._client.job(self.job_id))
+
+    async def cancel(self) -> None:
+        with self.failing_as("state"):
+            self.on_state(await self._client.cancel(self.job_id))
+
+    async def track(self) -> None:
+        with self.failing_as("state"):
+            async for state in self._client.watch_job(self.job_id):
+                self.on_state(state)
+
+    async def result(self) -> None:
+        async def await_one(job_id: str) -> None:
+            with self.failing_as("result"):
+                self.on_result(await self._client.job_result(job_id))
+
+        await asyncio.gather(*map(await_one, self.job_id.split(",")))
+
     async def close(self) -> None:
         self.is_closing = True
         await asyncio.gather(*self._publishing)
@@ -117,6 +153,19 @@ class Role(BaseRole):
                 raise
         self.end_job(message, job)
         return "reply"
+
+    async def _perform(self, job: nexusd.Message) -> object:
+        action = self.begin_tracked(job)
+        if action in ("obey", "finish"):
+            try:
+                await asyncio.Event().wait()
+            except asyncio.CancelledError:
+                self.print("stopped", job.text().split()[0])
+                if action == "obey":
+                    raise
+        while action in ("gate", "finish") and not self.may_proceed:
+            await asyncio.sleep(0.01)
+        return self.end_tracked(job)
 
     async def _loop(self, jobs: nexusd.AsyncSubscription) -> None:
         async for job in jobs:

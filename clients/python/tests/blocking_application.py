@@ -7,6 +7,7 @@ import queue
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from scenario import PUBLISH_INTERVAL_S, BaseRole
 
@@ -89,6 +90,42 @@ class Role(BaseRole):
     def withdraw(self) -> None:
         self._presence.withdraw()
 
+    def submit(self) -> None:
+        for _ in range(self.count):
+            job = self._client.submit(self.topic, self.job_text, group=self.options.get("group"), delay=self.delay_s())
+            self.print("submitted", job.id)
+            if "waits" in self.options:
+                with self.failing_as("result"):
+                    self.on_result(job.result(timeout=120))
+
+    def perform(self) -> None:
+        self._client.subscribe(self.topic, self._perform, **self.subscribe_options())
+
+    def proceed(self) -> None:
+        self.may_proceed = True
+
+    def state(self) -> None:
+        with self.failing_as("state"):
+            self.on_state(self._client.job(self.job_id))
+
+    def cancel(self) -> None:
+        with self.failing_as("state"):
+            self.on_state(self._client.cancel(self.job_id))
+
+    def track(self) -> None:
+        with self.failing_as("state"):
+            for state in self._client.watch_job(self.job_id):
+                self.on_state(state)
+
+    def result(self) -> None:
+        def await_one(job_id: str) -> None:
+            with self.failing_as("result"):
+                self.on_result(self._client.job_result(job_id))
+
+        ids = self.job_id.split(",")
+        with ThreadPoolExecutor(len(ids)) as threads:
+            list(threads.map(await_one, ids))
+
     def close(self) -> None:
         self.is_closing = True
         if self._confirming is not None:
@@ -113,6 +150,18 @@ class Role(BaseRole):
             time.sleep(time_s)
         self.end_job(message, job)
         return "reply"
+
+    def _perform(self, job: nexusd.Message) -> object:
+        action = self.begin_tracked(job)
+        if action in ("obey", "finish"):
+            while not job.is_cancelled:
+                time.sleep(0.01)
+            self.print("stopped", job.text().split()[0])
+        if action == "obey":
+            raise InterruptedError
+        while action in ("gate", "finish") and not self.may_proceed:
+            time.sleep(0.01)
+        return self.end_tracked(job)
 
     def _loop(self, jobs: nexusd.Subscription) -> None:
         for job in jobs:

@@ -1,9 +1,10 @@
 """The common part of the two scenario programs. clients/go/internal/application defines their commands."""
 
+import contextlib
 import os
 import signal
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from datetime import datetime, timedelta, timezone
 
 import nexusd
@@ -19,6 +20,9 @@ class BaseRole:
         self.job_text = self.options.get("text", "0,sleep,0").replace(",", " ")
         self.after = self.options.get("after", "")
         self.limit = self._number("limit")
+        self.count = self._number("count") or 1
+        self.job_id = self.options.get("job", "")
+        self.may_proceed = False
         self.is_closing = False
         self._has_postponed = False
         self._fault_end: float | None = None
@@ -121,6 +125,48 @@ class BaseRole:
     def end_job(self, message: nexusd.Message, job: str) -> None:
         if message.outcome != "postponed":
             self.print("stopped" if " stop " in message.text() else "done", job)
+
+    def delay_s(self) -> float | None:
+        delay_ms = self._number("delay")
+        return delay_ms and delay_ms / 1000
+
+    def begin_tracked(self, job: nexusd.Message) -> str:
+        """Does the part of a tracked job that does not wait, and returns its action."""
+        name, action, _ = job.text().split()
+        self.print("started", name)
+        if action == "throw":
+            raise RuntimeError("a fault")
+        if action == "gate":
+            for step in range(1000):
+                job.progress([step + 1])
+            job.progress("x" * 1025)
+            job.progress("x" * 1025)
+        return action
+
+    def end_tracked(self, job: nexusd.Message) -> object:
+        name, action, size = job.text().split()
+        result = "x" * int(size)
+        if action == "ack":
+            job.ack(result=result)
+        self.print("done", name)
+        return {"odd": object(), "ack": None}.get(action, result)
+
+    def on_state(self, job: nexusd.JobState) -> None:
+        progress = job.progress and f"{job.progress.text()} {job.progress.content_type}"
+        parts = (job.state, job.stopping and "stopping", progress, job.result and str(len(job.result.payload)))
+        self.print("state", " ".join(part for part in parts if part))
+
+    def on_result(self, result: nexusd.JobOutput) -> None:
+        self.print("result", result.text().count("x"))
+
+    @contextlib.contextmanager
+    def failing_as(self, event: str) -> Iterator[None]:
+        try:
+            yield
+        except nexusd.JobFailedError as error:
+            self.print(event, f"{error.state.state} {error.state.error}".strip())
+        except nexusd.NexusdError as error:
+            self.print(event, "NOT_FOUND" if isinstance(error, nexusd.JobNotFoundError) else error)
 
     def _on_event(self, event: nexusd.Event) -> None:
         if isinstance(event, nexusd.Gap) and event.since and event.until:

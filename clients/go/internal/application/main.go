@@ -33,6 +33,8 @@ type role struct {
 	publishing sync.Mutex
 	values     atomic.Pointer[nexusd.RetainedMap]
 	presence   atomic.Pointer[nexusd.Presence]
+	// Closed by the command proceed.
+	gate chan struct{}
 }
 
 func main() {
@@ -56,7 +58,7 @@ func newRole(name string, words []string) *role {
 	if err != nil {
 		log.Fatal(err)
 	}
-	return &role{name: name, options: options, client: client}
+	return &role{name: name, options: options, client: client, gate: make(chan struct{})}
 }
 
 func (r *role) run(ctx context.Context, command string) {
@@ -139,7 +141,7 @@ func (r *role) runState(ctx context.Context, command, topic string) error {
 	case "withdraw":
 		return r.presence.Load().Withdraw(ctx)
 	default:
-		return fmt.Errorf("the command %q is unknown", command)
+		return r.runTracked(ctx, command, topic)
 	}
 }
 

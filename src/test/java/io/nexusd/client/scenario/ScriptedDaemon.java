@@ -50,6 +50,7 @@ final class ScriptedDaemon implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx();
     private final AtomicInteger refusals = new AtomicInteger();
     private final List<String> errors = new CopyOnWriteArrayList<>();
+    private final List<AckRequest> reports = new CopyOnWriteArrayList<>();
     private final AtomicReference<Refusal> nextRefusal = new AtomicReference<>();
     private final int port = vertx.createHttpServer()
             .requestHandler(this::serve)
@@ -60,7 +61,7 @@ final class ScriptedDaemon implements AutoCloseable {
     private final BlockingQueue<OpenCall> openCalls = new LinkedBlockingQueue<>();
 
     /** The stream of the last subscription. */
-    private HttpServerResponse subscriber;
+    private volatile HttpServerResponse subscriber;
 
     String address() {
         return "127.0.0.1:" + port;
@@ -83,7 +84,7 @@ final class ScriptedDaemon implements AutoCloseable {
         nextRefusal.set(refusal);
     }
 
-    /** A call of {@code WatchRetained} or {@code Announce}, which the test answers. */
+    /** A call of {@code WatchRetained}, {@code Announce} or {@code WatchJobs}, which the test answers. */
     record OpenCall(ByteString request, HttpServerResponse out) {
         void write(MessageLite message) {
             ScriptedDaemon.write(out, message);
@@ -97,6 +98,16 @@ final class ScriptedDaemon implements AutoCloseable {
     OpenCall awaitCall() {
         Application.waitFor("a watch or an announcement", () -> !openCalls.isEmpty());
         return openCalls.remove();
+    }
+
+    /** Sends an event on the stream of the last subscription. */
+    void send(MessageEvent event) {
+        write(subscriber, event);
+    }
+
+    /** The reports of workers so far. */
+    List<AckRequest> reports() {
+        return reports;
     }
 
     int refusals() {
@@ -174,9 +185,11 @@ final class ScriptedDaemon implements AutoCloseable {
                                         .build());
                     }
                 }
-                case "WatchRetained", "Announce" -> openCalls.add(new OpenCall(ByteString.copyFrom(request), out));
+                case "WatchRetained", "Announce", "WatchJobs" ->
+                    openCalls.add(new OpenCall(ByteString.copyFrom(request), out));
                 case "AcknowledgeStream" -> {
                     AckRequest report = AckRequest.parseFrom(request);
+                    reports.add(report);
                     if (report.getRejectedCount() > 0) {
                         errors.add(report.getError());
                     }
