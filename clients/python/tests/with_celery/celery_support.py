@@ -14,12 +14,21 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+import grpc
 import shop
 from celery.result import AsyncResult
 
 LIMIT_S = 90
 ADDRESS = os.environ["NEXUSD_ADDRESS"]
 FILES = Path(os.environ["NEXUSD_TEST_FILES"])
+
+
+def count_groups(prefix: str) -> int:
+    """The number of groups whose filters begin with a prefix."""
+    method = "/nexusd.admin.AdminService/GetGroups"
+    with grpc.insecure_channel(ADDRESS) as channel:
+        call: grpc.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(method)
+        return call(b"", timeout=LIMIT_S).count(f"{prefix}/".encode())
 
 
 def new_prefix() -> str:

@@ -4,22 +4,13 @@ import time
 import unittest
 from typing import Any
 
-import grpc
 from celery import chain, chord
 from celery.exceptions import TaskRevokedError
-from celery_support import ADDRESS, FILES, LIMIT_S, Shop, kill, until
+from celery_support import ADDRESS, FILES, LIMIT_S, Shop, count_groups, kill, until
 from kombu import Consumer, Message, Queue
 from kombu.common import Broadcast
 
 import nexusd
-
-
-def count_groups(prefix: str) -> int:
-    """The number of groups whose filters begin with a prefix."""
-    method = "/nexusd.admin.AdminService/GetGroups"
-    with grpc.insecure_channel(ADDRESS) as channel:
-        call: grpc.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(method)
-        return call(b"", timeout=LIMIT_S).count(f"{prefix}/".encode())
 
 
 class PoolsTest(unittest.TestCase):
