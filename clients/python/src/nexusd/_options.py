@@ -67,7 +67,7 @@ class RequestOptions(TypedDict, total=False):
     """The time after which the message is not delivered any more."""
 
 
-class JobOptions(RequestOptions, total=False):
+class _JobFields(TypedDict, total=False):
     correlation_id: str | None
     delay: float | timedelta | None
     """The job starts no earlier than this, at most 366 days from now. The topic must have a consumer group."""
@@ -79,7 +79,11 @@ class JobOptions(RequestOptions, total=False):
     """The jobs with this key run one at a time, in order. It cannot be combined with a delay."""
 
 
-class PublishOptions(JobOptions, total=False):
+class JobOptions(RequestOptions, _JobFields, total=False):
+    """The options of `publish` that `submit` takes too."""
+
+
+class PublishOptions(RequestOptions, _JobFields, total=False):
     retain: bool | None
     """Keeps the message for later subscriptions. An empty payload removes the kept one."""
     require_job: bool | None
