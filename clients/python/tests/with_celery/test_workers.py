@@ -6,7 +6,7 @@ from typing import Any
 
 from celery import chain, chord
 from celery.exceptions import TaskRevokedError
-from celery_support import ADDRESS, FILES, LIMIT_S, Shop, count_groups, kill, until
+from celery_support import FILES, LIMIT_S, Shop, count_groups, kill, until
 from kombu import Consumer, Message, Queue
 from kombu.common import Broadcast
 
