@@ -35,7 +35,8 @@ class CeleryIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"test_queues.py", "test_results.py", "test_workers.py", "test_servers.py", "test_restarts.py"})
+    @ValueSource(
+            strings = {"test_queues.py", "test_results.py", "test_workers.py", "test_servers.py", "test_restarts.py"})
     void shouldPass(String file) {
         String tests = PYTHON.resolve("tests/with_celery").toString();
         assertThat(daemon.run(python, "-B", "-m", "unittest", "discover", "-v", "-b", "-s", tests, "-p", file))

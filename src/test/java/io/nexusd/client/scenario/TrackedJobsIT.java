@@ -227,6 +227,37 @@ class TrackedJobsIT {
         }
     }
 
+    @Test
+    void shouldMoveToAnotherNodeAndCancelThere() {
+        record Scene(TrackedQueue queue, String id, Role worker, Role watcher) {}
+        try (RestartableMesh mesh = new RestartableMesh("tracked-mesh")) {
+            mesh.complete();
+            List<Scene> scenes = applications.stream()
+                    .map(application -> {
+                        TrackedQueue queue = new TrackedQueue(application, mesh.at(0, 1));
+                        Role worker = queue.worker("at=" + mesh.at(0, 2));
+                        String id = queue.submit("a,finish,6");
+                        Role watcher = queue.send("track", "job=" + id);
+                        queue.awaitState(watcher, "running");
+                        worker.awaitEvents("started", 1);
+                        return new Scene(queue, id, worker, watcher);
+                    })
+                    .toList();
+            mesh.node(0).kill();
+            for (Scene scene : scenes) {
+                Application.waitFor(
+                        "the claim of " + scene,
+                        () -> scene.queue().state(scene.id()).equals("running"));
+                assertThat(scene.queue().cancel(scene.id())).as("%s", scene).isEqualTo("running stopping");
+                scene.worker().awaitEvents("stopped", 1);
+                scene.queue().proceed(scene.worker());
+                scene.watcher().awaitEvents("did", 1);
+                assertThat(scene.watcher().events("state")).as("%s", scene).endsWith("done 6");
+                scene.queue().close();
+            }
+        }
+    }
+
     private static List<String> logged(Role role, String id) {
         return role.application()
                 .errors()
