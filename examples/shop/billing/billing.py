@@ -3,20 +3,31 @@
 import json
 import logging
 import signal
+import time
 
 import nexusd
 
 REMINDER_DELAY_S = 5
+# These stand for work that takes a while.
+STEPS = ("checking the customer", "writing the invoice")
+STEP_S = 1
 
 
-def bill(client: nexusd.Client, job: nexusd.Message) -> None:
-    """Returning acknowledges the job. After an exception it comes again, and bad JSON is a dead letter at once."""
+def bill(client: nexusd.Client, job: nexusd.Message) -> str:
+    """Returns the result of the job. After an exception the job comes again, and bad JSON is a dead letter at once."""
     order = job.json()
+    for number, step in enumerate(STEPS):
+        job.progress({"percent": 100 * number // len(STEPS), "step": step})
+        time.sleep(STEP_S)
+        if job.is_cancelled:
+            # A handler that returned would make the job done.
+            raise InterruptedError("the order is cancelled")
     invoice = {"cents": order["cents"], "text": f"{order['quantity']} x {order['item']}"}
     order_id = str(order["id"])
     client.publish("reminders/due", order_id, delay=REMINDER_DELAY_S, dedup_id=order_id)
     # A job can run twice after a failure. The id of the order lets receivers recognize a repeated invoice.
     client.publish(f"invoices/{order['id']}", json.dumps(invoice), content_type="application/json")
+    return json.dumps(invoice)
 
 
 def main() -> None:

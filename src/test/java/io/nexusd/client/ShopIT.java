@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,7 @@ class ShopIT {
             if (examples.equals(Path.of("examples"))) {
                 assertThat(order("milk").body()).contains("\"duplicate\":true");
                 shop.awaitLines("display | reminder ", 1);
+                assertShowsProgressAndResult();
             }
             try (NexusdClient client = NexusdClient.connect("127.0.0.1:" + ports.get(2))) {
                 client.publish("orders/placed", "garbage");
@@ -115,10 +117,32 @@ class ShopIT {
         assertThat(shop.awaitLines("display | invoice " + id + ": ", 1)).contains("2 x " + item + ", " + total);
     }
 
+    /** Orders until a watch has begun before the end of its job. */
+    private void assertShowsProgressAndResult() {
+        String states = await().atMost(LIMIT).until(this::statesOfANewOrder, text -> text.contains("percent"));
+        JsonObject last = new JsonObject(states.substring(states.lastIndexOf("data:") + "data:".length()));
+        assertThat(last.getString("state")).isEqualTo("done");
+        assertThat(last.getJsonObject("result").getString("payload")).contains("2 x apple");
+    }
+
+    private String statesOfANewOrder() {
+        String job = new JsonObject(order("apple", UUID.randomUUID().toString()).body()).getString("job");
+        HttpRequest watch = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/v1/jobs/" + job))
+                .header("Accept", "text/event-stream")
+                .build();
+        return http.sendAsync(watch, HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
+    }
+
     private HttpResponse<String> order(String item) {
+        return order(item, item);
+    }
+
+    private HttpResponse<String> order(String item, String key) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(0) + "/orders"))
                 .header("Content-Type", "application/json")
-                .header("Idempotency-Key", item)
+                .header("Idempotency-Key", key)
                 .POST(HttpRequest.BodyPublishers.ofString(
                         JsonObject.of("item", item, "quantity", 2).encode()))
                 .build();

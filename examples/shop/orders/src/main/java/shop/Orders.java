@@ -26,13 +26,14 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public class Orders {
     private static final Duration PRICE_TIMEOUT = Duration.ofSeconds(5);
+    private static final String KEEP_MS = String.valueOf(Duration.ofDays(1).toMillis());
 
     record Cart(String item, int quantity, String customer) {}
 
     record Order(String id, String item, int quantity, long cents) {}
 
-    /** With two copies, the order is billed even if one node is killed now. */
-    record Confirmation(Order order, int copies, boolean duplicate) {}
+    /** With two copies, the order is billed even if one node is killed now. Any node has the state of the job. */
+    record Confirmation(Order order, String job, int copies, boolean duplicate) {}
 
     private final NexusdClient client;
     private final NexusdTemplate nexusd;
@@ -56,8 +57,9 @@ public class Orders {
                 .orElseGet(UUID::randomUUID)
                 .toString();
         Order order = new Order(id, cart.item(), cart.quantity(), Long.parseLong(cents));
-        Receipt receipt = nexusd.publishJob("orders/placed", order, job -> job.dedupId(id).orderKey(customer));
-        return new Confirmation(order, receipt.copies(), receipt.isDuplicate());
+        Receipt receipt = nexusd.publishJob("orders/placed", order,
+                job -> job.dedupId(id).orderKey(customer).header("nexusd-keep-ms", KEEP_MS));
+        return new Confirmation(order, receipt.messageId(), receipt.copies(), receipt.isDuplicate());
     }
 
     @ExceptionHandler
