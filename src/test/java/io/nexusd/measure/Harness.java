@@ -3,6 +3,8 @@ package io.nexusd.measure;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.core.ConsoleAppender;
+import io.nexusd.core.jobs.Month;
+import io.nexusd.core.jobs.TenTimes;
 import io.nexusd.measure.compare.ColdStart;
 import io.nexusd.measure.compare.Compare;
 import io.nexusd.measure.compare.DiskRace;
@@ -39,6 +41,8 @@ public final class Harness {
             Scale.class,
             Soak.class,
             Storm.class,
+            Month.class,
+            TenTimes.class,
             Measure.class);
 
     private Harness() {}

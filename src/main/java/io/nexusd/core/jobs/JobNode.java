@@ -515,7 +515,7 @@ public final class JobNode {
         mayWorkersDiffer = true;
         members.tick();
         store.tick();
-        replication.tick(group -> groups.get(group) != null);
+        replication.tick();
         paging.tick();
         clockSteps.tick();
         format1.tick();

@@ -45,6 +45,9 @@ public final class FakeDisk implements JobDisk {
     /** The size limit of each read so far. */
     public final List<Integer> reads = new ArrayList<>();
 
+    /** The rows of a read with a size limit. */
+    int pageRows = 3;
+
     public int writes;
     int commits;
     private final Map<Table, Map<String, NavigableMap<Long, Row>>> tables = new EnumMap<>(Table.class);
@@ -155,7 +158,10 @@ public final class FakeDisk implements JobDisk {
     @Override
     public void delete(Table table, String key, long from, long to) {
         if (from <= to) {
-            write(() -> of(table, key).subMap(from, true, to, true).clear());
+            write(() -> {
+                of(table, key).subMap(from, true, to, true).clear();
+                tables.get(table).remove(key, Map.of());
+            });
         }
     }
 
@@ -179,7 +185,7 @@ public final class FakeDisk implements JobDisk {
     public void read(Table table, String key, long afterNumber, int maxBytes, Consumer<Optional<List<Row>>> reply) {
         reads.add(maxBytes);
         List<Row> page = of(table, key).tailMap(afterNumber, false).values().stream()
-                .limit(3)
+                .limit(pageRows)
                 .toList();
         callbacks.add(
                 () -> reply.accept(Optional.of(page).filter(rows -> !isFailing() && !unreadable.contains(table))));
@@ -206,7 +212,7 @@ public final class FakeDisk implements JobDisk {
         List<Row> page = wanted.ranges().stream()
                 .flatMap(range ->
                         of(range.table(), range.key()).subMap(range.from(), true, range.to(), true).values().stream())
-                .limit(wanted.maxBytes() == Integer.MAX_VALUE ? Long.MAX_VALUE : 3)
+                .limit(wanted.maxBytes() == Integer.MAX_VALUE ? Long.MAX_VALUE : pageRows)
                 .map(row -> wanted.hasMessages()
                         ? row
                         : new Row(row.table(), row.key(), row.number(), row.state(), Optional.empty()))
@@ -248,5 +254,13 @@ public final class FakeDisk implements JobDisk {
             saved.forEach(row -> of(row.table(), row.key()).put(row.number(), row));
             commits++;
         };
+    }
+
+    /** Removes all rows, and returns them. */
+    List<Row> takeRows() {
+        List<Row> all =
+                Stream.of(Table.values()).flatMap(table -> rows(table).stream()).toList();
+        tables.clear();
+        return all;
     }
 }

@@ -37,6 +37,9 @@ final class JobMesh {
     /** The time that a node takes between reading its jobs and its first dial. */
     long startMs;
 
+    /** The rows that a disk returns for a read with a size limit. */
+    int pageRows = 3;
+
     private int processes;
 
     /** Runs after this many further inputs of any nodes; null for none. */
@@ -66,6 +69,7 @@ final class JobMesh {
 
     private MeshNode start(String name, Rank rank, FakeDisk disk) {
         disk.isOn = rank == Rank.SERVER_WITH_DISK;
+        disk.pageRows = pageRows;
         processes++;
         NodeIdentity identity = new NodeIdentity(
                         new NodeId(name + processes), "c", name, new Endpoint(name, 5671), 0, 2, "", processes)

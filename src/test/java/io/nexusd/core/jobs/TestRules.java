@@ -19,6 +19,7 @@ public final class TestRules implements Supplier<JobRules> {
     public boolean isDiskACopy;
     public boolean lacksPlace;
     public BacklogPolicy whenFull = BacklogPolicy.REFUSE;
+    public int failedRetentionDays = 14;
     public int maxIds = 16;
     public long holderWaitMs = 10 * JobFixture.MINUTE;
     public final Map<String, JobRules.Declaration> declared = new TreeMap<>();
@@ -36,7 +37,7 @@ public final class TestRules implements Supplier<JobRules> {
                 isDiskACopy,
                 lacksPlace,
                 TimeUnit.DAYS.toNanos(4),
-                TimeUnit.DAYS.toNanos(14),
+                TimeUnit.DAYS.toNanos(failedRetentionDays),
                 whenFull,
                 TimeUnit.SECONDS.toNanos(5),
                 new TreeMap<>(declared),

@@ -30,6 +30,7 @@ public final class Bounds {
             "jobs/intake/Promises.MAX_PROMISES",
             "jobs/intake/Submitter.NOTE_BYTES",
             "jobs/operations/JobChanges.IDS_PER_NOTE",
+            "jobs/replication/OpenSegments.BLOCK",
             "jobs/replication/OpenSegments.SEGMENT_BYTES",
             "jobs/replication/Repairs.WINDOW_BYTES",
             "jobs/replication/SegmentSender.COMPARE_BYTES",

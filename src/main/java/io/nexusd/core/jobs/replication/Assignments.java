@@ -157,6 +157,9 @@ final class Assignments {
             table.finish(segment);
             return;
         }
+        if (sync.isAdmittedHere && !segment.hasOpenJobs()) {
+            admitting.onEmptied(segment);
+        }
         if (!syncs.isOwner(sync) && isOrphaned(sync)) {
             isBusy |= !(sync.isRestored && servers.isOutdated());
             if (segment.isRead()

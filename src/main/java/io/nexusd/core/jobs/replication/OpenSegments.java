@@ -6,13 +6,13 @@ import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentId;
 import io.nexusd.core.jobs.segment.Series;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /** The segments into which this process admits jobs, one for each series. Does no I/O. Not thread-safe. */
 final class OpenSegments {
@@ -22,35 +22,41 @@ final class OpenSegments {
     /** A segment can finish only once it is closed. It stays open while it has open jobs, or rare jobs would get a segment each. */
     private static final long IDLE_NS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final int SERIES_BYTES = 200;
+    /** The segments that are numbered together. The record of those that have finished takes at most a bit for each. */
+    private static final int BLOCK = 1 << 16;
+
+    private static final int OPEN_BYTES = 200;
 
     /** Jobs whose delays lie on different sides of one of these times are in different series, so that a job that stays keeps no segment to itself. */
     private static final List<Duration> DELAYS =
             List.of(Duration.ofSeconds(30), Duration.ofHours(1), Duration.ofDays(1));
 
-    /** A kind of jobs, and the number of the {@link #DELAYS} that their delay reaches. */
-    private record Lane(Series.Kind kind, int delays) {}
+    /** A group, a kind of jobs, and the number of the {@link #DELAYS} that their delay reaches. */
+    private record Lane(String group, Series.Kind kind, int delays) {}
 
     private static final class Open {
-        private final Series series;
-        private int nextIndex;
+        private final Lane lane;
+        private final SegmentSync sync;
 
-        /** Null between two segments. */
-        private SegmentSync sync;
-
-        private int sizeAtTick;
+        /** When it has last got a job. */
         private long usedNs;
 
-        Open(Series series) {
-            this.series = series;
+        Open(Lane lane, SegmentSync sync) {
+            this.lane = lane;
+            this.sync = sync;
         }
     }
 
     private final ReplicationParts parts;
-    private final Map<Lane, Map<String, Open>> byLane = new LinkedHashMap<>();
+
+    private final Map<Lane, Open> byLane = new HashMap<>();
+
+    /** Those that are not idle yet, in the order of their {@link Open#usedNs}. */
+    private final SequencedSet<Open> inUse = new LinkedHashSet<>();
+
     private final Digests digests = new Digests();
-    private long lastSeries;
-    private int series;
+    private long begun;
+    private long block;
 
     OpenSegments(ReplicationParts parts) {
         this.parts = parts;
@@ -64,78 +70,89 @@ final class OpenSegments {
                 && delayMs >= DELAYS.get(delays).toMillis()) {
             delays++;
         }
-        Open open = byLane.computeIfAbsent(new Lane(kind, delays), first -> new LinkedHashMap<>())
-                .computeIfAbsent(group, first -> {
-                    series++;
-                    UUID name = digests.of(parts.peers().self().value(), Long.toString(++lastSeries));
-                    return new Open(Series.of(group, name.getMostSignificantBits(), kind));
-                });
-
-        SegmentSync last = open.sync;
-        if (last != null
-                && (last.segment.size() == Segment.JOBS
-                        || last.segment.addedBytes() >= SEGMENT_BYTES
-                        || !last.isCleared
-                        || (partner != null && !partner.equals(last.target)))) {
+        Lane lane = new Lane(group, kind, delays);
+        Open open = byLane.get(lane);
+        if (open != null && !takesJob(open.sync, partner)) {
             close(open);
+            open = null;
         }
-        if (open.sync == null) {
-            begin(open, partner);
-        }
+        open = open == null ? begin(lane, partner) : open;
+        open.usedNs = parts.peers().clock().nowNs();
+        inUse.addLast(open);
         return open.sync;
     }
 
-    private void begin(Open open, PeerLink partner) {
+    private static boolean takesJob(SegmentSync sync, PeerLink partner) {
+        return sync.segment.size() < Segment.JOBS
+                && sync.segment.addedBytes() < SEGMENT_BYTES
+                && sync.isCleared
+                && (partner == null || partner.equals(sync.target));
+    }
+
+    private Open begin(Lane lane, PeerLink partner) {
+        int index = (int) (begun % BLOCK);
+        if (index == 0) {
+            block = digests.of(parts.peers().self().value(), Long.toString(begun))
+                    .getMostSignificantBits();
+        }
+        begun++;
+        SegmentId id = new SegmentId(Series.inBlock(lane.group(), block, lane.kind(), lane.delays()), index);
         Assignment assignment = new Assignment(
                 1, parts.peers().self(), Optional.ofNullable(partner).map(link -> link.node));
-        open.sync = parts.syncs().of(parts.table().begin(new SegmentId(open.series, open.nextIndex++), assignment));
-        open.sync.isCleared = true;
-        open.sync.isAdmittedHere = true;
-        open.sizeAtTick = -1;
-        parts.syncs().begin(open.sync, partner);
+        SegmentSync sync = parts.syncs().of(parts.table().begin(id, assignment));
+        sync.isCleared = true;
+        sync.isAdmittedHere = true;
+        parts.syncs().begin(sync, partner);
         if (partner != null) {
             parts.servers().onReplica();
         }
-        parts.syncs().ownership.onOwned(open.sync.segment);
+        parts.syncs().ownership.onOwned(sync.segment);
+        Open open = new Open(lane, sync);
+        byLane.put(lane, open);
+        return open;
     }
 
     /** Admits no further job into a segment, which need not be open. */
     void close(Segment segment) {
-        for (Map<String, Open> byGroup : byLane.values()) {
-            Open open = byGroup.get(segment.group());
-            if (open != null && open.sync != null && open.sync.segment.equals(segment)) {
-                close(open);
+        find(segment).ifPresent(this::close);
+    }
+
+    /** A segment has no open job left. */
+    void onEmptied(Segment segment) {
+        find(segment).filter(open -> !inUse.contains(open)).ifPresent(this::close);
+    }
+
+    private Optional<Open> find(Segment segment) {
+        for (int delays = 0; delays <= DELAYS.size(); delays++) {
+            Open open = byLane.get(new Lane(segment.group(), segment.id.series().kind(), delays));
+            if (open != null && open.sync.segment.equals(segment)) {
+                return Optional.of(open);
             }
         }
+        return Optional.empty();
     }
 
     private void close(Open open) {
+        byLane.remove(open.lane);
+        inUse.remove(open);
         if (open.sync.segment.equals(parts.table().get(open.sync.segment.id))) {
             parts.table().close(open.sync.segment);
             parts.syncs().onChanged(open.sync);
         }
-        open.sync = null;
     }
 
-    /** Closes the idle segments, and forgets the series of groups that have ended. To be called about once a second. */
-    void tick(Predicate<String> isGroup) {
+    /** Closes the idle segments. To be called about once a second. */
+    void tick() {
         long nowNs = parts.peers().clock().nowNs();
-        series = 0;
-        for (Map<String, Open> byGroup : byLane.values()) {
-            byGroup.values().removeIf(open -> {
-                if (open.sync != null && open.sync.segment.size() != open.sizeAtTick) {
-                    open.sizeAtTick = open.sync.segment.size();
-                    open.usedNs = nowNs;
-                } else if (open.sync != null && nowNs - open.usedNs >= IDLE_NS && !open.sync.segment.hasOpenJobs()) {
-                    close(open);
-                }
-                return open.sync == null && !isGroup.test(open.series.group());
-            });
-            series += byGroup.size();
+        while (!inUse.isEmpty() && nowNs - inUse.getFirst().usedNs >= IDLE_NS) {
+            Open idle = inUse.removeFirst();
+            if (!idle.sync.segment.hasOpenJobs()) {
+                close(idle);
+            }
         }
     }
 
     long bytes() {
-        return (long) SERIES_BYTES * series;
+        return (long) OPEN_BYTES * byLane.size();
     }
 }

@@ -1,8 +1,6 @@
 package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.jobs.replication.Durability.Kept;
-import java.util.EnumMap;
-import java.util.Map;
 
 /** Counts the changes that this node has made to one segment or to the ids, and how far another node has answered for them. Not thread-safe. */
 final class Progress {
@@ -14,8 +12,11 @@ final class Progress {
     long received;
     long answered;
 
-    /** For each outcome, the last change that has had it. */
-    private final Map<Kept, Long> lastKept = new EnumMap<>(Kept.class);
+    /** The last changes that were kept nowhere, in memory, and on a disk. */
+    private long lastNowhere;
+
+    private long lastInMemory;
+    private long lastOnDisk;
 
     /** The last change that no other node has seen. */
     private long unseen;
@@ -36,7 +37,11 @@ final class Progress {
         if (through > answered) {
             answered = through;
             received = Math.max(received, through);
-            lastKept.put(kept, through);
+            switch (kept) {
+                case NOWHERE -> lastNowhere = through;
+                case IN_MEMORY -> lastInMemory = through;
+                case ON_DISK -> lastOnDisk = through;
+            }
         }
     }
 
@@ -53,18 +58,11 @@ final class Progress {
 
     /** The worst outcome of the changes after one. */
     Kept keptAfter(long change) {
-        for (Kept kept : Kept.values()) {
-            if (lastKept.getOrDefault(kept, 0L) > change) {
-                return kept;
-            }
-        }
-        return Kept.ON_DISK;
+        return lastNowhere > change ? Kept.NOWHERE : lastInMemory > change ? Kept.IN_MEMORY : Kept.ON_DISK;
     }
 
     /** Whether another node may have the changes after one. */
     boolean mayBeCopiedAfter(long change) {
-        return unseen <= change
-                || lastKept.getOrDefault(Kept.IN_MEMORY, 0L) > change
-                || lastKept.getOrDefault(Kept.ON_DISK, 0L) > change;
+        return unseen <= change || lastInMemory > change || lastOnDisk > change;
     }
 }

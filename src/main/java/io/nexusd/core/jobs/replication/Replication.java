@@ -31,7 +31,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -334,6 +333,7 @@ public final class Replication {
 
     /** To be called after the last of these rows and those of the servers, with the keys that have rows of jobs. */
     public void onRestored(List<Extent> extents, boolean wasUsed) {
+        table.finished().onRestored();
         reader.restore(extents);
         table.all().forEach(segment -> syncs.of(segment).isRestored = true);
         review();
@@ -576,14 +576,14 @@ public final class Replication {
         return links.isEnabled() && links.partner() == null && peers.isAnyArriving();
     }
 
-    /** To be called about once a second, with the test for the groups that exist. */
-    public void tick(Predicate<String> isGroup) {
+    /** To be called about once a second. */
+    public void tick() {
         isPollDue = true;
         reader.tick();
         ids.tick();
         idSender.tick(peers.clock().nowNs());
         durability.tick();
-        admitting.tick(isGroup);
+        admitting.tick();
         table.expire().forEach(syncs::remove);
         for (Segment segment : table.writeOverflow()) {
             syncs.retarget(syncs.of(segment), null);

@@ -244,7 +244,8 @@ final class Syncs {
         sync.reports.put(
                 from.node,
                 new SegmentSync.Report(
-                        head.assignment(),
+                        // Only a report under the present assignment counts, and this one is shared.
+                        head.assignment().equals(segment.assignment()) ? segment.assignment() : Assignment.UNKNOWN,
                         digest.isRead() ? missing.cardinality() : 0,
                         !digest.isRead()
                                 || digest.bodies().stream()

@@ -11,6 +11,7 @@ import io.nexusd.proto.jobs.FinishedSeries;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.Set;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * The segments whose jobs have all ended, as ranges of indexes. Its size depends on the number of processes and of open segments, not on the
- * number of jobs, so it needs no cap. Does no I/O. Not thread-safe.
+ * The segments whose jobs have all ended, as ranges of indexes, with one record for each {@linkplain Series#numbering numbering}. Its size depends
+ * on the number of processes and of open segments, not on that of groups or jobs, so it needs no cap. Does no I/O. Not thread-safe.
  */
 public final class FinishedSegments {
     private static final int SERIES_BYTES = 400;
@@ -28,6 +29,10 @@ public final class FinishedSegments {
     private static final class Indexes {
         private final RoaringBitmap finished = new RoaringBitmap();
         private long changedNs;
+
+        long bytes() {
+            return finished.isEmpty() ? 0 : Math.max(SERIES_BYTES, finished.getLongSizeInBytes());
+        }
     }
 
     private final JobDisk disk;
@@ -37,8 +42,13 @@ public final class FinishedSegments {
     /** The series that were stored since the last {@link #takeChangedWithin}. */
     private final Set<Series> changed = new LinkedHashSet<>();
 
+    /** The series of a block that release 0.6 has given rows of their own. */
+    private final List<Series> toBeJoined = new ArrayList<>(0);
+
     /** No series has last changed before this time. */
     private long oldestNs;
+
+    private long bytes;
 
     FinishedSegments(JobDisk disk, MeshClock clock) {
         this.disk = disk;
@@ -47,8 +57,9 @@ public final class FinishedSegments {
     }
 
     void add(SegmentId segment) {
-        add(segment.series(), RoaringBitmap.bitmapOf(segment.index()), clock.nowNs());
-        store(segment.series());
+        Series numbering = segment.series().numbering();
+        add(numbering, RoaringBitmap.bitmapOf(segment.index()), clock.nowNs());
+        store(numbering);
     }
 
     /** Returns the indexes that were new. */
@@ -58,8 +69,10 @@ public final class FinishedSegments {
         if (!news.isEmpty()) {
             known = bySeries.computeIfAbsent(series, first -> new Indexes());
             known.changedNs = known.finished.isEmpty() || changedNs - known.changedNs > 0 ? changedNs : known.changedNs;
+            bytes -= known.bytes();
             known.finished.or(news);
             known.finished.runOptimize();
+            bytes += known.bytes();
             noteAge(known);
         }
         return news;
@@ -70,7 +83,7 @@ public final class FinishedSegments {
     }
 
     public boolean contains(SegmentId segment) {
-        Indexes known = bySeries.get(segment.series());
+        Indexes known = bySeries.get(segment.series().numbering());
         return known != null && known.finished.contains(segment.index());
     }
 
@@ -78,13 +91,29 @@ public final class FinishedSegments {
     RoaringBitmap merge(FinishedSeries stated) {
         RoaringBitmap news = merge(stated, 0);
         if (!news.isEmpty()) {
-            store(new Series(stated.getGroup(), stated.getSeries()));
+            store(seriesOf(stated).numbering());
         }
         return news;
     }
 
     void restore(Row row) {
-        merge(RowStates.parse(row, FinishedSeries.parser()), disk.rowMs());
+        FinishedSeries stored = RowStates.parse(row, FinishedSeries.parser());
+        merge(stored, disk.rowMs());
+        Series series = seriesOf(stored);
+        if (!series.equals(series.numbering())) {
+            toBeJoined.add(series);
+        }
+    }
+
+    /** To be called after the last row. */
+    public void onRestored() {
+        toBeJoined.stream().map(Series::numbering).distinct().forEach(this::store);
+        toBeJoined.forEach(series -> disk.delete(Table.FINISHED_SEGMENTS, series.key(), 0, 0));
+        toBeJoined.clear();
+    }
+
+    static Series seriesOf(FinishedSeries stated) {
+        return new Series(stated.getGroup().intern(), stated.getSeries());
     }
 
     private RoaringBitmap merge(FinishedSeries stated, long nowMs) {
@@ -95,7 +124,7 @@ public final class FinishedSegments {
             throw new UncheckedIOException(e);
         }
         return add(
-                new Series(stated.getGroup().intern(), stated.getSeries()),
+                seriesOf(stated).numbering(),
                 finished,
                 clock.nowNs() + (stated.getChangedMs() - nowMs) * 1_000_000);
     }
@@ -151,6 +180,7 @@ public final class FinishedSegments {
         bySeries.entrySet().removeIf(series -> {
             boolean isOld = clock.nowNs() - series.getValue().changedNs > ageNs;
             if (isOld) {
+                bytes -= series.getValue().bytes();
                 disk.delete(Table.FINISHED_SEGMENTS, series.getKey().key(), 0, 0);
             }
             return isOld;
@@ -164,6 +194,6 @@ public final class FinishedSegments {
     }
 
     long bytes() {
-        return (long) SERIES_BYTES * bySeries.size();
+        return bytes;
     }
 }

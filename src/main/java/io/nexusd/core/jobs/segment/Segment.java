@@ -23,10 +23,16 @@ public final class Segment {
     /** The objects and entries around the record of a message. */
     private static final int JOB_OVERHEAD_BYTES = 240;
 
-    /** The objects and sets of a segment in all parts of a node, when it is small and for each eight slots. */
+    /** The objects and sets of a segment when it is small, and the sets in all parts of a node that grow with its slots. */
     private static final int OVERHEAD_BYTES = 1000;
 
     private static final int SETS = 12;
+
+    /** What its replication has yet to send, and what other nodes have reported of it. */
+    private static final int SYNC_BYTES = 700;
+
+    /** The further objects and sets at its owner. */
+    private static final int OWNER_BYTES = 550;
 
     /** The entries of a segment in the tables and indexes of a node. */
     private static final int ENTRY_BYTES = 500;
@@ -77,7 +83,7 @@ public final class Segment {
     /** Creates an empty copy. */
     Segment(SegmentId id, Assignment assignment, SegmentMemory memory) {
         this.id = id;
-        this.assignment = assignment;
+        this.assignment = memory.assignments.of(assignment);
         this.memory = memory;
     }
 
@@ -100,7 +106,7 @@ public final class Segment {
     /** Adds what another head knows, and returns whether any of it was new. */
     boolean merge(Head other) {
         boolean isNew = isBehind(assignment, size, ended, offered, other);
-        assignment = other.assignment().compareTo(assignment) > 0 ? other.assignment() : assignment;
+        assignment = other.assignment().compareTo(assignment) > 0 ? memory.assignments.of(other.assignment()) : assignment;
         size = Math.max(size, other.size());
         offered.or(other.offered());
         BitSet ends = (BitSet) other.ended().clone();
@@ -234,7 +240,7 @@ public final class Segment {
     }
 
     void assign(Assignment next) {
-        assignment = next;
+        assignment = memory.assignments.of(next);
         onResized();
     }
 
@@ -396,12 +402,13 @@ public final class Segment {
     long overheadBytes(boolean isOwner) {
         return OVERHEAD_BYTES
                 + ENTRY_BYTES
+                + SYNC_BYTES
                 + (long) SETS * size / Byte.SIZE
                 + index.bytes()
                 + revisions.bytes()
                 + ids.bytes()
                 + inMemory.bytes()
-                + (isOwner ? inMemory.bytes() : errorBytes);
+                + (isOwner ? OWNER_BYTES + inMemory.bytes() : errorBytes);
     }
 
     @Override

@@ -4,9 +4,10 @@ import io.nexusd.core.jobs.context.Digests;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the segments of one node share: the index of their ids, and the count of their memory. Not thread-safe. */
+/** What the segments of one node share: the index of their ids, their assignments, and the count of their memory. Not thread-safe. */
 final class SegmentMemory {
     final OpenIds ids = new OpenIds();
+    final SharedAssignments assignments = new SharedAssignments();
     final Digests digests = new Digests();
 
     /** The segments whose overhead may have changed since it was counted. */

@@ -37,6 +37,7 @@ public final class SegmentTable {
     private final MeshClock clock;
     private final NodeId self;
     private final Map<SegmentId, Segment> open = new LinkedHashMap<>();
+    private final Map<Series, Map<Integer, Segment>> byNumbering = new HashMap<>();
     private final FinishedSegments finished;
 
     /** The segments whose heads differ from their rows. */
@@ -93,16 +94,14 @@ public final class SegmentTable {
     /** Adds the segments that another node knows to have finished, and returns those of them that this node has as unfinished. */
     public List<Segment> merge(FinishedSeries stated) {
         RoaringBitmap news = finished.merge(stated);
-        Series series = new Series(stated.getGroup(), stated.getSeries());
-        if (news.getLongCardinality() > open.size()) {
-            return open.values().stream()
-                    .filter(segment -> segment.id.series().equals(series) && news.contains(segment.id.index()))
+        Map<Integer, Segment> unfinished =
+                byNumbering.getOrDefault(FinishedSegments.seriesOf(stated).numbering(), Map.of());
+        if (news.getLongCardinality() > unfinished.size()) {
+            return unfinished.values().stream()
+                    .filter(segment -> news.contains(segment.id.index()))
                     .toList();
         }
-        return news.stream()
-                .mapToObj(index -> get(new SegmentId(series, index)))
-                .filter(Objects::nonNull)
-                .toList();
+        return news.stream().mapToObj(unfinished::get).filter(Objects::nonNull).toList();
     }
 
     /** Begins a segment in which this node admits jobs. */
@@ -117,6 +116,9 @@ public final class SegmentTable {
             Segment segment = new Segment(id, assignment, memory);
             segment.changedNs = clock.nowNs();
             countBySeries.merge(id.series(), 1, Integer::sum);
+            byNumbering
+                    .computeIfAbsent(id.series().numbering(), none -> new HashMap<>(2))
+                    .put(id.index(), segment);
             count(segment);
             segment.onResized();
             onChanged(segment);
@@ -245,6 +247,10 @@ public final class SegmentTable {
             return;
         }
         unflushed.remove(segment);
+        byNumbering.computeIfPresent(segment.id.series().numbering(), (numbering, segments) -> {
+            segments.remove(segment.id.index());
+            return segments.isEmpty() ? null : segments;
+        });
         rows.deleteHead(segment.id);
         rows.delete(rows.range(segment.id, 0, Segment.JOBS));
         overheadBytes -= segment.countedBytes;

@@ -43,13 +43,13 @@ class OpenSegmentsTest extends JobFixture {
     @Test
     void shouldCloseASegmentWithoutOpenJobsAfterAnIdleMinute() {
         Segment segment = admit(job()).place().segment();
-        replication.tick(group -> true);
+        replication.tick();
         pass(MINUTE - 1);
         admit(job());
         store.select(any -> true).forEach(store::end);
-        replication.tick(group -> true);
+        replication.tick();
         assertAfter(MINUTE, () -> {
-            replication.tick(group -> true);
+            replication.tick();
             return segment.hasEnded(2);
         });
         assertThat(segmentOf(job())).isEqualTo(new SegmentId(segment.id.series(), 1));

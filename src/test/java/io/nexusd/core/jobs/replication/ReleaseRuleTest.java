@@ -81,7 +81,7 @@ class ReleaseRuleTest extends JobFixture {
         settle();
         ask(owner, digest(later));
         for (int round = 0; round < 3; round++) {
-            replication.tick(group -> true);
+            replication.tick();
             settle();
             List.of(owner, replica).forEach(node -> answer(node, node.equals(deviating) ? change : any -> {}));
             settle();

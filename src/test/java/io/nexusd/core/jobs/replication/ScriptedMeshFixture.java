@@ -196,7 +196,7 @@ abstract class ScriptedMeshFixture extends HeadFixture {
     }
 
     void tick() {
-        replication.tick(group -> true);
+        replication.tick();
         run();
     }
 

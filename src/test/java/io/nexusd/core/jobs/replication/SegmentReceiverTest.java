@@ -101,7 +101,7 @@ class SegmentReceiverTest extends JobFixture {
                 .extracting(Stored::getDeclined, Stored::getOnDisk, Stored::getHasDiskRoom)
                 .containsOnly(false);
         disk.full.clear();
-        replication.tick(group -> true);
+        replication.tick();
         assertThat(disk.bodies()).hasSize(1);
     }
 

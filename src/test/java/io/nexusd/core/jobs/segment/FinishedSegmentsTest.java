@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.FakeDisk;
 import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.segment.Series.Kind;
+import io.nexusd.model.Bytes;
 import io.nexusd.proto.jobs.FinishedSeries;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -83,5 +86,41 @@ class FinishedSegmentsTest extends JobFixture {
     void shouldStateConsecutiveSegmentsAsOneRange() {
         IntStream.range(0, 200).forEach(index -> finished.add(segment(index)));
         assertThat(finished.changedWithin(0).get(0).getIndexes().size()).isLessThan(20);
+    }
+
+    @Test
+    void shouldKeepOneRecordForAllGroupsAndKindsOfABlock() {
+        List<SegmentId> segments = IntStream.range(0, 3000)
+                .mapToObj(i -> new SegmentId(Series.inBlock("$share/g" + i + "/j", 7, Kind.values()[i % 3], 0), i))
+                .toList();
+        segments.stream().skip(1).forEach(finished::add);
+
+        assertThat(segments).filteredOn(finished::contains).isEqualTo(segments.subList(1, 3000));
+        assertThat(finished.contains(new SegmentId(Series.inBlock(GROUP, 8, Kind.PLAIN, 0), 1)))
+                .isFalse();
+        assertThat(disk.rows(Table.FINISHED_SEGMENTS)).hasSize(1);
+        assertThat(finished.bytes()).isEqualTo(400);
+    }
+
+    /** Release 0.6 takes each series of a block for one with numbers of its own. */
+    @Test
+    void shouldJoinTheRowsThatAnOlderReleaseHasWrittenForTheSeriesOfABlock() {
+        List<SegmentId> segments = List.of(
+                new SegmentId(Series.inBlock(GROUP, 7, Kind.PLAIN, 0), 0),
+                new SegmentId(Series.inBlock(OTHER, 7, Kind.ORDERED, 0), 1));
+        for (SegmentId id : segments) {
+            FinishedSeries row = stated(id.index(), 0).toBuilder()
+                    .setGroup(id.series().group())
+                    .setSeries(id.series().name())
+                    .setChangedMs(disk.rowMs())
+                    .build();
+            disk.put(Table.FINISHED_SEGMENTS, id.series().key(), 0, Bytes.wrap(row.toByteArray()), null);
+        }
+        disk.rows(Table.FINISHED_SEGMENTS).forEach(finished::restore);
+        finished.onRestored();
+
+        FinishedSegments next = new FinishedSegments(disk, clock);
+        assertThat(disk.rows(Table.FINISHED_SEGMENTS)).hasSize(1).allSatisfy(next::restore);
+        assertThat(segments).allMatch(next::contains);
     }
 }

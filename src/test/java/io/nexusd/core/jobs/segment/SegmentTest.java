@@ -29,13 +29,14 @@ class SegmentTest extends JobFixture {
         segment.update(15, 1, JobStatus.due(1, SECOND, "error", nowNs));
         long withStatus = empty + 24 + 3 * page + 32 * 4;
         assertThat(segment.overheadBytes(false)).isEqualTo(withStatus + "error".length());
-        assertThat(segment.overheadBytes(true)).isEqualTo(withStatus + page);
+        assertThat(segment.overheadBytes(true)).isEqualTo(withStatus + 550 + page);
         segment.end(15);
-        assertThat(segment.overheadBytes(true)).isEqualTo(empty + 24);
+        assertThat(segment.overheadBytes(true)).isEqualTo(empty + 550 + 24);
     }
 
     @Test
     void shouldKeepNoArraysForTheJobsThatHaveEnded() {
+        long empty = segment.overheadBytes(true);
         for (int slot = 0; slot < Segment.JOBS; slot++) {
             add(slot);
             segment.update(slot, 1, JobStatus.due(1, SECOND, "", nowNs));
@@ -44,7 +45,7 @@ class SegmentTest extends JobFixture {
 
         IntStream.range(0, Segment.JOBS - 1).forEach(segment::end);
 
-        assertThat(segment.overheadBytes(true)).isLessThan(full / 5);
+        assertThat(segment.overheadBytes(true) - empty).isLessThan((full - empty) / 8);
         assertThat(segment.revision(Segment.JOBS - 1)).isOne();
         assertThat(segment.inMemory(Segment.JOBS - 1)).isNotNull();
     }

@@ -192,7 +192,7 @@ class JobStoreTest extends JobFixture {
         assertThat(second.state).isEqualTo(State.BLOCKED);
 
         disk.failure = Optional.empty();
-        replication.tick(group -> true);
+        replication.tick();
         advance();
         assertThat(second.state).isEqualTo(State.WAITING);
     }
