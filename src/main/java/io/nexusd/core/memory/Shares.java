@@ -9,9 +9,9 @@ public final class Shares {
         return limitBytes / 3;
     }
 
-    /** For deduplication ids, and half of it again for the publishes that their clients may resend. */
+    /** For deduplication ids, and a third of it again for the publishes that their clients may resend. */
     public static long jobIds(long limitBytes) {
-        return limitBytes / 6;
+        return limitBytes / 4;
     }
 
     public static long retained(long limitBytes) {

@@ -29,7 +29,7 @@ public final class TenTimes implements Callable<Integer> {
         GROUPS(1000),
         DELAYED_JOBS(50_000),
         KEYS(5000),
-        IDS(20_000),
+        IDS(60_000),
         SIDECARS(10),
         STORED_JOBS(100_000);
 

@@ -3,7 +3,6 @@ package io.nexusd.core.jobs.intake;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.JobRules;
-import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.Copies;
 import io.nexusd.model.Envelope;
@@ -21,6 +20,8 @@ import java.util.function.Supplier;
 
 /** The jobs that their clients may send to this node again, after a lost confirmation. Does no I/O. Not thread-safe. */
 public final class Resends {
+    static final int ENTRY_BYTES = 128;
+
     private static final long KEPT_NS = TimeUnit.MINUTES.toNanos(5);
 
     /** A client sends again within this time, so no limit ends it. New jobs are refused instead when the memory is full. */
@@ -80,7 +81,7 @@ public final class Resends {
                                 (byte) outcome.copies().nodes(),
                                 (byte) outcome.copies().disks(),
                                 clock.nowNs() + KEPT_NS));
-                store.charge(IdTable.ENTRY_BYTES);
+                store.charge(ENTRY_BYTES);
                 trim();
             }
             open.remove(id)
@@ -94,12 +95,12 @@ public final class Resends {
 
     /** Forgets the publishes that are too old or too many. */
     public void trim() {
-        long limit = rules.get().keys().limitBytes() / 2 / IdTable.ENTRY_BYTES;
+        long limit = rules.get().keys().limitBytes() / 3 / ENTRY_BYTES;
         Iterator<Confirmed> all = confirmed.values().iterator();
         while (all.hasNext()
                 && all.next().untilNs() - clock.nowNs() <= (confirmed.size() > limit ? KEPT_NS - MIN_KEPT_NS : 0)) {
             all.remove();
-            store.charge(-IdTable.ENTRY_BYTES);
+            store.charge(-ENTRY_BYTES);
         }
     }
 }

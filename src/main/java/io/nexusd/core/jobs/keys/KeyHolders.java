@@ -328,8 +328,7 @@ public final class KeyHolders {
     }
 
     private void sendIds(KeyClaim claim) {
-        List<IdTable.Entry> entries =
-                claim.unsentIds == null ? List.copyOf(ids.table().of(claim.group)) : claim.unsentIds;
+        List<IdTable.Entry> entries = claim.unsentIds;
         claim.unsentIds = new ArrayList<>();
         claim.isSendingIds = true;
         Consumer<Boolean> reply = isTaken -> {
@@ -339,7 +338,11 @@ public final class KeyHolders {
                 claim.retryNs = peers.clock().nowNs() + RETRY_NS;
             }
         };
-        replication.sendIds(claim.node, entries, reply);
+        if (entries == null) {
+            replication.sendAllIds(claim.node, claim.group, reply);
+        } else {
+            replication.sendIds(claim.node, entries, reply);
+        }
     }
 
     /** Whether other servers would confirm jobs with keys sooner, or at all. */

@@ -51,6 +51,10 @@ final class IdSender {
 
     private final Syncs syncs;
     private final OpenIds openIds;
+
+    /** The held ids that are not among the {@link #unsent} yet. Nothing counts as acknowledged until it is empty. */
+    private final IdBacklog backlog;
+
     private final Map<Key, Pending> unsent = new LinkedHashMap<>();
     private final Deque<List<Pending>> unanswered = new ArrayDeque<>();
 
@@ -63,7 +67,8 @@ final class IdSender {
     private int generation;
     private boolean isExposed;
 
-    IdSender(Syncs syncs, OpenIds openIds) {
+    IdSender(Syncs syncs, OpenIds openIds, IdBacklog backlog) {
+        this.backlog = backlog;
         this.syncs = syncs;
         this.openIds = openIds;
     }
@@ -83,6 +88,23 @@ final class IdSender {
         } else {
             queue(pending);
         }
+    }
+
+    /** Adds all ids under a name. */
+    void addAll(String name) {
+        backlog.add(name);
+        refill();
+    }
+
+    /** Keeps more than a page ready, so that the last page of a backlog is not empty. */
+    private void refill() {
+        while (unsent.size() <= IdStore.PAGE && !backlog.isEmpty()) {
+            backlog.take(IdStore.PAGE + 1 - unsent.size()).forEach(this::add);
+        }
+    }
+
+    private boolean awaitsAnswers() {
+        return !backlog.isEmpty() && unanswered.size() >= IdBacklog.WINDOW;
     }
 
     private void queue(Pending pending) {
@@ -137,8 +159,9 @@ final class IdSender {
         if (!Objects.equals(partner, target)) {
             restart();
             target = partner;
+            backlog.clear();
             if (partner != null) {
-                ids.held().forEach(this::add);
+                ids.table().held().forEach(this::addAll);
             }
         }
     }
@@ -172,7 +195,8 @@ final class IdSender {
 
     /** Whether a node may be due ids, or an answer of it has left changes open for which nothing is to be sent. */
     boolean hasUnsent(PeerLink link) {
-        return link.equals(target) && (!unsent.isEmpty() || (unanswered.isEmpty() && progress.isOpen()));
+        return link.equals(target)
+ && !awaitsAnswers() && (!unsent.isEmpty() || (unanswered.isEmpty() && progress.isOpen()));
     }
 
     /** Nobody is to wait for the ids so far. */
@@ -182,6 +206,7 @@ final class IdSender {
                 .filter(pending -> pending.jobs != null)
                 .forEach(pending -> deferred.put(pending.key, pending));
         unsent.clear();
+        backlog.clear();
         progress.giveUp(isExposed);
         isExposed = false;
     }
@@ -214,7 +239,7 @@ final class IdSender {
     /** Adds the next entries that may go with a merge for the partner, and returns whether a page has not sufficed for them. */
     boolean addTo(MergeDraft draft, long nowNs) {
         List<Pending> page = new ArrayList<>();
-        long covered = progress.changed;
+        long covered = backlog.isEmpty() ? progress.changed : 0;
         Iterator<Pending> all = unsent.values().iterator();
         while (all.hasNext() && page.size() < IdStore.PAGE) {
             Pending pending = all.next();
@@ -230,13 +255,15 @@ final class IdSender {
                 deferred.put(pending.key, pending);
             }
         }
+        boolean hasMore = all.hasNext();
         if (!page.isEmpty()) {
-            send(draft, page, all.hasNext() ? 0 : covered, nowNs);
+            send(draft, page, hasMore ? 0 : covered, nowNs);
         } else if (unanswered.isEmpty()) {
             progress.giveUp(covered, isExposed);
             isExposed &= progress.isOpen();
         }
-        return all.hasNext();
+        refill();
+        return hasMore;
     }
 
     private void send(MergeDraft draft, List<Pending> page, long through, long nowNs) {
@@ -260,6 +287,6 @@ final class IdSender {
     }
 
     long bytes() {
-        return (long) DEFERRED_BYTES * deferred.size();
+        return (long) DEFERRED_BYTES * deferred.size() + backlog.bytes();
     }
 }

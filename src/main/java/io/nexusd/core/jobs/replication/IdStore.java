@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The deduplication ids and the marks of submissions that this node knows, in memory and on disk. Copies of them merge: of two entries for an
@@ -33,9 +32,10 @@ public final class IdStore {
     private static final long TOMBSTONE_LEAD_NS = 1_000_000_000L;
 
     private final MeshClock clock;
-    private final IdTable table = new IdTable();
+    private final IdTable table;
     private final JobDisk disk;
     private final Consumer<IdTable.Entry> replicate;
+    private final Consumer<String> replicateAll;
 
     /** The groups that have rows. */
     private final Set<String> stored = new LinkedHashSet<>();
@@ -44,7 +44,10 @@ public final class IdStore {
     private long counter;
     private long counterAtTick;
 
-    IdStore(MeshClock clock, JobDisk disk, Consumer<IdTable.Entry> replicate) {
+    /** Creates a store, which passes single entries to {@code replicate}, and the name of each group that it begins to hold to {@code replicateAll}. */
+    IdStore(MeshClock clock, JobDisk disk, IdTable table, Consumer<IdTable.Entry> replicate, Consumer<String> replicateAll) {
+        this.table = table;
+        this.replicateAll = replicateAll;
         this.clock = clock;
         this.disk = disk;
         this.replicate = replicate;
@@ -61,13 +64,8 @@ public final class IdStore {
 
     public void setHeld(String name, boolean isHeld) {
         if (table.setHeld(name, isHeld) && isHeld) {
-            table.of(name).forEach(replicate);
+            replicateAll.accept(name);
         }
-    }
-
-    /** The entries under the names whose holder this node is. */
-    Stream<IdTable.Entry> held() {
-        return table.held().stream().flatMap(name -> table.of(name).stream());
     }
 
     /** Whether this node is the holder of any name. */
@@ -75,7 +73,7 @@ public final class IdStore {
         return !table.held().isEmpty();
     }
 
-    /** The number of the {@link #held} entries. */
+    /** The number of the entries under those names. */
     public long heldCount() {
         return table.heldCount();
     }

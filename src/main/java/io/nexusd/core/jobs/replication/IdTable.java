@@ -3,7 +3,6 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.proto.jobs.RememberedIds;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +14,7 @@ import java.util.stream.Stream;
 /** Remembered ids by the name of their group, each with a value and an end. Not thread-safe. */
 public final class IdTable {
     /** The memory of an id, whatever its length. */
-    public static final int ENTRY_BYTES = 128;
+    public static final int ENTRY_BYTES = 64;
 
     /** No group has this name. The marks of keyless submissions are kept under it, and have no holder. */
     public static final String MARKS = "/";
@@ -49,7 +48,7 @@ public final class IdTable {
     }
 
     /** The entries of a group are roughly in the order of their ends. */
-    private final Map<String, Map<UUID, Entry>> byGroup = new LinkedHashMap<>();
+    private final Map<String, PackedIds> byGroup = new LinkedHashMap<>();
 
     /** The names whose holder this node is. Of the others it has only copies. */
     private final Set<String> held = new LinkedHashSet<>();
@@ -79,31 +78,39 @@ public final class IdTable {
 
     /** Null for an id that is unknown or has ended. */
     public Entry get(String group, UUID digest, long nowNs) {
-        Entry entry = byGroup.getOrDefault(group, Map.of()).get(digest);
+        PackedIds entries = byGroup.get(group);
+        Entry entry = entries == null ? null : entries.get(digest);
         return entry == null || entry.untilNs() - nowNs <= 0 ? null : entry;
     }
 
     /** Sets an entry, or removes its id if it has ended. */
     public void put(Entry entry, long nowNs) {
-        Map<UUID, Entry> entries = byGroup.computeIfAbsent(entry.group(), group -> new LinkedHashMap<>());
-        count(entry.group(), entries.remove(entry.digest()) == null ? 0 : -1);
+        PackedIds entries = byGroup.computeIfAbsent(entry.group(), PackedIds::new);
+        int before = entries.size();
         if (entry.untilNs() - nowNs > 0) {
-            entries.put(entry.digest(), entry);
-            count(entry.group(), 1);
-        } else if (entries.isEmpty()) {
+            entries.put(entry);
+        } else {
+            entries.delete(entry.digest());
+        }
+        count(entry.group(), entries.size() - before);
+        if (entries.isEmpty()) {
             byGroup.remove(entry.group());
         }
     }
 
     public void expire(long nowNs) {
         byGroup.forEach((group, entries) -> {
-            Iterator<Entry> all = entries.values().iterator();
-            while (all.hasNext() && all.next().untilNs() - nowNs <= 0) {
-                all.remove();
-                count(group, -1);
-            }
+            int before = entries.size();
+            entries.expire(nowNs);
+            count(group, entries.size() - before);
         });
-        byGroup.values().removeIf(Map::isEmpty);
+        byGroup.values().removeIf(PackedIds::isEmpty);
+    }
+
+    /** The two halves of each digest of a group. */
+    long[] digests(String group) {
+        PackedIds entries = byGroup.get(group);
+        return entries == null ? new long[0] : entries.digests();
     }
 
     public Set<String> groups() {
@@ -111,11 +118,12 @@ public final class IdTable {
     }
 
     public Collection<Entry> of(String group) {
-        return byGroup.getOrDefault(group, Map.of()).values();
+        PackedIds entries = byGroup.get(group);
+        return entries == null ? List.of() : entries;
     }
 
     public Stream<Entry> all() {
-        return byGroup.values().stream().flatMap(entries -> entries.values().stream());
+        return byGroup.values().stream().flatMap(PackedIds::stream);
     }
 
     public long bytes() {

@@ -96,8 +96,9 @@ public final class Replication {
         syncs = new Syncs(peers, table, effects);
         links = new PeerLinks(peers);
         servers = new Servers(peers, disk, effects, rules);
-        idSender = new IdSender(syncs, table.ids());
-        ids = new IdStore(peers.clock(), disk, idSender::add);
+        IdTable idTable = new IdTable();
+        idSender = new IdSender(syncs, table.ids(), new IdBacklog(idTable, peers.clock()));
+        ids = new IdStore(peers.clock(), disk, idTable, idSender::add, idSender::addAll);
         lentIds = new LentIds(peers.clock(), syncs, ids, rules);
         twins = new Twins(peers, links, ids);
         durability = new Durability(disk, table, this::openProgress, this::expected);
@@ -324,6 +325,28 @@ public final class Replication {
                 }
             });
         }
+    }
+
+    /** The same for all ids that this node has under a name now, of which a few pages are on their way at a time. */
+    public void sendAllIds(NodeId holder, String name, Consumer<Boolean> reply) {
+        IdBacklog backlog = new IdBacklog(ids.table(), peers.clock());
+        backlog.add(name);
+        sendIds(holder, backlog, reply);
+    }
+
+    private void sendIds(NodeId holder, IdBacklog backlog, Consumer<Boolean> reply) {
+        List<IdTable.Entry> next = backlog.take(IdBacklog.WINDOW * IdStore.PAGE);
+        if (next.isEmpty() || links.to(holder) == null) {
+            reply.accept(next.isEmpty());
+            return;
+        }
+        sendIds(holder, next, isTaken -> {
+            if (isTaken) {
+                sendIds(holder, backlog, reply);
+            } else {
+                reply.accept(false);
+            }
+        });
     }
 
     /** Takes a row of {@link Table#FINISHED_SEGMENTS} or {@link Table#SEGMENTS}. */

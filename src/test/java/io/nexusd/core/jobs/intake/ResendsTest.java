@@ -49,13 +49,14 @@ class ResendsTest extends JobFixture {
     }
 
     @Test
-    void shouldTakeHalfAsMuchMemoryAsTheIdsOnceNoClientSendsAgain() {
+    void shouldTakeAThirdOfTheMemoryOfTheIdsOnceNoClientSendsAgain() {
+        rules.maxIds = 3 * 8 * Resends.ENTRY_BYTES / IdTable.ENTRY_BYTES;
         IntStream.range(0, 9).forEach(i -> resends.begin(new UUID(0, i)).accept(first));
         assertAfter(30 * SECOND, () -> {
             resends.trim();
             return !resends.isKnown(ID);
         });
-        assertThat(store.memory()).isEqualTo(8 * IdTable.ENTRY_BYTES);
+        assertThat(store.memory()).isEqualTo(8 * Resends.ENTRY_BYTES);
     }
 
     @Test

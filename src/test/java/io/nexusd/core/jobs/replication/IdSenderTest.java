@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.jobs.replication.Durability.Kept;
 import io.nexusd.proto.jobs.Stored;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,8 +18,9 @@ class IdSenderTest extends PartsFixture {
     private static final Stored TAKEN = Stored.newBuilder().setOnDisk(true).build();
     private static final Stored DECLINED = Stored.newBuilder().setDeclined(true).build();
 
-    private final IdSender sender = new IdSender(syncs, table.ids());
-    private final IdStore ids = new IdStore(clock, disk, sender::add);
+    private final IdTable idTable = new IdTable();
+    private final IdSender sender = new IdSender(syncs, table.ids(), new IdBacklog(idTable, clock));
+    private final IdStore ids = new IdStore(clock, disk, idTable, sender::add, sender::addAll);
     private final PeerLink partner = links.to(server("partner"));
     private final PeerLink other = links.to(server("other"));
 
@@ -54,6 +57,27 @@ class IdSenderTest extends PartsFixture {
         partner.onStored(2, TAKEN);
         assertThat(sender.progress.isOpen()).isFalse();
         assertThat(sender.progress.keptAfter(0)).isEqualTo(Kept.ON_DISK);
+    }
+
+    @Test
+    void shouldSendAFewPagesOfManyHeldIdsAtATimeAndConfirmNothingBeforeTheLast() {
+        int pages = 2 * IdBacklog.WINDOW;
+        ids.merge("w", IntStream.range(0, pages * IdStore.PAGE).mapToObj(number -> id(number, MINUTE)).toList());
+        ids.setHeld("w", true);
+        Set<Long> numbers = new HashSet<>();
+        int sent = 0;
+        for (int answered = 0; answered < pages; answered++) {
+            for (; sender.hasUnsent(partner); sent++) {
+                numbers.addAll(send(partner));
+            }
+            assertThat(sent - answered).isBetween(1, IdBacklog.WINDOW + 2);
+            assertThat(sender.progress.answered).isZero();
+            partner.onStored(answered + 1, TAKEN);
+        }
+        assertThat(numbers).hasSize(pages * IdStore.PAGE);
+        assertThat(sender.progress.isOpen()).isFalse();
+        assertThat(sender.progress.keptAfter(0)).isEqualTo(Kept.ON_DISK);
+        assertThat(sender.bytes()).isZero();
     }
 
     @Test

@@ -19,10 +19,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class IdStoreTest extends JobFixture {
     private final List<IdTable.Entry> replicated = new ArrayList<>();
-    private final IdStore ids = new IdStore(clock, disk, replicated::add);
+    private final IdStore ids = new IdStore(clock, disk, new IdTable(), replicated::add, this::replicateAll);
+
+    private void replicateAll(String name) {
+        replicated.addAll(ids.table().of(name));
+    }
 
     private IdStore restarted() {
-        IdStore next = new IdStore(clock, disk, entry -> {});
+        IdStore next = new IdStore(clock, disk, new IdTable(), entry -> {}, name -> {});
         disk.rows(Table.JOB_IDS).forEach(next::restore);
         return next;
     }
@@ -77,7 +81,7 @@ class IdStoreTest extends JobFixture {
         ids.setHeld("w", true);
         ids.merge("w", List.of(version(1, 1), version(2, 1)));
         assertThat(replicated).containsExactly(version(1, 1), version(2, 1));
-        assertThat(ids.held()).isEqualTo(replicated);
+        assertThat(ids.heldCount()).isEqualTo(2);
     }
 
     @Test
@@ -163,7 +167,7 @@ class IdStoreTest extends JobFixture {
     }
 
     private IdStore merged(List<IdTable.Entry> entries) {
-        IdStore copy = new IdStore(clock, new FakeDisk(() -> 0), entry -> {});
+        IdStore copy = new IdStore(clock, new FakeDisk(() -> 0), new IdTable(), entry -> {}, name -> {});
         copy.merge("w", entries);
         return copy;
     }

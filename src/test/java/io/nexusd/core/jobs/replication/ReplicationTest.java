@@ -31,6 +31,7 @@ import io.nexusd.proto.jobs.SegmentDigest;
 import io.nexusd.proto.jobs.SegmentNote;
 import io.nexusd.proto.jobs.SegmentPart;
 import io.nexusd.proto.jobs.ServerGreeting;
+import io.nexusd.sim.world.Stores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -334,6 +335,18 @@ class ReplicationTest extends ScriptedMeshFixture {
         run();
         assertThat(holder.merges()).map(Merge::getOnlyCopy).containsExactly(true, true);
         assertThat(replies).containsExactly(!isFull);
+    }
+
+    @Test
+    void shouldSendAHolderAllIdsOfAGroupAFewPagesAtATime() {
+        Peer holder = met("holder");
+        replication.ids().merge("w", ids(IdBacklog.WINDOW * IdStore.PAGE + 1));
+        List<Boolean> replies = new ArrayList<>();
+        replication.sendAllIds(holder.id, "w", replies::add);
+        assertThat(((PeerLinks) Stores.field(replication, "links")).find(holder.id).openRequests()).isEqualTo(IdBacklog.WINDOW);
+        run();
+        assertThat(holder.merges()).hasSize(IdBacklog.WINDOW + 1);
+        assertThat(replies).containsExactly(true);
     }
 
     @Test
