@@ -40,6 +40,9 @@ final class JobMesh {
     /** The rows that a disk returns for a read with a size limit. */
     int pageRows = 3;
 
+    /** The turns after which the nodes must have come to rest. A start takes two for each series on its disk. */
+    int maxTurns = 5000;
+
     private int processes;
 
     /** Runs after this many further inputs of any nodes; null for none. */
@@ -169,7 +172,7 @@ final class JobMesh {
     void settle() {
         boolean isBusy = true;
         for (int turns = 0; isBusy; turns++) {
-            if (turns > 5000) {
+            if (turns > maxTurns) {
                 throw new AssertionError("the nodes never come to rest");
             }
             isBusy = false;

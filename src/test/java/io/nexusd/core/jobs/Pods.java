@@ -52,6 +52,7 @@ final class Pods {
     Pods(int groups) {
         this.groups = groups;
         mesh.pageRows = 4096;
+        mesh.maxTurns = 1_000_000;
         // By default, a failed job stays.
         mesh.rules.failedRetentionDays = 36_500;
         mesh.rules.backlogBytes = Shares.jobs(Host.POD_BYTES);

@@ -39,9 +39,6 @@ public final class Durability {
         }
     }
 
-    /** The changes after one count, up to another. */
-    private record Span(Progress progress, long after, long through) {}
-
     /** When the rows of this node are written. */
     private enum Order {
         AT_ONCE,
@@ -50,7 +47,8 @@ public final class Durability {
     }
 
     private final class Wait {
-        private final List<Span> spans;
+        private final Spans spans;
+        private final int count;
         private final Order order;
         private final Runnable write;
         private final Consumer<Outcome> proceed;
@@ -58,8 +56,9 @@ public final class Durability {
         private boolean hasDiskAnswered;
         private Optional<String> failure = Optional.empty();
 
-        Wait(List<Span> spans, Order order, Runnable write, Consumer<Outcome> proceed) {
+        Wait(Spans spans, Order order, Runnable write, Consumer<Outcome> proceed) {
             this.spans = spans;
+            count = spans.size();
             this.order = order;
             this.write = write;
             this.proceed = proceed;
@@ -77,13 +76,8 @@ public final class Durability {
 
         /** Returns whether it has ended. */
         boolean advance() {
-            boolean isAnswered = true;
-            boolean isReceived = true;
-            for (Span span : spans) {
-                isAnswered &= span.progress().answered >= span.through();
-                isReceived &= span.progress().received >= span.through();
-            }
-            if (!isWritten && (order == Order.AFTER_RECEIPT ? isReceived : isAnswered)) {
+            boolean isAnswered = spans.areAnswered(count);
+            if (!isWritten && (order == Order.AFTER_RECEIPT ? spans.areReceived(count) : isAnswered)) {
                 commit();
             }
             if (isAnswered && hasDiskAnswered) {
@@ -93,32 +87,33 @@ public final class Durability {
         }
 
         private Outcome outcome() {
-            Kept kept = spans.isEmpty() ? expected.get() : Kept.ON_DISK;
-            boolean mayBeCopied = false;
-            for (Span span : spans) {
-                Kept ofSpan = span.progress().keptAfter(span.after());
-                kept = ofSpan.compareTo(kept) < 0 ? ofSpan : kept;
-                mayBeCopied |= span.progress().mayBeCopiedAfter(span.after());
-            }
-            return new Outcome(kept, mayBeCopied, failure);
+            return new Outcome(count == 0 ? expected.get() : spans.kept(count), spans.mayBeCopied(count), failure);
         }
     }
 
     private final JobDisk disk;
     private final SegmentTable table;
     private final Supplier<Stream<Progress>> open;
+    private final Supplier<Stream<Progress>> changed;
     private final Supplier<Kept> expected;
     private final List<Runnable> failed = new ArrayList<>();
     private List<Wait> waits = new ArrayList<>();
     private boolean isReplicaRequired;
 
+    /** The spans of the last wait and their scope; null if a node may have answered since. */
+    private Spans latest;
+
+    private Scope latestScope;
+
     /**
      * Creates the waits of a node.
      *
      * @param open all that has unanswered changes
+     * @param changed at least those of them that have changed since the last call of either
      * @param expected where a new job would be kept
      */
-    Durability(JobDisk disk, SegmentTable table, Supplier<Stream<Progress>> open, Supplier<Kept> expected) {
+    Durability(JobDisk disk, SegmentTable table, Supplier<Stream<Progress>> open, Supplier<Stream<Progress>> changed, Supplier<Kept> expected) {
+        this.changed = changed;
         this.disk = disk;
         this.table = table;
         this.open = open;
@@ -144,12 +139,13 @@ public final class Durability {
     }
 
     private void begin(Scope scope, Order order, Runnable write, Consumer<Outcome> proceed) {
-        List<Span> spans = open.get()
-                .map(progress -> new Span(
-                        progress, progress.answered, scope == Scope.CHANGES ? progress.changed : progress.added))
-                .filter(span -> span.through() > span.after())
-                .toList();
-        Wait wait = new Wait(spans, order, write, proceed);
+        boolean extendsLatest = latest != null && scope == latestScope;
+        latest = extendsLatest ? latest : new Spans();
+        latestScope = scope;
+        (extendsLatest ? changed : open)
+                .get()
+                .forEach(progress -> latest.add(progress, scope == Scope.CHANGES ? progress.changed : progress.added));
+        Wait wait = new Wait(latest, order, write, proceed);
         waits.add(wait);
         if (order == Order.AT_ONCE) {
             wait.commit();
@@ -165,6 +161,11 @@ public final class Durability {
                 failed.add(proceed);
             }
         });
+    }
+
+    /** Changes may have been answered or given up, so the next wait covers only those that are still open. */
+    void onAnswers() {
+        latest = null;
     }
 
     /** Notes that a publish among the present waits is refused unless it gets a replica. */
@@ -187,6 +188,7 @@ public final class Durability {
 
     /** Ends the waits that are over, and returns whether there were any. Their actions may begin further waits. */
     boolean release() {
+        onAnswers();
         if (waits.isEmpty()) {
             return false;
         }

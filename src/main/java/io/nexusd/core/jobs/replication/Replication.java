@@ -25,6 +25,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.SegmentNote;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -101,7 +102,7 @@ public final class Replication {
         ids = new IdStore(peers.clock(), disk, idTable, idSender::add, idSender::addAll);
         lentIds = new LentIds(peers.clock(), syncs, ids, rules);
         twins = new Twins(peers, links, ids);
-        durability = new Durability(disk, table, this::openProgress, this::expected);
+        durability = new Durability(disk, table, () -> progressOf(syncs.open), () -> progressOf(syncs.latelyChanged), this::expected);
         sender = new SegmentSender(peers, table, disk, syncs, servers, idSender, durability);
         receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
         repairs = new Repairs(peers, disk, effects, reader, syncs, sender);
@@ -143,8 +144,11 @@ public final class Replication {
         }
     }
 
-    private Stream<Progress> openProgress() {
-        return Stream.concat(syncs.open.stream().map(sync -> sync.progress), Stream.of(idSender.progress));
+    /** For a wait that begins now. */
+    private Stream<Progress> progressOf(Collection<SegmentSync> some) {
+        List<Progress> all = some.stream().filter(sync -> !sync.isRemoved).map(sync -> sync.progress).toList();
+        syncs.latelyChanged.clear();
+        return Stream.concat(all.stream(), Stream.of(idSender.progress));
     }
 
     private Kept expected() {
@@ -393,6 +397,7 @@ public final class Replication {
             }
             case KIND_NOT_SET -> {}
         }
+        durability.onAnswers();
         syncs.announce();
     }
 
@@ -525,6 +530,8 @@ public final class Replication {
             }
         }
         giveUpOnMissingTargets();
+        durability.onAnswers();
+        syncs.latelyChanged.clear();
         table.flush();
         return waits || assignments.isBusy() || syncs.isReviewDue || durability.isWaiting() || isRecovering;
     }

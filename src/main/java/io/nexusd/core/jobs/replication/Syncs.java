@@ -10,6 +10,7 @@ import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentCodec;
 import io.nexusd.core.jobs.segment.SegmentTable;
 import io.nexusd.proto.jobs.SegmentDigest;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -23,6 +24,9 @@ import java.util.Set;
 final class Syncs {
     /** The segments with changes that no target has answered. */
     final Set<SegmentSync> open = new LinkedHashSet<>();
+
+    /** Those that have changed since the last wait for them began, in this turn. */
+    final List<SegmentSync> latelyChanged = new ArrayList<>();
 
     /** Whether an assignment may have to change. */
     boolean isReviewDue;
@@ -123,6 +127,9 @@ final class Syncs {
         sync.progress.onChanged();
         touch(sync);
         open.add(sync);
+        if (latelyChanged.isEmpty() || !latelyChanged.getLast().equals(sync)) {
+            latelyChanged.add(sync);
+        }
         if (sync.target != null) {
             sync.target.changed.add(sync);
         }

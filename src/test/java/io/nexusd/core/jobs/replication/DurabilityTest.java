@@ -9,13 +9,14 @@ import io.nexusd.core.jobs.replication.Durability.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DurabilityTest extends PartsFixture {
     private final Progress jobs = new Progress();
     private final Progress ids = new Progress();
-    private final Durability durability = new Durability(disk, table, () -> Stream.of(jobs, ids), () -> Kept.IN_MEMORY);
+    private final Durability durability = new Durability(disk, table, () -> Stream.of(jobs, ids), () -> Stream.of(jobs, ids), () -> Kept.IN_MEMORY);
     private final List<Outcome> outcomes = new ArrayList<>();
     private int writes;
 
@@ -36,6 +37,36 @@ class DurabilityTest extends PartsFixture {
         assertThat(durability.release()).isTrue();
         assertThat(outcomes).containsExactly(new Outcome(Kept.IN_MEMORY, false, Optional.empty()));
         assertThat(List.of(durability.isWaiting(), durability.release())).containsOnly(false);
+    }
+
+    @Test
+    void shouldLookAtAllOpenChangesOnceForTheWaitsOfATurn() {
+        List<Progress> open = new ArrayList<>();
+        AtomicInteger walks = new AtomicInteger();
+        Durability shared = new Durability(
+                disk,
+                table,
+                () -> {
+                    walks.incrementAndGet();
+                    return open.stream();
+                },
+                () -> Stream.of(open.getLast()),
+                () -> Kept.ON_DISK);
+        for (int group = 0; group < 3; group++) {
+            open.add(new Progress());
+            open.getLast().onAdded();
+            shared.await(Scope.ADDITIONS, outcomes::add);
+        }
+        disk.answer();
+        open.get(0).onAnswered(1, Kept.ON_DISK);
+        open.get(2).onAnswered(1, Kept.ON_DISK);
+        shared.release();
+        assertThat(outcomes).map(Outcome::replica).containsExactly(Kept.ON_DISK);
+        open.get(1).giveUp(false);
+        shared.release();
+
+        assertThat(outcomes).map(Outcome::replica).containsExactly(Kept.ON_DISK, Kept.NOWHERE, Kept.NOWHERE);
+        assertThat(walks).hasValue(1);
     }
 
     @Test
