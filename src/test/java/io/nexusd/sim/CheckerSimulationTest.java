@@ -114,7 +114,10 @@ class CheckerSimulationTest {
         sim.node(0).disk().setDelay(Duration.ZERO);
         sim.awaitMesh().run(Checker.LAST_NOTICE);
 
-        name.check(new Reach(sim).ofServers(), (rule, cases) -> assertThat(cases).as(rule).isEmpty(), sim.excuses);
+        name.check(
+                new Reach(sim).ofServers(),
+                (rule, cases) -> assertThat(cases).as(rule).isEmpty(),
+                sim.excuses);
         assertThat(sim.excuses.counts).containsKey(Excuse.DURABLE_BUFFER_LOST.name());
     }
 
@@ -153,6 +156,7 @@ class CheckerSimulationTest {
         sim.node(2).vanish().start();
 
         sim.check();
-        assertThat(sim.ledger.absent(subscriber)).containsExactly(local.publications().getLast());
+        assertThat(sim.ledger.absent(subscriber))
+                .containsExactly(local.publications().getLast());
     }
 }

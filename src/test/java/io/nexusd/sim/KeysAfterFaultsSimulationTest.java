@@ -88,15 +88,16 @@ class KeysAfterFaultsSimulationTest {
         start(4);
         SimNode standby = standbyOf(publishId(0, "id"));
         finishJobs();
-        sim.publisher(0).with(job -> job.orderKey("key")).publish("jobs/mail", 8).awaitConfirmed();
+        sim.publisher(0)
+                .with(job -> job.orderKey("key"))
+                .publish("jobs/mail", 8)
+                .awaitConfirmed();
 
         standby.vanish();
         sim.run(ofMillis(370));
         sim.node(0).drain();
-        List<SimNode> others = sim.nodes().stream()
-                .skip(1)
-                .filter(SimNode::isUp)
-                .toList();
+        List<SimNode> others =
+                sim.nodes().stream().skip(1).filter(SimNode::isUp).toList();
         sim.awaitClosely("the heir", () -> others.stream().anyMatch(node -> node.storedJobs() > 0));
         others.stream().filter(node -> node.storedJobs() > 0).forEach(SimNode::kill);
         sim.await("the end of the drain", () -> !sim.node(0).isUp());
@@ -127,14 +128,20 @@ class KeysAfterFaultsSimulationTest {
     void shouldKeepAKeyWaitingWhoseRunningJobHasLostItsOnlyRow() {
         start(1);
         Worker worker = sim.worker("workers", "jobs/#", 0).takes(ofSeconds(20));
-        sim.publisher(0).with(job -> job.orderKey("key")).publish("jobs/mail", 1).awaitConfirmed();
+        sim.publisher(0)
+                .with(job -> job.orderKey("key"))
+                .publish("jobs/mail", 1)
+                .awaitConfirmed();
         sim.await("the start of the job", () -> !worker.started().isEmpty());
 
         SimNode server = sim.node(0).vanish();
         sim.copies.damage(server, () -> server.disk().damagePage(server.disk().select(StoredJobs::isJob)));
         server.start();
         sim.awaitMesh();
-        sim.publisher(0).with(job -> job.orderKey("key")).publish("jobs/mail", 1).awaitConfirmed();
+        sim.publisher(0)
+                .with(job -> job.orderKey("key"))
+                .publish("jobs/mail", 1)
+                .awaitConfirmed();
         sim.await("the start of the next job", () -> worker.started().size() == 2);
 
         assertThat(worker.done()).containsExactly(worker.started().getFirst());

@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 /** A month in the life of three default {@link Pods}, with a rollout each day. The jobs of a day come in bursts, and the time between them is skipped. */
 @Command(
         name = "nexusd-measure --month",
-        description = "Fails unless heap and CPU time of the job store follow the open jobs, and the charge follows the heap.")
+        description =
+                "Fails unless heap and CPU time of the job store follow the open jobs, and the charge follows the heap.")
 public final class Month implements Callable<Integer> {
     private static final int FIRST_DAY = 3;
     private static final int BURSTS_PER_DAY = 4;
@@ -31,7 +32,8 @@ public final class Month implements Callable<Integer> {
     /** CPU times of one thread vary this much on a shared machine. */
     private static final double CPU_NOISE = 1.5;
 
-    private record Day(int number, long open, long segments, Pods.Memory memory, double idleMillicores, double busyUs) {}
+    private record Day(
+            int number, long open, long segments, Pods.Memory memory, double idleMillicores, double busyUs) {}
 
     @Option(names = "--month", hidden = true)
     boolean isSelected;
@@ -45,7 +47,10 @@ public final class Month implements Callable<Integer> {
     @Option(names = "--groups", description = "By default ${DEFAULT-VALUE}.")
     int groups = 1000;
 
-    @Option(names = "--rare", description = "One job in this many is delayed for days, one fails, one is ordered, and one has an id; by default ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--rare",
+            description =
+                    "One job in this many is delayed for days, one fails, one is ordered, and one has an id; by default ${DEFAULT-VALUE}.")
     int rare = 1000;
 
     private final SplittableRandom random = new SplittableRandom(1);
@@ -59,15 +64,16 @@ public final class Month implements Callable<Integer> {
         for (int day = 1; day <= days; day++) {
             long endNs = pods.mesh.nowNs + DAY * 1_000_000;
             long busyNs = Pods.cpuNs(this::liveThroughADay);
-            Table.progress("day %d: %,d jobs, %,d open, %,d ms", day, pods.confirmed, pods.mesh.open(), busyNs / 1_000_000);
+            Table.progress(
+                    "day %d: %,d jobs, %,d open, %,d ms", day, pods.confirmed, pods.mesh.open(), busyNs / 1_000_000);
             if (day == FIRST_DAY || day == days) {
                 measured.add(measure(day, busyNs));
             }
             pods.skip((endNs - pods.mesh.nowNs) / 1_000_000 / SECOND * SECOND);
         }
         if (pods.confirmed != pods.done + pods.mesh.open()) {
-            throw new IllegalStateException(
-                    pods.confirmed + " jobs were confirmed, " + pods.done + " done, and " + pods.mesh.open() + " are open");
+            throw new IllegalStateException(pods.confirmed + " jobs were confirmed, " + pods.done + " done, and "
+                    + pods.mesh.open() + " are open");
         }
         return report(measured.getFirst(), measured.getLast());
     }
@@ -100,7 +106,8 @@ public final class Month implements Callable<Integer> {
 
     private String[] headers() {
         return switch (random.nextInt(rare)) {
-            case 0 -> new String[] {JobHeaders.DELAY_MS, String.valueOf(random.nextLong(DAY, LONGEST_DELAY_DAYS * DAY))};
+            case 0 ->
+                new String[] {JobHeaders.DELAY_MS, String.valueOf(random.nextLong(DAY, LONGEST_DELAY_DAYS * DAY))};
             case 1 -> new String[] {Pods.FAILS, "yes"};
             case 2 -> new String[] {JobHeaders.ORDER_KEY, "key" + random.nextInt(100)};
             case 3 -> new String[] {JobHeaders.DEDUP_ID, "id" + pods.published};

@@ -26,7 +26,10 @@ record ParkedRows(FakeDisk disk, Path file, int rows, long bytes) {
                     out.writeUTF(row.key());
                     out.writeLong(row.number());
                     out.writeInt(row.state().size());
-                    out.write(row.state().array(), row.state().offset(), row.state().size());
+                    out.write(
+                            row.state().array(),
+                            row.state().offset(),
+                            row.state().size());
                     byte[] message = row.message()
                             .map(envelope -> StoredMessageCodec.encode(envelope, 0, 0))
                             .orElse(new byte[0]);
@@ -50,7 +53,11 @@ record ParkedRows(FakeDisk disk, Path file, int rows, long bytes) {
                     Bytes state = Bytes.wrap(in.readNBytes(in.readInt()));
                     byte[] message = in.readNBytes(in.readInt());
                     disk.put(
-                            table, key, number, state, message.length == 0 ? null : StoredMessageCodec.decode(message, 0, 0));
+                            table,
+                            key,
+                            number,
+                            state,
+                            message.length == 0 ? null : StoredMessageCodec.decode(message, 0, 0));
                 }
             }
             Files.delete(file);

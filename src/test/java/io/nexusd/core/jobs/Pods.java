@@ -82,14 +82,12 @@ final class Pods {
                 node.node.admissions().planWithoutRoom(message, options).takers();
         published++;
         node.isAwake = true;
-        node.node
-                .submitter()
-                .submit(new PendingPublish(message, options, takers, false, () -> 0, answer -> {
-                    if (answer.refusal().isPresent()) {
-                        throw new IllegalStateException(answer.refusal().get().reason());
-                    }
-                    confirmed++;
-                }));
+        node.node.submitter().submit(new PendingPublish(message, options, takers, false, () -> 0, answer -> {
+            if (answer.refusal().isPresent()) {
+                throw new IllegalStateException(answer.refusal().get().reason());
+            }
+            confirmed++;
+        }));
     }
 
     /** Gives each group a worker, at the servers in turn. A restarted server gets its workers again. */
@@ -127,7 +125,11 @@ final class Pods {
             failed += fails ? 1 : 0;
             done += fails ? 0 : 1;
             ends.add(new Jobs.LeaseEnd(
-                    lease.id(), fails ? Result.FAILED : Result.DONE, lease.job().deliveries() + 1, 0, fails ? "oops" : ""));
+                    lease.id(),
+                    fails ? Result.FAILED : Result.DONE,
+                    lease.job().deliveries() + 1,
+                    0,
+                    fails ? "oops" : ""));
         }
         node.effects.leases.clear();
         node.node.onReported(new Jobs.Reported(Map.of(), ends));
@@ -199,7 +201,8 @@ final class Pods {
 
     Memory memory() {
         work();
-        List<ParkedRows> parked = servers.stream().map(node -> ParkedRows.of(node.disk)).toList();
+        List<ParkedRows> parked =
+                servers.stream().map(node -> ParkedRows.of(node.disk)).toList();
         long heap = liveHeap();
         parked.forEach(ParkedRows::putBack);
         return new Memory(

@@ -405,7 +405,8 @@ public final class KeyHolders {
             List<String> keepers = Stream.concat(Stream.of(peers.self()), partner.stream())
                     .map(peers::name)
                     .toList();
-            List<NodeId> stored = peers.members().stream().filter(peers.placement()::hasDisk).toList();
+            List<NodeId> stored =
+                    peers.members().stream().filter(peers.placement()::hasDisk).toList();
             for (KeyClaim claim : some) {
                 if (claim.isReady
                         && claim.equals(claims.get(claim.group))

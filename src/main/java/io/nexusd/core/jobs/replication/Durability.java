@@ -112,7 +112,12 @@ public final class Durability {
      * @param changed at least those of them that have changed since the last call of either
      * @param expected where a new job would be kept
      */
-    Durability(JobDisk disk, SegmentTable table, Supplier<Stream<Progress>> open, Supplier<Stream<Progress>> changed, Supplier<Kept> expected) {
+    Durability(
+            JobDisk disk,
+            SegmentTable table,
+            Supplier<Stream<Progress>> open,
+            Supplier<Stream<Progress>> changed,
+            Supplier<Kept> expected) {
         this.changed = changed;
         this.disk = disk;
         this.table = table;

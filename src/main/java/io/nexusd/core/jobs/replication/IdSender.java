@@ -196,7 +196,8 @@ final class IdSender {
     /** Whether a node may be due ids, or an answer of it has left changes open for which nothing is to be sent. */
     boolean hasUnsent(PeerLink link) {
         return link.equals(target)
- && !awaitsAnswers() && (!unsent.isEmpty() || (unanswered.isEmpty() && progress.isOpen()));
+                && !awaitsAnswers()
+                && (!unsent.isEmpty() || (unanswered.isEmpty() && progress.isOpen()));
     }
 
     /** Nobody is to wait for the ids so far. */

@@ -45,7 +45,12 @@ public final class IdStore {
     private long counterAtTick;
 
     /** Creates a store, which passes single entries to {@code replicate}, and the name of each group that it begins to hold to {@code replicateAll}. */
-    IdStore(MeshClock clock, JobDisk disk, IdTable table, Consumer<IdTable.Entry> replicate, Consumer<String> replicateAll) {
+    IdStore(
+            MeshClock clock,
+            JobDisk disk,
+            IdTable table,
+            Consumer<IdTable.Entry> replicate,
+            Consumer<String> replicateAll) {
         this.table = table;
         this.replicateAll = replicateAll;
         this.clock = clock;

@@ -102,7 +102,8 @@ public final class Replication {
         ids = new IdStore(peers.clock(), disk, idTable, idSender::add, idSender::addAll);
         lentIds = new LentIds(peers.clock(), syncs, ids, rules);
         twins = new Twins(peers, links, ids);
-        durability = new Durability(disk, table, () -> progressOf(syncs.open), () -> progressOf(syncs.latelyChanged), this::expected);
+        durability = new Durability(
+                disk, table, () -> progressOf(syncs.open), () -> progressOf(syncs.latelyChanged), this::expected);
         sender = new SegmentSender(peers, table, disk, syncs, servers, idSender, durability);
         receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
         repairs = new Repairs(peers, disk, effects, reader, syncs, sender);
@@ -146,7 +147,10 @@ public final class Replication {
 
     /** For a wait that begins now. */
     private Stream<Progress> progressOf(Collection<SegmentSync> some) {
-        List<Progress> all = some.stream().filter(sync -> !sync.isRemoved).map(sync -> sync.progress).toList();
+        List<Progress> all = some.stream()
+                .filter(sync -> !sync.isRemoved)
+                .map(sync -> sync.progress)
+                .toList();
         syncs.latelyChanged.clear();
         return Stream.concat(all.stream(), Stream.of(idSender.progress));
     }

@@ -40,14 +40,18 @@ final class Spans {
     }
 
     boolean areReceived(int count) {
-        while (received < count && spans.get(received).progress().received >= spans.get(received).through()) {
+        while (received < count
+                && spans.get(received).progress().received
+                        >= spans.get(received).through()) {
             received++;
         }
         return received >= count;
     }
 
     boolean areAnswered(int count) {
-        while (answered < count && spans.get(answered).progress().answered >= spans.get(answered).through()) {
+        while (answered < count
+                && spans.get(answered).progress().answered
+                        >= spans.get(answered).through()) {
             answered++;
         }
         return answered >= count;

@@ -123,10 +123,7 @@ public final class FinishedSegments {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return add(
-                seriesOf(stated).numbering(),
-                finished,
-                clock.nowNs() + (stated.getChangedMs() - nowMs) * 1_000_000);
+        return add(seriesOf(stated).numbering(), finished, clock.nowNs() + (stated.getChangedMs() - nowMs) * 1_000_000);
     }
 
     private void store(Series series) {

@@ -106,7 +106,8 @@ public final class Segment {
     /** Adds what another head knows, and returns whether any of it was new. */
     boolean merge(Head other) {
         boolean isNew = isBehind(assignment, size, ended, offered, other);
-        assignment = other.assignment().compareTo(assignment) > 0 ? memory.assignments.of(other.assignment()) : assignment;
+        assignment =
+                other.assignment().compareTo(assignment) > 0 ? memory.assignments.of(other.assignment()) : assignment;
         size = Math.max(size, other.size());
         offered.or(other.offered());
         BitSet ends = (BitSet) other.ended().clone();

@@ -30,7 +30,8 @@ public final class SegmentCodec {
 
     public static Head decode(SegmentHead head) {
         return new Head(
-                new SegmentId(new Series(head.getGroup().intern(), head.getSeries().intern()), head.getIndex()),
+                new SegmentId(
+                        new Series(head.getGroup().intern(), head.getSeries().intern()), head.getIndex()),
                 new Assignment(
                         head.getEpoch(),
                         new NodeId(head.getOwner()),

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class DurabilityTest extends PartsFixture {
     private final Progress jobs = new Progress();
     private final Progress ids = new Progress();
-    private final Durability durability = new Durability(disk, table, () -> Stream.of(jobs, ids), () -> Stream.of(jobs, ids), () -> Kept.IN_MEMORY);
+    private final Durability durability =
+            new Durability(disk, table, () -> Stream.of(jobs, ids), () -> Stream.of(jobs, ids), () -> Kept.IN_MEMORY);
     private final List<Outcome> outcomes = new ArrayList<>();
     private int writes;
 

@@ -62,7 +62,11 @@ class IdSenderTest extends PartsFixture {
     @Test
     void shouldSendAFewPagesOfManyHeldIdsAtATimeAndConfirmNothingBeforeTheLast() {
         int pages = 2 * IdBacklog.WINDOW;
-        ids.merge("w", IntStream.range(0, pages * IdStore.PAGE).mapToObj(number -> id(number, MINUTE)).toList());
+        ids.merge(
+                "w",
+                IntStream.range(0, pages * IdStore.PAGE)
+                        .mapToObj(number -> id(number, MINUTE))
+                        .toList());
         ids.setHeld("w", true);
         Set<Long> numbers = new HashSet<>();
         int sent = 0;

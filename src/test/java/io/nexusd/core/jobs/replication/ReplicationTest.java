@@ -343,7 +343,10 @@ class ReplicationTest extends ScriptedMeshFixture {
         replication.ids().merge("w", ids(IdBacklog.WINDOW * IdStore.PAGE + 1));
         List<Boolean> replies = new ArrayList<>();
         replication.sendAllIds(holder.id, "w", replies::add);
-        assertThat(((PeerLinks) Stores.field(replication, "links")).find(holder.id).openRequests()).isEqualTo(IdBacklog.WINDOW);
+        assertThat(((PeerLinks) Stores.field(replication, "links"))
+                        .find(holder.id)
+                        .openRequests())
+                .isEqualTo(IdBacklog.WINDOW);
         run();
         assertThat(holder.merges()).hasSize(IdBacklog.WINDOW + 1);
         assertThat(replies).containsExactly(true);
