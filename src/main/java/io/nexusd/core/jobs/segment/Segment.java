@@ -29,7 +29,7 @@ public final class Segment {
     private static final int SETS = 12;
 
     /** What its replication has yet to send, and what other nodes have reported of it. */
-    private static final int SYNC_BYTES = 700;
+    private static final int SYNC_BYTES = 500;
 
     /** The further objects and sets at its owner. */
     private static final int OWNER_BYTES = 550;
