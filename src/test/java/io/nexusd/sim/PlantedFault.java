@@ -15,7 +15,9 @@ enum PlantedFault {
     REPLICA_NEVER_TAKES_OVER("core/jobs/replication/Assignments", "claim(sync);", ""),
     NEW_REPLICA_GETS_NO_OLD_JOBS("core/jobs/replication/Repairs", "begin(link, sync);", ""),
     JOB_IS_CONFIRMED_BEFORE_ITS_COPY(
-            "core/jobs/replication/Durability", "isAnswered &= span.progress().answered >= span.through();", ""),
+            "core/jobs/replication/Durability",
+            "boolean isAnswered = spans.areAnswered(count);",
+            "boolean isAnswered = true;"),
     COPY_IS_DELETED_WITHOUT_ACKNOWLEDGEMENTS(
             "core/jobs/replication/Assignments", "sync.mayRelease(self) &&", "!assignment.names(self) &&"),
     ENDS_STAY_WITH_THE_OWNER(

@@ -22,7 +22,7 @@ record ParkedRows(FakeDisk disk, Path file, int rows, long bytes) {
             try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
                 for (Row row : disk.takeRows()) {
                     rows++;
-                    out.writeByte(row.table().ordinal());
+                    out.writeUTF(row.table().name());
                     out.writeUTF(row.key());
                     out.writeLong(row.number());
                     out.writeInt(row.state().size());
@@ -47,7 +47,7 @@ record ParkedRows(FakeDisk disk, Path file, int rows, long bytes) {
         try {
             try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
                 for (int i = 0; i < rows; i++) {
-                    Table table = Table.values()[in.readByte()];
+                    Table table = Table.valueOf(in.readUTF());
                     String key = in.readUTF();
                     long number = in.readLong();
                     Bytes state = Bytes.wrap(in.readNBytes(in.readInt()));

@@ -90,8 +90,9 @@ class FinishedSegmentsTest extends JobFixture {
 
     @Test
     void shouldKeepOneRecordForAllGroupsAndKindsOfABlock() {
+        List<Kind> kinds = List.of(Kind.values());
         List<SegmentId> segments = IntStream.range(0, 3000)
-                .mapToObj(i -> new SegmentId(Series.inBlock("$share/g" + i + "/j", 7, Kind.values()[i % 3], 0), i))
+                .mapToObj(i -> new SegmentId(Series.inBlock("$share/g" + i + "/j", 7, kinds.get(i % 3), 0), i))
                 .toList();
         segments.stream().skip(1).forEach(finished::add);
 
