@@ -49,7 +49,6 @@ import io.nexusd.model.DrainPhase;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.RemovalReason;
-import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.notes.Wire.Note;
@@ -541,7 +540,7 @@ public final class JobNode {
         members.tick();
         store.tick();
         tracking.tick();
-        replication.tick(group -> groups.get(group) != null || group.equals(Tracked.OUTCOMES));
+        replication.tick();
         paging.tick();
         clockSteps.tick();
         format1.tick();

@@ -40,6 +40,12 @@ final class JobMesh {
     /** That of the nodes which start from now on. */
     int protocolVersion = NodeIdentity.PROTOCOL_VERSION;
 
+    /** The rows that a disk returns for a read with a size limit. */
+    int pageRows = 3;
+
+    /** The turns after which the nodes must have come to rest. A start takes two for each series on its disk. */
+    int maxTurns = 5000;
+
     private int processes;
 
     /** Runs after this many further inputs of any nodes; null for none. */
@@ -69,6 +75,7 @@ final class JobMesh {
 
     private MeshNode start(String name, Rank rank, FakeDisk disk) {
         disk.isOn = rank == Rank.SERVER_WITH_DISK;
+        disk.pageRows = pageRows;
         processes++;
         NodeIdentity identity = new NodeIdentity(
                         new NodeId(name + processes),
@@ -175,7 +182,7 @@ final class JobMesh {
     void settle() {
         boolean isBusy = true;
         for (int turns = 0; isBusy; turns++) {
-            if (turns > 5000) {
+            if (turns > maxTurns) {
                 throw new AssertionError("the nodes never come to rest");
             }
             isBusy = false;

@@ -25,13 +25,13 @@ import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.SegmentNote;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -97,11 +97,13 @@ public final class Replication {
         syncs = new Syncs(peers, table, effects);
         links = new PeerLinks(peers);
         servers = new Servers(peers, disk, effects, rules);
-        idSender = new IdSender(syncs, table.ids());
-        ids = new IdStore(peers.clock(), disk, idSender::add);
+        IdTable idTable = new IdTable();
+        idSender = new IdSender(syncs, table.ids(), new IdBacklog(idTable, peers.clock()));
+        ids = new IdStore(peers.clock(), disk, idTable, idSender::add, idSender::addAll);
         lentIds = new LentIds(peers.clock(), syncs, ids, rules);
         twins = new Twins(peers, links, ids);
-        durability = new Durability(disk, table, this::openProgress, this::expected);
+        durability = new Durability(
+                disk, table, () -> progressOf(syncs.open), () -> progressOf(syncs.latelyChanged), this::expected);
         sender = new SegmentSender(peers, table, disk, syncs, servers, idSender, durability);
         receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
         repairs = new Repairs(peers, disk, effects, reader, syncs, sender);
@@ -143,8 +145,14 @@ public final class Replication {
         }
     }
 
-    private Stream<Progress> openProgress() {
-        return Stream.concat(syncs.open.stream().map(sync -> sync.progress), Stream.of(idSender.progress));
+    /** For a wait that begins now. */
+    private Stream<Progress> progressOf(Collection<SegmentSync> some) {
+        List<Progress> all = some.stream()
+                .filter(sync -> !sync.isRemoved)
+                .map(sync -> sync.progress)
+                .toList();
+        syncs.latelyChanged.clear();
+        return Stream.concat(all.stream(), Stream.of(idSender.progress));
     }
 
     private Kept expected() {
@@ -348,6 +356,28 @@ public final class Replication {
         }
     }
 
+    /** The same for all ids that this node has under a name now, of which a few pages are on their way at a time. */
+    public void sendAllIds(NodeId holder, String name, Consumer<Boolean> reply) {
+        IdBacklog backlog = new IdBacklog(ids.table(), peers.clock());
+        backlog.add(name);
+        sendIds(holder, backlog, reply);
+    }
+
+    private void sendIds(NodeId holder, IdBacklog backlog, Consumer<Boolean> reply) {
+        List<IdTable.Entry> next = backlog.take(IdBacklog.WINDOW * IdStore.PAGE);
+        if (next.isEmpty() || links.to(holder) == null) {
+            reply.accept(next.isEmpty());
+            return;
+        }
+        sendIds(holder, next, isTaken -> {
+            if (isTaken) {
+                sendIds(holder, backlog, reply);
+            } else {
+                reply.accept(false);
+            }
+        });
+    }
+
     /** Takes a row of {@link Table#FINISHED_SEGMENTS} or {@link Table#SEGMENTS}. */
     public void restore(Row row) {
         table.restore(row);
@@ -355,6 +385,7 @@ public final class Replication {
 
     /** To be called after the last of these rows and those of the servers, with the keys that have rows of jobs. */
     public void onRestored(List<Extent> extents, boolean wasUsed) {
+        table.finished().onRestored();
         reader.restore(extents);
         table.all().forEach(segment -> syncs.of(segment).isRestored = true);
         review();
@@ -391,6 +422,7 @@ public final class Replication {
             }
             case KIND_NOT_SET -> {}
         }
+        durability.onAnswers();
         syncs.announce();
     }
 
@@ -523,6 +555,8 @@ public final class Replication {
             }
         }
         giveUpOnMissingTargets();
+        durability.onAnswers();
+        syncs.latelyChanged.clear();
         table.flush();
         return waits || assignments.isBusy() || syncs.isReviewDue || durability.isWaiting() || isRecovering;
     }
@@ -597,14 +631,14 @@ public final class Replication {
         return links.isEnabled() && links.partner() == null && peers.isAnyArriving();
     }
 
-    /** To be called about once a second, with the test for the groups that exist. */
-    public void tick(Predicate<String> isGroup) {
+    /** To be called about once a second. */
+    public void tick() {
         isPollDue = true;
         reader.tick();
         ids.tick();
         idSender.tick(peers.clock().nowNs());
         durability.tick();
-        admitting.tick(isGroup);
+        admitting.tick();
         table.expire().forEach(syncs::remove);
         for (Segment segment : table.writeOverflow()) {
             syncs.retarget(syncs.of(segment), null);

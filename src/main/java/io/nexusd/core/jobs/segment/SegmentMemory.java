@@ -6,9 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the segments of one node share: the index of their ids, and the count of their memory. Not thread-safe. */
+/** What the segments of one node share: the index of their ids, their assignments, and the count of their memory. Not thread-safe. */
 final class SegmentMemory {
     final OpenIds ids = new OpenIds();
+    final SharedAssignments assignments = new SharedAssignments();
     final Digests digests = new Digests();
 
     /** The segments that have tracked jobs or outcomes. */

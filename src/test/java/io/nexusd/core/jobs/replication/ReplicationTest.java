@@ -31,6 +31,7 @@ import io.nexusd.proto.jobs.SegmentDigest;
 import io.nexusd.proto.jobs.SegmentNote;
 import io.nexusd.proto.jobs.SegmentPart;
 import io.nexusd.proto.jobs.ServerGreeting;
+import io.nexusd.sim.world.Stores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -337,6 +338,21 @@ class ReplicationTest extends ScriptedMeshFixture {
     }
 
     @Test
+    void shouldSendAHolderAllIdsOfAGroupAFewPagesAtATime() {
+        Peer holder = met("holder");
+        replication.ids().merge("w", ids(IdBacklog.WINDOW * IdStore.PAGE + 1));
+        List<Boolean> replies = new ArrayList<>();
+        replication.sendAllIds(holder.id, "w", replies::add);
+        assertThat(((PeerLinks) Stores.field(replication, "links"))
+                        .find(holder.id)
+                        .openRequests())
+                .isEqualTo(IdBacklog.WINDOW);
+        run();
+        assertThat(holder.merges()).hasSize(IdBacklog.WINDOW + 1);
+        assertThat(replies).containsExactly(true);
+    }
+
+    @Test
     void shouldFailTheIdsForAHolderThatLeaves() {
         Peer holder = met("holder");
         List<Boolean> replies = new ArrayList<>();
@@ -488,9 +504,9 @@ class ReplicationTest extends ScriptedMeshFixture {
                                 .setGreeting(ServerGreeting.newBuilder().setDirectory("d"))),
                 List.of());
         replicate(owner, 1);
-        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 1500 + 700);
+        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2000 + 700);
         admit(job());
-        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2 * 1500 + 700 + 200);
+        assertThat(replication.overheadBytes()).isEqualTo(600 + 400 + 2 * 2000 + 550 + 700 + 200);
     }
 
     @Test
