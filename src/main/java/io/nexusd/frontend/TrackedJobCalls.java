@@ -132,11 +132,13 @@ public final class TrackedJobCalls {
         pages = new PageMemory(bus.memory());
     }
 
+    /** These calls hide no part of a job, so an operator who may read only some topics has to use the AdminService for the jobs of others. */
     private JobQuestion questionOf(Caller caller) {
+        Access now = access.get();
         return JobQuestion.newBuilder()
-                .setPublisher(access.get().asPublisher(caller))
-                .setOperator(
-                        access.get().refusal(caller, Requirement.ADMINISTER).isEmpty())
+                .setPublisher(now.asPublisher(caller))
+                .setOperator(now.refusal(caller, Requirement.ADMINISTER).isEmpty()
+                        && now.subscription(caller, List.of("#"), "").isEmpty())
                 .build();
     }
 

@@ -40,13 +40,14 @@ class HttpTrackedJobsIT {
     static void start() throws IOException {
         Path tokens = Files.writeString(
                 directory.resolve("tokens.yaml"),
-                Stream.of("ada", "bob", "ops")
+                Stream.of("ada", "bob", "ops", "junior")
                         .map(name -> name + ": [" + TokenFile.hash(name) + "]\n")
                         .collect(Collectors.joining()));
         Path rules = Files.writeString(directory.resolve("acl.yaml"), """
                 rules:
                   - {who: [anonymous, ada, bob], allow: [publish, subscribe], topics: ["#"]}
-                  - {who: [ops], allow: [admin]}
+                  - {who: [ops], allow: [admin, subscribe], topics: ["#"]}
+                  - {who: [junior], allow: [admin, subscribe], topics: ["public"]}
                 """);
         node = TestDaemon.onLoopback("http-tracked")
                 .environment(Map.of(
@@ -154,6 +155,7 @@ class HttpTrackedJobsIT {
         assertThat(Stream.of("GET", "DELETE")
                         .map(method -> send("bob", method, "jobs/" + id).statusCode()))
                 .containsOnly(404);
+        assertThat(send("junior", "GET", "jobs/" + id).statusCode()).isEqualTo(404);
         assertThat(send("ada", "GET", "jobs/no-id").statusCode()).isEqualTo(404);
         assertThat(send("ops", "DELETE", "jobs/" + id).body()).contains("\"cancelled\"");
     }
