@@ -224,7 +224,7 @@ class ArchitectureTest {
     static final ArchRule A_MAILBOX_KEEPS_ITS_PARTS = noClasses()
             .that()
             .haveNameNotMatching(".*\\.(Mailbox|Backlog|CatchUp|DeliveryQueue|AcknowledgedDeliveries|GroupWorker"
-                    + "|DurableSubscription|SinkWriter|SessionMemory)(\\$.*)?")
+                    + "|DurableSubscription|SinkWriter|Pager|SessionMemory)(\\$.*)?")
             .should()
             .dependOnClassesThat()
             .haveNameMatching(

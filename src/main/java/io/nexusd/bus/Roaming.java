@@ -9,9 +9,12 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
+import io.nexusd.proto.notes.Wire.BacklogPage;
 import io.nexusd.proto.notes.Wire.FullSessions;
+import io.nexusd.proto.notes.Wire.PageAnswer;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
+import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import java.util.List;
@@ -125,6 +128,18 @@ public final class Roaming {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Query<Void, Void> COMMITTED = Query.patient("roaming.committed");
 
+    /** Sessions have moved away, and their pages are still on the disk of this node. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<LeftPages> PAGES_LEFT = new Address<>("roaming.pages-left");
+
+    /** The session of such a page no longer needs it. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<TakenPage> PAGE_TAKEN = new Address<>("roaming.page-taken");
+
+    /** A server has a page of a session of this node. The reply that it is done follows the commit. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Query<OfferedPage, PageAnswer> PAGE_OFFERED = Query.patient("roaming.page-offered");
+
     /** Lists or ends the sessions of all nodes. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<RollCall, GetMqttClientsResponse> CENSUS = Query.patient("roaming.census");
@@ -138,6 +153,23 @@ public final class Roaming {
     public static final Query<RollCall, Roll> CLIENTS = new Query<>("roaming.clients");
 
     private Roaming() {}
+
+    /** Pages without their session. The serial differs each time that a page is left. */
+    public record LeftPages(List<StoredPage> pages, long serial) {
+        public LeftPages {
+            pages = List.copyOf(pages);
+        }
+    }
+
+    /** A page that was left under this serial. */
+    public record TakenPage(long id, long serial) {}
+
+    /** A page, with its messages if the session has asked for them. */
+    public record OfferedPage(Title title, BacklogPage page, List<Storage.Row> messages) {
+        public OfferedPage {
+            messages = List.copyOf(messages);
+        }
+    }
 
     /**
      * A stored session that has ended.
@@ -228,8 +260,8 @@ public final class Roaming {
      * A session between two nodes.
      *
      * @param state in the encoding of its frontend
-     * @param messages those that its client has yet to get, in order
-     * @param passed which messages it has ever taken in, in the encoding of the sessions; empty unless it is or was stored
+     * @param messages those in memory that its client has yet to get, in order
+     * @param passed which messages it has ever taken in, and the list of its pages, in the encoding of the sessions; empty unless it is or was stored
      * @param isStored whether it stays on the disk of its node until another one has taken it
      */
     public record Parcel(Title epoch, Bytes state, List<Envelope> messages, Bytes passed, boolean isStored) {

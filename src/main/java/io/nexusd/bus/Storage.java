@@ -35,7 +35,9 @@ public final class Storage {
     public static final Query<Read, Page> READ = Query.patient("storage.read");
 
     /** Reads the committed rows in some ranges, and leaves out those that are damaged. */
-    @Flow(from = CORE_ROUTING, to = STORAGE)
+    @Flow(
+            from = {CORE_ROUTING, FRONTEND_GRPC},
+            to = STORAGE)
     public static final Query<Select, Page> SELECT = Query.patient("storage.select");
 
     /** The directory or a share of it has become full, its disk hangs or is slow, or that is over. */
@@ -222,8 +224,9 @@ public final class Storage {
      * @param jobs the rows of all tables of jobs
      * @param awayMs the time since the last process was known to run; too long by up to a minute after a kill
      * @param jobBytes the size of those rows, and of the replicas of format 1
+     * @param volumeBytes the size of the directory, and the free room of its volume
      */
-    public record Found(long awayMs, List<Extent> jobs, long jobBytes, Room room) {
+    public record Found(long awayMs, List<Extent> jobs, long jobBytes, long volumeBytes, Room room) {
         public Found {
             jobs = List.copyOf(jobs);
         }

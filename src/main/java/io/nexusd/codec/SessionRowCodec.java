@@ -9,17 +9,29 @@ import io.nexusd.model.Position;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.disk.SessionRows;
 import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.proto.notes.Wire.BacklogPage;
+import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.proto.notes.Wire.Title;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** The states of the rows of sessions on disk; see {@code session_rows.proto}. Decoding throws an {@link IllegalArgumentException}. */
 public final class SessionRowCodec {
+    /** The key of the rows that say where the messages of each page are, by its id. It precedes the keys of sessions. */
+    public static final String PAGES_KEY = "!pages";
+
+    /** The key of the messages of all pages. It follows the keys of sessions, so that a start need not read it. */
+    public static final String BODIES_KEY = "~bodies";
+
     /** The number of the first row of a session. */
     public static final long HEAD = 0;
     /** A reference to a message has this number plus that of the message. */
     public static final long FIRST_MESSAGE = 1L << 32;
+
+    /** The rows from this number to {@link #FIRST_MESSAGE} name the pages of a session, in order. */
+    public static final long FIRST_PAGE = 1L << 20;
 
     /** What all sessions of a node share. */
     public record Node(
@@ -43,12 +55,30 @@ public final class SessionRowCodec {
 
     /** The result is never empty. */
     public static Bytes encode(List<Run> runs) {
+        return bytes(passed(runs));
+    }
+
+    /** The runs of a session that has pages, with those of its pages that travel in the same bytes. */
+    public static Bytes encodePaged(List<Run> runs, List<BacklogPage> pages) {
+        SessionRows.Passed.Builder out = passed(runs);
+        return bytes(out.addAllPagedRuns(out.getRunsList()).clearRuns().addAllPages(pages));
+    }
+
+    private static SessionRows.Passed.Builder passed(List<Run> runs) {
         SessionRows.Passed.Builder out = SessionRows.Passed.newBuilder().setStored(true);
         runs.forEach(run -> out.addRunsBuilder()
                 .setOrigin(run.origin())
                 .setFirst(run.first())
                 .setLast(run.last()));
-        return bytes(out);
+        return out;
+    }
+
+    public static Bytes encode(BacklogPage page) {
+        return bytes(SessionRows.PageRow.newBuilder().setPage(page));
+    }
+
+    public static Bytes encode(StoredPage page) {
+        return Bytes.wrap(page.toByteArray());
     }
 
     public static Bytes encode(Node node) {
@@ -117,9 +147,23 @@ public final class SessionRowCodec {
     }
 
     public static List<Run> runs(Bytes state) {
-        return parse(SessionRows.Passed.parser(), state).getRunsList().stream()
+        SessionRows.Passed passed = parse(SessionRows.Passed.parser(), state);
+        return Stream.concat(passed.getRunsList().stream(), passed.getPagedRunsList().stream())
                 .map(run -> new Run(run.getOrigin(), run.getFirst(), run.getLast()))
                 .toList();
+    }
+
+    /** The pages that travel with the {@link #runs}. */
+    public static List<BacklogPage> pages(Bytes state) {
+        return parse(SessionRows.Passed.parser(), state).getPagesList();
+    }
+
+    public static BacklogPage page(Bytes state) {
+        return parse(SessionRows.PageRow.parser(), state).getPage();
+    }
+
+    public static StoredPage storedPage(Bytes state) {
+        return parse(StoredPage.parser(), state);
     }
 
     public static Progress progress(Bytes state) {

@@ -6,6 +6,8 @@ import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.proto.notes.Wire.BacklogPage;
+import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.telemetry.SafeText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -32,6 +35,11 @@ final class Inventory {
             messages++;
             bytes += messageBytes;
         }
+
+        void add(BacklogPage page) {
+            messages += page.getMessages();
+            bytes += page.getBytes();
+        }
     }
 
     private final Map<String, Line> groups = new TreeMap<>();
@@ -41,6 +49,9 @@ final class Inventory {
     private final Map<String, Line> sessions = new HashMap<>();
     /** The sizes of the messages of sessions, by number. */
     private final Map<Long, Integer> sizes = new HashMap<>();
+
+    /** By id, the pages that no session has named so far. */
+    private final Map<Long, BacklogPage> pages = new HashMap<>();
 
     private final Line retained = new Line("");
     private final Line replicas = new Line("");
@@ -100,6 +111,15 @@ final class Inventory {
             Line line = new Line(SessionRowCodec.shownName(head));
             sessions.put(row.key(), line);
             (SessionEpochs.isName(head.epoch()) ? names : clients).add(line);
+        } else if (row.key().equals(SessionRowCodec.PAGES_KEY)) {
+            StoredPage stored = SessionRowCodec.storedPage(Bytes.wrap(row.state()));
+            pages.put(row.number(), stored.getPage());
+        } else if (row.number() >= SessionRowCodec.FIRST_PAGE
+                && row.number() < SessionRowCodec.FIRST_MESSAGE
+                && sessions.containsKey(row.key())) {
+            Optional.ofNullable(pages.remove(
+                            SessionRowCodec.page(Bytes.wrap(row.state())).getId()))
+                    .ifPresent(sessions.get(row.key())::add);
         } else if (row.number() >= SessionRowCodec.FIRST_MESSAGE) {
             Integer size = sizes.get(row.number() - SessionRowCodec.FIRST_MESSAGE);
             // The rest of a session without these is being deleted.
@@ -117,7 +137,16 @@ final class Inventory {
                 "replicas of jobs: " + replicas.messages + " (" + replicas.bytes + " bytes)"
                         + list(replicasByGroup.values(), "jobs"),
                 section("durable subscriptions", names, "messages"),
-                section("MQTT sessions", clients, "messages"));
+                section("MQTT sessions", clients, "messages") + leftPages());
+    }
+
+    private String leftPages() {
+        Line left = new Line("");
+        pages.values().forEach(left::add);
+        return pages.isEmpty()
+                ? ""
+                : "\nmessages of sessions that have moved to other nodes: " + left.messages + " (" + left.bytes
+                        + " bytes)";
     }
 
     private static String section(String epoch, Collection<Line> lines, String unit) {

@@ -58,6 +58,7 @@ public final class StorageVerticle extends VerticleBase {
     private Counter repairCounter;
     private long awayMs;
     private long jobBytes;
+    private long volumeBytes;
     private Storage.Room room = Storage.Room.ENOUGH;
     private Storage.Room announced = room;
     private Optional<String> writeFailure = Optional.empty();
@@ -93,6 +94,7 @@ public final class StorageVerticle extends VerticleBase {
                 })
                 .onSuccess(usage -> {
                     jobBytes = database.jobBytes();
+                    volumeBytes = usage.bytes() + usage.freeBytes();
                     onUsage(usage);
                     report();
                     listen();
@@ -111,7 +113,8 @@ public final class StorageVerticle extends VerticleBase {
         repairCounter.increment(repairs);
         bus.answer(
                 Storage.FOUND,
-                () -> Future.succeededFuture(new Storage.Found(awayMs, database.jobs(), jobBytes, announced)));
+                () -> Future.succeededFuture(
+                        new Storage.Found(awayMs, database.jobs(), jobBytes, volumeBytes, announced)));
         bus.answer(Storage.COMMIT, this::commit);
         bus.answer(Storage.READ, wanted -> read(wanted.table(), () -> database.read(wanted)));
         bus.answer(Storage.SELECT, wanted -> read(wanted.ranges().get(0).table(), () -> database.select(wanted)));

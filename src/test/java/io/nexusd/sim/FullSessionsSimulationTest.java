@@ -19,15 +19,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Simulated
 class FullSessionsSimulationTest {
     private static final long MEMORY_BYTES = 32L << 20;
+    private static final long DISK_BYTES = 48L << 20;
     private static final String PADDING = " ".repeat(20_000);
-    /** Their payloads alone are more than the memory for stored sessions. */
-    private static final int TOO_MANY = 900;
+    /** Their payloads alone are more than the memory for stored sessions and the disk for their pages. */
+    private static final int TOO_MANY = 1300;
 
     private static Simulation mesh(int size) {
         return new Simulation(1, size)
                 .set("data.dir", "data")
                 .set("mqtt.port", 1883)
                 .set("memory.limit-bytes", MEMORY_BYTES)
+                .set("data.max-bytes", DISK_BYTES)
                 .set("delivery.subscriber-queue-limit", 20)
                 .set("delivery.subscriber-queue-bytes", 100_000);
     }

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -151,27 +152,42 @@ public final class Disk {
 
     /** Passes all committed rows of a table to a consumer, in the order of key and number. */
     public Future<Void> load(Table table, Consumer<Row> consumer) {
+        return load(table, key -> true, consumer);
+    }
+
+    /** As {@link #load(Table, Consumer)}, up to a key. */
+    public Future<Void> loadBefore(Table table, String endKey, Consumer<Row> consumer) {
+        return load(table, key -> key.compareTo(endKey) < 0, consumer);
+    }
+
+    private Future<Void> load(Table table, Predicate<String> goesOn, Consumer<Row> consumer) {
         if (!isOn) {
             return Future.succeededFuture();
         }
         Promise<Void> loaded = Promise.promise();
-        found().onComplete(any -> loadAfter(table, "", Long.MIN_VALUE, consumer, loaded), loaded::fail);
+        found().onComplete(any -> loadAfter(table, "", Long.MIN_VALUE, goesOn, consumer, loaded), loaded::fail);
         return loaded.future();
     }
 
-    private void loadAfter(Table table, String key, long number, Consumer<Row> consumer, Promise<Void> loaded) {
+    private void loadAfter(
+            Table table,
+            String key,
+            long number,
+            Predicate<String> goesOn,
+            Consumer<Row> consumer,
+            Promise<Void> loaded) {
         bus.request(Storage.READ, new Storage.Read(table, key, number, false, PAGE_BYTES))
                 .map(page -> {
-                    page.rows().forEach(consumer);
+                    page.rows().stream().filter(row -> goesOn.test(row.key())).forEach(consumer);
                     return page.rows();
                 })
                 .onFailure(loaded::fail)
                 .onSuccess(rows -> {
-                    if (rows.isEmpty()) {
+                    if (rows.isEmpty() || !goesOn.test(rows.getLast().key())) {
                         loaded.complete();
                     } else {
                         Row end = rows.get(rows.size() - 1);
-                        loadAfter(table, end.key(), end.number(), consumer, loaded);
+                        loadAfter(table, end.key(), end.number(), goesOn, consumer, loaded);
                     }
                 });
     }

@@ -44,15 +44,19 @@ final class ChangeNotes {
         for (Range range : part.deletes()) {
             note.addDeletesBuilder().setKey(range.key()).setFrom(range.from()).setTo(range.to());
         }
-        for (Row row : part.puts()) {
-            note.addPutsBuilder()
-                    .setKey(row.key())
-                    .setNumber(row.number())
-                    .setState(EnvelopeEncoder.toProto(row.state()))
-                    .addAllMessage(PackedCodec.encode(
-                            row.message().map(Parcels::pack).stream().toList(), nowNs));
-        }
-        return note;
+        return note.addAllPuts(encode(part.puts(), nowNs));
+    }
+
+    static List<SessionChanges.Row> encode(List<Row> rows, long nowNs) {
+        return rows.stream()
+                .map(row -> SessionChanges.Row.newBuilder()
+                        .setKey(row.key())
+                        .setNumber(row.number())
+                        .setState(EnvelopeEncoder.toProto(row.state()))
+                        .addAllMessage(PackedCodec.encode(
+                                row.message().map(Parcels::pack).stream().toList(), nowNs))
+                        .build())
+                .toList();
     }
 
     static Changes decode(SessionChanges note, long nowNs) {
@@ -60,7 +64,11 @@ final class ChangeNotes {
                 note.getDeletesList().stream()
                         .map(range -> new Range(Table.SESSIONS, range.getKey(), range.getFrom(), range.getTo()))
                         .toList(),
-                note.getPutsList().stream().map(put -> row(put, nowNs)).toList());
+                decode(note.getPutsList(), nowNs));
+    }
+
+    static List<Row> decode(List<SessionChanges.Row> rows, long nowNs) {
+        return rows.stream().map(put -> row(put, nowNs)).toList();
     }
 
     private static Row row(SessionChanges.Row put, long nowNs) {

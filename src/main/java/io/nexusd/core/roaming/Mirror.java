@@ -12,10 +12,12 @@ import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.disk.Disk;
+import io.nexusd.core.session.storage.Pages;
 import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.MirrorRow;
+import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * The rows of the sessions of another server, on the disk of this one. Memory has only the key and the owner of each session. The key of
@@ -67,7 +70,7 @@ final class Mirror {
                         String[] parts = extent.key().split("/", 2);
                         Mirror mirror = byId.computeIfAbsent(
                                 parts[0], id -> new Mirror(disk, id, MirrorRow.getDefaultInstance()));
-                        if (parts.length == 2 && !parts[1].equals(SHARED)) {
+                        if (parts.length == 2 && isSession(parts[1])) {
                             mirror.owners.put(parts[1], NO_OWNER);
                         }
                         heads.add(new Range(TABLE, extent.key(), SessionRowCodec.HEAD, SessionRowCodec.HEAD));
@@ -89,6 +92,10 @@ final class Mirror {
                             .forEach(Mirror::erase);
                     return complete;
                 });
+    }
+
+    private static boolean isSession(String key) {
+        return !key.equals(SHARED) && !key.equals(SessionRowCodec.PAGES_KEY) && !key.equals(SessionRowCodec.BODIES_KEY);
     }
 
     private static MirrorRow source(Row row) {
@@ -149,7 +156,7 @@ final class Mirror {
     }
 
     private void index(String key, Row row) {
-        if (key.equals(SHARED)) {
+        if (!isSession(key)) {
             return;
         }
         if (row.number() == SessionRowCodec.HEAD) {
@@ -171,7 +178,8 @@ final class Mirror {
 
     void erase() {
         disk.delete(TABLE, id, 0, Long.MAX_VALUE);
-        disk.delete(TABLE, diskKey(SHARED), 0, Long.MAX_VALUE);
+        Stream.of(SHARED, SessionRowCodec.PAGES_KEY, SessionRowCodec.BODIES_KEY)
+                .forEach(key -> disk.delete(TABLE, diskKey(key), 0, Long.MAX_VALUE));
         sessions().forEach(this::remove);
     }
 
@@ -205,6 +213,24 @@ final class Mirror {
                     }
                     return image.recover(key, downMs).parcel();
                 });
+    }
+
+    /** Reads where the messages of each page are. The mirror must not change meanwhile. */
+    Future<List<StoredPage>> pages() {
+        List<StoredPage> pages = new ArrayList<>();
+        Range all = new Range(TABLE, diskKey(SessionRowCodec.PAGES_KEY), 0, Long.MAX_VALUE);
+        return disk.committed()
+                .compose(v -> select(disk, List.of(all), row -> pages.add(SessionRowCodec.storedPage(row.state()))))
+                .map(pages);
+    }
+
+    Future<List<Row>> read(StoredPage page) {
+        return disk.select(Pages.bodies(page, TABLE, diskKey(SessionRowCodec.BODIES_KEY)));
+    }
+
+    /** Deletes a page. Its messages stay until {@link #erase}. */
+    void removePage(long pageId) {
+        disk.delete(TABLE, diskKey(SessionRowCodec.PAGES_KEY), pageId, pageId);
     }
 
     private Range sharedRow(long number) {

@@ -72,6 +72,11 @@ final class Mirroring {
         peers.neighbours().forEach(this::onReset);
     }
 
+    /** Pages need their second disk without a session too. */
+    void onPagesLeft() {
+        sender.onSession();
+    }
+
     /** The server that has the second copy of this one's sessions. */
     Optional<NodeId> keeper() {
         return sender.standby().node();

@@ -47,6 +47,7 @@ final class Mirrors {
 
     private static final class Kept {
         private final Mirror mirror;
+        private final MirrorPages pages;
         private final Deque<String> due = new ArrayDeque<>();
         /** The sessions that are being read. */
         private final Set<String> reading = new HashSet<>();
@@ -60,8 +61,9 @@ final class Mirrors {
         private long sinceNs;
         private boolean isFrozen;
 
-        Kept(Mirror mirror, State state, long nowNs) {
+        Kept(Mirror mirror, MirrorPages pages, State state, long nowNs) {
             this.mirror = mirror;
+            this.pages = pages;
             this.state = state;
             sinceNs = nowNs;
         }
@@ -77,12 +79,20 @@ final class Mirrors {
     private final Disk disk;
     private final RoamingNode node;
     private final RoamingNode.Frontend frontend;
+    private final PageSender pageSender;
     private final Runnable wake;
     private final Map<NodeId, Kept> byHolder = new LinkedHashMap<>();
     private int reads;
     private long readBytes;
 
-    Mirrors(NotePeers peers, Disk disk, RoamingNode node, RoamingNode.Frontend frontend, Runnable wake) {
+    Mirrors(
+            NotePeers peers,
+            Disk disk,
+            RoamingNode node,
+            RoamingNode.Frontend frontend,
+            PageSender pageSender,
+            Runnable wake) {
+        this.pageSender = pageSender;
         this.peers = peers;
         this.disk = disk;
         this.node = node;
@@ -99,7 +109,11 @@ final class Mirrors {
 
     private Kept add(Mirror mirror, State state) {
         release(mirror.holder());
-        Kept kept = new Kept(mirror, state, peers.clock().nowNs());
+        Kept kept = new Kept(
+                mirror,
+                new MirrorPages(mirror, pageSender, wake),
+                state,
+                peers.clock().nowNs());
         byHolder.put(mirror.holder(), kept);
         return kept;
     }
@@ -110,7 +124,10 @@ final class Mirrors {
 
     /** The holder has a better copy of all its sessions. */
     void release(NodeId holder) {
-        Optional.ofNullable(byHolder.remove(holder)).ifPresent(kept -> kept.mirror.erase());
+        Optional.ofNullable(byHolder.remove(holder)).ifPresent(kept -> {
+            kept.pages.close();
+            kept.mirror.erase();
+        });
     }
 
     boolean hasOf(NodeId holder) {
@@ -166,11 +183,18 @@ final class Mirrors {
     private void change(Kept kept, State next) {
         kept.state = next;
         kept.sinceNs = peers.clock().nowNs();
+        if (next == State.ORPHANED) {
+            freeze(kept);
+        }
         if (next == State.ORPHANED && !kept.mirror.isEmpty()) {
-            kept.isFrozen = true;
             kept.due.addAll(kept.mirror.sessions());
             LOG.info("taking over sessions from={} sessions={}", kept.mirror.holderName(), kept.due.size());
         }
+    }
+
+    private static void freeze(Kept kept) {
+        kept.isFrozen = true;
+        kept.pages.load();
     }
 
     /** The servers in whose place this one could continue the session of a principal. */
@@ -208,7 +232,7 @@ final class Mirrors {
             while (reads < MAX_READS && !kept.due.isEmpty() && !peers.isDraining(peers.self())) {
                 read(kept, kept.due.remove(), false);
             }
-            if (kept.state == State.ORPHANED && kept.mirror.isEmpty()) {
+            if (kept.state == State.ORPHANED && kept.mirror.isEmpty() && kept.pages.isEmpty()) {
                 release(kept.mirror.holder());
             }
         }
@@ -218,7 +242,7 @@ final class Mirrors {
         if (!kept.mirror.has(key) || kept.continued.contains(key) || !kept.reading.add(key)) {
             return;
         }
-        kept.isFrozen = true;
+        freeze(kept);
         kept.postponed.remove(key);
         reads++;
         Read read = new Read();
@@ -257,6 +281,7 @@ final class Mirrors {
             kept.continued.remove(key);
             if (isStored) {
                 kept.mirror.remove(key);
+                kept.pages.offer(key);
             } else {
                 kept.postponed.put(key, read.bytes);
             }
@@ -271,6 +296,7 @@ final class Mirrors {
                     kept.mirror.holderName(),
                     SafeText.excerpt(String.valueOf(cause.get().getMessage())));
             kept.mirror.remove(key);
+            kept.pages.offer(key);
         } else {
             kept.postponed.put(key, read.bytes);
         }
@@ -285,6 +311,10 @@ final class Mirrors {
     void tick() {
         long nowNs = peers.clock().nowNs();
         for (Kept kept : byHolder.values()) {
+            if (kept.isFrozen) {
+                // An earlier attempt may have failed.
+                kept.pages.load();
+            }
             if (kept.state == State.OUTDATED
                     && nowNs - kept.sinceNs > LOST_NS
                     && !peers.isMember(kept.mirror.holder())) {
@@ -303,7 +333,7 @@ final class Mirrors {
     long heldBytes() {
         return readBytes
                 + byHolder.values().stream()
-                        .mapToLong(kept -> kept.mirror.heldBytes())
+                        .mapToLong(kept -> kept.mirror.heldBytes() + kept.pages.heldBytes())
                         .sum();
     }
 }

@@ -310,6 +310,17 @@ public final class RoamingNode {
         }
     }
 
+    /** Whether this node has the session of the same key and principal. */
+    boolean holds(Title session) {
+        Title held = holdings.get(session.getKey());
+        return held != null && held.getOwner().equals(session.getOwner());
+    }
+
+    /** Whether the session with this epoch is known to have been ended on purpose. */
+    boolean hasEnded(Title epoch) {
+        return endings.after(epoch).isPresent();
+    }
+
     boolean isLeaving(String key) {
         return holdings.isLeaving(key);
     }

@@ -50,6 +50,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private final Placement placement;
     private final RemoteJournal journal;
     private final KeptSessions kept;
+    private final PageExchange pages;
     private final Mirrors mirrors;
     private final Mirroring mirroring;
     private final FullFilters full;
@@ -74,7 +75,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         placement = notes.peers().placement();
         journal = new RemoteJournal(notes.peers());
         kept = new KeptSessions(notes.peers(), disk, bus.memory(), node, this);
-        mirrors = new Mirrors(notes.peers(), disk, node, this, notes::wake);
+        pages = new PageExchange(bus, notes, disk, node, journal::isStored);
+        mirrors = new Mirrors(notes.peers(), disk, node, this, pages.sender(), notes::wake);
         mirroring = new Mirroring(bus, meters, notes, disk, directory, mirrors);
         full = new FullFilters(notes.peers());
         census = new ClientCensus(
@@ -112,6 +114,10 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                 })));
         bus.on(Roaming.RESTORED, node::onRestored);
         bus.on(Roaming.ENDED, node::onEnded);
+        bus.on(Roaming.PAGES_LEFT, left -> {
+            mirroring.onPagesLeft();
+            pages.onLeft(left);
+        });
         bus.on(Roaming.FULL, own -> {
             full.setOwn(own.getFullList());
             notes.wake();
@@ -259,7 +265,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         if (node.isMoving()
                 || committing > 0
                 || (mayGetHeir && undelivered() > 0)
-                || (peers.isRetiring() && remaining() > 0)) {
+                || (peers.isRetiring() && remaining() + pages.sender().sessions() > 0)) {
             return Optional.of("a server with a data directory and free memory for the sessions");
         }
         // The holders change to another keeper of this rank, and then release their replicas.
@@ -278,6 +284,11 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                             ? "in the data directory until this node starts again"
                             : "at the server that stores them",
                     remaining());
+        }
+        if (pages.sender().sessions() > 0) {
+            LOG.info(
+                    "older messages of sessions stay in the data directory, and their keeper or the next start of this node passes them on sessions={}",
+                    pages.sender().sessions());
         }
         losses.add(
                 Meters.Unplaced.SESSIONS,
@@ -364,6 +375,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             case SESSION_CHANGES -> kept.onChanges(from, note.getSessionChanges());
             case SESSIONS_STORED -> journal.onVerdict(from, note.getSessionsStored());
             case MIRROR_CHANGES, MIRROR_STORED, MIRROR_OFFER -> mirroring.onNote(from, note);
+            case PAGE_OFFERS, PAGE_ANSWER -> pages.onNote(from, note);
             case FULL_SESSIONS -> full.onNote(from, note.getFullSessions());
             default -> node.onNote(from, note);
         }
@@ -403,19 +415,25 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         isWaiting |= mirroring.advance();
         node.setMirrorKeeper(mirroring.keeper());
         isWaiting |= node.advance();
+        pages.advance();
         charge();
         return isWaiting || isCounting;
     }
 
     private void charge() {
-        memory.set(node.willBytes() + journal.heldBytes() + full.heldBytes() + mirroring.heldBytes());
+        memory.set(node.willBytes()
+                + journal.heldBytes()
+                + full.heldBytes()
+                + mirroring.heldBytes()
+                + pages.sender().heldBytes());
     }
 
     @Override
     public void tick() {
         node.tick();
         kept.tick();
-        mirroring.tick(node.sessions() > 0);
+        pages.sender().tick();
+        mirroring.tick(node.sessions() + pages.sender().sessions() > 0);
         full.tick();
         journal.standby().reconsider();
         if (hasDisk

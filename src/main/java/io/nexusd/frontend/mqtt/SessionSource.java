@@ -1,6 +1,7 @@
 package io.nexusd.frontend.mqtt;
 
 import io.nexusd.core.session.storage.Journal;
+import io.nexusd.core.session.storage.Pages;
 import io.nexusd.model.Bytes;
 import io.nexusd.proto.notes.Wire.Title;
 
@@ -26,6 +27,12 @@ record SessionSource(ClientSession session) implements Journal.Source {
     @Override
     public Bytes head() {
         return SessionCodec.head(session, System.nanoTime());
+    }
+
+    @Override
+    public long filtersDigest() {
+        return Pages.digest(session.filters().all().stream()
+                .map(filter -> filter.qos() + " " + filter.since() + " " + filter.text()));
     }
 
     @Override

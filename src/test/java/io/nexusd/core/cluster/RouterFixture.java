@@ -62,7 +62,7 @@ public final class RouterFixture {
             bus.on(Notes.SEND, sent::add);
             bus.answer(
                     Storage.FOUND,
-                    () -> Future.succeededFuture(new Storage.Found(0, List.of(), 0, Storage.Room.ENOUGH)));
+                    () -> Future.succeededFuture(new Storage.Found(0, List.of(), 0, 0, Storage.Room.ENOUGH)));
             bus.answer(
                     Storage.READ,
                     read -> Future.succeededFuture(new Storage.Page(

@@ -9,6 +9,7 @@ import io.nexusd.proto.mqtt.Stored;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.security.Sha256;
+import java.util.List;
 import java.util.Optional;
 
 /** The rules for notes about MQTT sessions, durable subscriptions and forwarded calls. A sidecar deals only with those of its principal. */
@@ -73,6 +74,22 @@ final class SessionNotes {
     static Optional<Note> pieceTo(Sidecar sidecar, Note note) {
         return sidecar.require(owns(sidecar, note.getPiece().getTitle()), note)
                 .filter(own -> sidecar.admitsReading(note.getPiece().getMessagesList()));
+    }
+
+    /** Offers go to all members, so those for other principals are left out without an audit. */
+    static Optional<Note> offersTo(Sidecar sidecar, Note note) {
+        List<Wire.PageOffers.Offer> own = note.getPageOffers().getOffersList().stream()
+                .filter(offer -> owns(sidecar, offer.getTitle()))
+                .filter(offer ->
+                        offer.getMessagesList().stream().allMatch(row -> sidecar.admitsReading(row.getMessageList())))
+                .toList();
+        return Optional.of(Note.newBuilder()
+                .setPageOffers(Wire.PageOffers.newBuilder().addAllOffers(own))
+                .build());
+    }
+
+    static Optional<Note> pageAnswerFrom(Sidecar sidecar, Note note) {
+        return sidecar.require(owns(sidecar, note.getPageAnswer().getTitle()), note);
     }
 
     static Optional<Note> changesFrom(Sidecar sidecar, Note note) {

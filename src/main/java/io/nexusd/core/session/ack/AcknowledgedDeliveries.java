@@ -81,6 +81,9 @@ public abstract class AcknowledgedDeliveries {
         sinkRoom = to.freeDeliveries();
         List<SubscriberEvent> events = new ArrayList<>();
         int bytes = takeFirst(to, events, maxBytes, nowNs);
+        if (inFlight.defers()) {
+            return events;
+        }
         if (!backlog.isEmpty()) {
             int room = room();
             for (SubscriberEvent event : backlog.next(maxBytes - bytes, room, nowNs)) {
@@ -106,6 +109,38 @@ public abstract class AcknowledgedDeliveries {
             bytes += message.bytes();
         }
         return events;
+    }
+
+    /** Moves all messages from the {@link Sources} behind the pages of a stored session, so that its position passes them. */
+    public void deferAll(SubscriberSink to, long nowNs) {
+        List<SubscriberEvent> events = backlog.next(Integer.MAX_VALUE, nowNs);
+        if (catchUp.holdsLive()) {
+            events.addAll(catchUp.next(Integer.MAX_VALUE, Integer.MAX_VALUE, nowNs));
+        }
+        if (!catchUp.holdsLive()) {
+            for (QueuedMessage message = queue.poll(nowNs); message != null; message = queue.poll(nowNs)) {
+                events.add(message);
+            }
+        }
+        for (SubscriberEvent event : events) {
+            if (event instanceof QueuedMessage message) {
+                defer(to, message);
+            }
+        }
+    }
+
+    /** A message of QoS 0 is not stored, so it overtakes the pages, within the limits of the queue. */
+    private void defer(SubscriberSink to, QueuedMessage message) {
+        if (!to.mayDiscard(message)) {
+            inFlight.defer(message);
+        } else if (to.isAway()) {
+            processed(message);
+        } else if (inFlight.parked() < queue.limit() && inFlight.bytes() < queue.byteLimit() && !isCrowded()) {
+            inFlight.park(message);
+        } else {
+            queue.countLost(message.topic());
+            settled(message, false);
+        }
     }
 
     final QueuedMessage deliver(QueuedMessage message, long nowNs) {

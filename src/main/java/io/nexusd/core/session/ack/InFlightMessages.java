@@ -11,6 +11,7 @@ import io.nexusd.telemetry.Meters;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -80,6 +81,9 @@ public final class InFlightMessages {
     /** Messages for a subscriber that is away. They follow those that are due again, and cost a reference each. */
     private final CompactDeque<QueuedMessage> parked = new CompactDeque<>();
 
+    /** Messages that follow the pages of a stored session. They are parked when no page is left. */
+    private final CompactDeque<QueuedMessage> deferred = new CompactDeque<>();
+
     private final QueueMemory memory;
     private final HandlerSlots slots;
     private final long timeoutNs;
@@ -144,9 +148,69 @@ public final class InFlightMessages {
 
     /** Orders the messages that wait for the return of their subscriber. */
     public void sortParked(Comparator<QueuedMessage> order) {
-        List<QueuedMessage> sorted = parked.view().stream().sorted(order).toList();
-        parked.view().clear();
-        sorted.forEach(parked::add);
+        for (CompactDeque<QueuedMessage> part : List.of(parked, deferred)) {
+            List<QueuedMessage> sorted = part.view().stream().sorted(order).toList();
+            part.view().clear();
+            sorted.forEach(part::add);
+        }
+    }
+
+    /** Adds a message that is delivered after the pages. */
+    public void defer(QueuedMessage message) {
+        deferred.add(message);
+        count(message);
+    }
+
+    /** Moves the parked messages that meet a condition behind the pages. */
+    public void deferParked(Predicate<QueuedMessage> condition) {
+        List<QueuedMessage> later = new ArrayList<>();
+        parked.view().removeIf(message -> condition.test(message) && later.add(message));
+        if (!later.isEmpty()) {
+            later.addAll(deferred.view());
+            deferred.view().clear();
+            later.forEach(deferred::add);
+        }
+    }
+
+    /** No page is left. */
+    public void parkDeferred() {
+        while (!deferred.view().isEmpty()) {
+            parked.add(deferred.view().remove());
+        }
+    }
+
+    /** Whether new messages have to wait behind pages. */
+    boolean defers() {
+        return !journal.pages().isEmpty() || !deferred.view().isEmpty();
+    }
+
+    public int parked() {
+        return parked.view().size();
+    }
+
+    public int deferred() {
+        return deferred.view().size();
+    }
+
+    /** Removes the first deferred messages, of approximately this {@linkplain QueueMemory#weight weight}. */
+    public List<QueuedMessage> takeDeferred(long weight) {
+        return take(deferred.view(), weight, message -> true);
+    }
+
+    /** The same for the last parked messages, as far as they meet a condition. */
+    public List<QueuedMessage> takeParked(long weight, Predicate<QueuedMessage> condition) {
+        return take(parked.view().reversed(), weight, condition).reversed();
+    }
+
+    private List<QueuedMessage> take(Deque<QueuedMessage> from, long weight, Predicate<QueuedMessage> condition) {
+        List<QueuedMessage> taken = new ArrayList<>();
+        for (long left = weight; left > 0 && !from.isEmpty() && condition.test(from.element()); ) {
+            QueuedMessage message = from.remove();
+            uncount(message);
+            taken.add(message);
+            left -= QueueMemory.weight(message.bytes(), 1);
+        }
+        return taken;
     }
 
     /** Whether a further delivery would wait behind one that has failed before. */
@@ -391,6 +455,9 @@ public final class InFlightMessages {
                 }
             }
         }
+        if (again.isEmpty() && parked.view().isEmpty()) {
+            return takeDeferred(1).stream().findFirst().orElse(null);
+        }
         return again.isEmpty() ? pollParked() : pollAgain();
     }
 
@@ -411,19 +478,22 @@ public final class InFlightMessages {
                 && !isKept.test(waiting.message())
                 && expired.add(waiting.message()));
         parked.view().removeIf(message -> message.envelope().expiredAt(nowNs) && expired.add(message));
+        deferred.view().removeIf(message -> message.envelope().expiredAt(nowNs) && expired.add(message));
         expired.forEach(this::uncount);
         return Collections.unmodifiableList(expired);
     }
 
     /** Returns the memory of messages that have left. */
-    void compact() {
+    public void compact() {
         parked.compact();
+        deferred.compact();
     }
 
     /** Removes all messages: the delivered ones first, then those that wait for another delivery. */
     List<QueuedMessage> drain() {
         List<QueuedMessage> messages = removeThrough(Long.MAX_VALUE);
         messages.addAll(drainAgain());
+        parkDeferred();
         while (!parked.view().isEmpty()) {
             messages.add(pollParked());
         }
@@ -456,23 +526,26 @@ public final class InFlightMessages {
         Stream.of(
                         delivered.values().stream().map(Delivery::message),
                         again.stream().map(Again::message),
-                        parked.view().stream())
+                        parked.view().stream(),
+                        deferred.view().stream())
                 .flatMap(messages -> messages)
                 .filter(message -> message.envelope().number() != 0 && message.kind() != QueuedMessage.Kind.RETAINED)
                 .forEach(message -> lowest.merge(
                         message.envelope().source(), message.envelope().number(), Math::min));
+        journal.pages().addLowestNumbers(lowest);
         return lowest;
     }
 
     int size() {
-        return delivered.size() + again.size() + parked.view().size();
+        return delivered.size() + again.size() + parked() + deferred();
     }
 
     /** The memory of the entries, without their messages. */
     long ownBytes() {
         return (long) DELIVERY_BYTES * delivered.size()
                 + (long) ENTRY_BYTES * (again.size() + 2 * overdue.size())
-                + parked.arrayBytes();
+                + parked.arrayBytes()
+                + deferred.arrayBytes();
     }
 
     private void count(QueuedMessage message) {

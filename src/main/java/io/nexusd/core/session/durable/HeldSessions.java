@@ -147,8 +147,10 @@ public final class HeldSessions<S> {
         } else if (earlier.isStored() || store.isOn()) {
             // Otherwise the later name has read the same messages from the logs, or has reported a gap.
             try {
+                Journal journal = unstored.getOrDefault(key, store.journal(key));
+                journal.addPages(earlier.passed());
                 kind.absorb(later, earlier);
-                unstored.getOrDefault(key, store.journal(key)).addPassed(earlier.passed());
+                journal.addPassed(earlier.passed());
                 store.journal(key).onHeadChanged();
             } catch (IllegalArgumentException e) {
                 countLost(earlier, "this node cannot take it over: " + e.getMessage());
@@ -158,9 +160,11 @@ public final class HeldSessions<S> {
 
     /** Removes a session that was ended on purpose, and has its copies on other disks ended too; see {@link Roaming.Ended}. */
     public void delete(Title epoch, Optional<Testament> will, boolean isFinal) {
-        boolean isStored = store.journal(epoch.getKey()).isOn();
+        Journal journal = store.journal(epoch.getKey());
+        // The ending of a copy would void the pages that the original still awaits.
+        boolean endsCopies = journal.isOn() && (isFinal || !journal.awaitsPages());
         remove(epoch, Optional.empty(), will);
-        if (isStored) {
+        if (endsCopies) {
             bus.publish(Roaming.ENDED, new Roaming.Ended(epoch, isFinal));
         }
     }
@@ -168,20 +172,11 @@ public final class HeldSessions<S> {
     private Parcel withPassed(Parcel parcel) {
         Journal inMemory = unstored.remove(parcel.epoch().getKey());
         if (inMemory != null) {
-            return new Parcel(
-                    parcel.epoch(),
-                    parcel.state(),
-                    parcel.messages(),
-                    inMemory.passed().encode(),
-                    false);
+            return new Parcel(parcel.epoch(), parcel.state(), parcel.messages(), inMemory.encodePassed(), false);
         }
         Journal journal = store.journal(parcel.epoch().getKey());
         return journal.isOn() && journal.isFrozenAs(parcel.epoch())
-                ? new Parcel(
-                        parcel.epoch(),
-                        parcel.state(),
-                        parcel.messages(),
-                        journal.passed().encode())
+                ? new Parcel(parcel.epoch(), parcel.state(), parcel.messages(), journal.encodePassed())
                 : parcel;
     }
 
@@ -305,6 +300,7 @@ public final class HeldSessions<S> {
         try {
             Journal journal =
                     newJournal(parcel.epoch().getKey(), !parcel.passed().isEmpty());
+            journal.addPages(parcel.passed());
             journal.addPassed(parcel.passed());
             add(parcel.epoch(), kind.open(parcel, arrivedNs, journal));
         } catch (IllegalArgumentException e) {

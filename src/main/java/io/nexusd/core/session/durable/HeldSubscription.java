@@ -168,9 +168,10 @@ public final class HeldSubscription {
         return session.mailbox().queued() + session.mailbox().inFlight();
     }
 
-    /** The memory of these messages. */
+    /** The size of these messages, in memory and in pages on the disk of this node. */
     public long heldBytes() {
-        return session.mailbox().heldBytes();
+        return session.mailbox().heldBytes()
+                + session.mailbox().journal().pages().storedBytes();
     }
 
     /** Writes what the sink accepts. */
@@ -281,6 +282,7 @@ public final class HeldSubscription {
     public void keepIn(Journal journal, SubscriberSink sink, List<QueuedMessage> brought) {
         Mailbox mailbox = session.mailbox();
         mailbox.keepIn(journal);
+        registry.backlogs().add(session, sink);
         journal.follow(
                 message -> !sink.mayDiscard(message),
                 () -> position().map(now -> new SessionRowCodec.Progress(now, isResuming() || mailbox.isBehind())));

@@ -14,8 +14,10 @@ import io.nexusd.core.session.SubscribeOptions;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.durable.HeldSubscription.Remainder;
 import io.nexusd.core.session.storage.Journal;
+import io.nexusd.core.session.storage.Pages;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
@@ -241,7 +243,9 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         }
         SubscribeOptions present = subscription.options();
         boolean lacksWritten = lacksWritten(next);
-        if (lacksWritten && System.currentTimeMillis() - sink.written().timestampMs() < LOGGED_MS) {
+        if (lacksWritten
+                && journal.pages().isEmpty()
+                && System.currentTimeMillis() - sink.written().timestampMs() < LOGGED_MS) {
             leaveSession();
             open(next.caller(), held(next.options(), false), new Remainder(List.of(), next.position()));
         } else {
@@ -530,6 +534,16 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
         storedDropped = sink.dropped();
         storedGaps = sink.gaps().size();
         return state(Optional.empty(), List.of());
+    }
+
+    @Override
+    public long filtersDigest() {
+        return subscription == null ? 0 : Pages.digest(subscription.options().filters().stream());
+    }
+
+    @Override
+    public boolean wants(Envelope message) {
+        return subscription.options().filters().stream().anyMatch(filter -> Topic.matches(filter, message.topic()));
     }
 
     @Override

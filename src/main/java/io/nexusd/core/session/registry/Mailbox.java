@@ -57,7 +57,12 @@ public final class Mailbox {
     private final AcknowledgedDeliveries acknowledged;
 
     private final SessionMemory memory;
+    private final Runnable onProgress;
     private Journal journal = Journal.NONE;
+
+    /** Null unless it is stored. */
+    private Pager pager;
+
     private Settings.WhenFull whenFull;
     private boolean isFull;
 
@@ -79,6 +84,7 @@ public final class Mailbox {
         this.subscriber = subscriber;
         this.meters = meters;
         this.outlet = outlet;
+        this.onProgress = onProgress;
         whenFull = limits.storedWhenFull();
         SubscribeOptions options = subscriber.options();
         backlog = new Backlog(meters, outlet.memory(), options.acknowledgement().isPresent());
@@ -123,6 +129,16 @@ public final class Mailbox {
         catchUp.keepIn(journal);
         queue.keepIn(journal, outlet.memory());
         acknowledged.inFlight.keepIn(journal);
+    }
+
+    /** Lets a stored session have its backlog on the disk. To be called before it gets messages. */
+    void pageWith(PageReads reads, SubscriberSink sink) {
+        pager = new Pager(journal, this::isLossless, sink, acknowledged, reads, meters, onProgress);
+    }
+
+    /** Null unless it is stored. */
+    Pager pager() {
+        return pager;
     }
 
     /** Reports only the messages that the position passes. */
@@ -170,7 +186,11 @@ public final class Mailbox {
     /** Adds a message that the position has passed, without a copy. It is delivered before all others that are added later. */
     public void addPassed(QueuedMessage message) {
         meters.targets(1);
-        acknowledged.inFlight.park(message);
+        if (pager != null && pager.followsPages(message)) {
+            acknowledged.inFlight.defer(message);
+        } else {
+            acknowledged.inFlight.park(message);
+        }
     }
 
     /** As {@link #addPassed}, for a message that may yet come from a log, a link or a further copy of the session. */
@@ -434,12 +454,16 @@ public final class Mailbox {
 
     void advance(long nowNs) {
         catchUp.advance(nowNs);
+        if (pager != null) {
+            pager.prepare();
+        }
     }
 
     /** Takes the gaps for the first event of a resumed stream; empty while that has to wait for the origins. */
     Optional<List<Notice.Gap>> takeInitialGaps(SubscriberSink sink) {
         // What a session has brought along may have no other copy.
-        boolean startsEarly = !sink.announcesGaps() && (!backlog.isEmpty() || inFlight() > 0);
+        boolean startsEarly = !sink.announcesGaps()
+                && (!backlog.isEmpty() || inFlight() > 0 || !journal.pages().isEmpty());
         return startsEarly || catchUp.canStart() ? Optional.of(catchUp.takeGaps()) : Optional.empty();
     }
 
@@ -513,6 +537,9 @@ public final class Mailbox {
     /** Drops expired messages. Deliveries time out only while the subscription has a sink. */
     void tick(boolean hasSink, long nowNs) {
         queue.removeExpired(nowNs);
+        if (pager != null) {
+            pager.tick(nowNs);
+        }
         if (acknowledged != null) {
             acknowledged.removeExpired(nowNs);
             if (hasSink) {
@@ -579,6 +606,9 @@ public final class Mailbox {
      * @return messages for other members of the group
      */
     List<Redelivery> close(Meters.Dropped reason) {
+        if (pager != null) {
+            pager.close(reason);
+        }
         backlog.drop(reason);
         catchUp.reset(reason);
         List<Redelivery> shared = new ArrayList<>();
@@ -644,7 +674,8 @@ public final class Mailbox {
 
     /** The number of messages that wait for the sink. */
     public int queued() {
-        return queue.size() + backlog.size() + catchUp.size();
+        return Math.clamp(
+                journal.pages().messages() + queue.size() + backlog.size() + catchUp.size(), 0, Integer.MAX_VALUE / 2);
     }
 
     /** The number of messages that were delivered and are not acknowledged; 0 where the application does not acknowledge. */
@@ -657,8 +688,11 @@ public final class Mailbox {
         return Stream.concat(acknowledged.inFlight.heads(), Stream.ofNullable(queue.oldest()))
                 .filter(message -> message.kind() != Kind.RETAINED)
                 .mapToLong(message -> message.envelope().timestampMs())
-                .min()
-                .orElse(Long.MAX_VALUE);
+                .reduce(
+                        journal.pages().isEmpty()
+                                ? Long.MAX_VALUE
+                                : journal.pages().next().getOldestMs(),
+                        Math::min);
     }
 
     /** The full share of the queue; 0 while further messages wait on the disk, so that none is dropped. */

@@ -240,6 +240,9 @@ public final class Session {
         if (state instanceof SessionState.Streaming streaming) {
             mailbox.advance(nowNs);
             writer.flush(streaming.sink(), nowNs);
+            if (mailbox.pager() != null) {
+                mailbox.pager().advance(nowNs);
+            }
         } else if (state instanceof SessionState.Recovering recovering) {
             mailbox.advance(nowNs);
             mailbox.takeInitialGaps(recovering.sink())
@@ -251,6 +254,17 @@ public final class Session {
         if (!isIdle() || mailbox.isBehind()) {
             onBusy.run();
         }
+    }
+
+    /** Whether the waiting messages of a stored session can be moved to the disk. */
+    boolean canWritePages() {
+        return state instanceof SessionState.Streaming && mailbox.pager().canWrite();
+    }
+
+    /** Does that, as far as the next commit has room. */
+    void writePages(long nowNs) {
+        mailbox.pager().write(nowNs);
+        charge();
     }
 
     /** Sets what runs when a flush leaves work that depends on time. */

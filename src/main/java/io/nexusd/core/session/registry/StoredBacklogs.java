@@ -3,6 +3,7 @@ package io.nexusd.core.session.registry;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Roaming;
 import io.nexusd.core.session.BacklogOwner;
+import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.storage.BacklogRoom;
 import io.nexusd.core.session.storage.SessionStore;
 import io.nexusd.model.Settings;
@@ -22,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the stored sessions within their {@link BacklogRoom} without dropping a message. The router refuses the publishers of a full session,
+ * Keeps the stored sessions within their {@link BacklogRoom} without dropping a message. A session is full when its pages have
+ * filled their share of the disk, and its later messages their share of the memory. The router refuses the publishers of a full session,
  * and the messages in transit are still kept. An absent MQTT session ends instead. Lives on the event loop of the sessions.
  */
 public final class StoredBacklogs {
@@ -33,6 +35,7 @@ public final class StoredBacklogs {
     private final Vertx vertx;
     private final Bus bus;
     private final SessionStore store;
+    private final PageReads reads;
     private final Supplier<Settings> settings;
     private final Map<Session, BacklogOwner> owners = new LinkedHashMap<>();
     private final DoubleAccumulator fill = new DoubleAccumulator((before, latest) -> latest, 0);
@@ -41,17 +44,22 @@ public final class StoredBacklogs {
     private boolean isScheduled;
     private boolean hasWarned;
 
+    /** The {@link BacklogRoom#fill} after sessions have last written pages to make room. */
+    private double relievedFill;
+
     StoredBacklogs(Vertx vertx, Bus bus, Meters meters, SessionStore store, Supplier<Settings> settings) {
         this.vertx = vertx;
         this.bus = bus;
         this.store = store;
+        reads = new PageReads(store);
         this.settings = settings;
         meters.gauge(MeterId.SESSIONS_FILL_RATIO, fill);
     }
 
     /** Adds a session that is stored. */
-    public void add(Session session, BacklogOwner owner) {
-        owners.put(session, owner);
+    public void add(Session session, SubscriberSink sink) {
+        owners.put(session, sink.backlogOwner());
+        session.mailbox().pageWith(reads, sink);
     }
 
     void remove(Session session) {
@@ -65,7 +73,8 @@ public final class StoredBacklogs {
     boolean onGrown(Session session) {
         BacklogRoom room = store.room();
         long bytes = bytesOf(session);
-        if (!session.mailbox().isFull() && room.isFull(bytes)) {
+        if ((!session.mailbox().isFull() && room.isFull(bytes))
+                || room.fill() > Math.max(PagingRules.CROWDED, relievedFill + HYSTERESIS / 2)) {
             reviewSoon();
         }
         return room.isFull(2 * bytes);
@@ -86,6 +95,12 @@ public final class StoredBacklogs {
         if (!store.isOn()) {
             return;
         }
+        store.setLimits(settings.get().data());
+        reads.tick();
+        if (store.room().fill() > PagingRules.CROWDED) {
+            writePages();
+        }
+        relievedFill = store.room().fill();
         if (store.room().fill() > HALF || !announced.isEmpty()) {
             makeRoom();
             announceFull();
@@ -93,12 +108,23 @@ public final class StoredBacklogs {
         report(store.room());
     }
 
+    /** Moves messages to the disk, those of the largest sessions first. */
+    private void writePages() {
+        long nowNs = System.nanoTime();
+        owners.keySet().stream()
+                .filter(session -> bytesOf(session) > 0 && session.canWritePages())
+                .sorted(Comparator.comparingLong(StoredBacklogs::bytesOf).reversed())
+                .takeWhile(session -> store.room().fill() > PagingRules.RELIEVED)
+                .forEach(session -> session.writePages(nowNs));
+    }
+
     /** Takes room from the sessions that end or drop messages instead of refusing publishers, the largest first. */
     private void makeRoom() {
         BacklogRoom room = store.room();
         Map<Boolean, List<Session>> byYielding = owners.keySet().stream()
                 .collect(Collectors.partitioningBy(session -> !session.mailbox().isLossless()
-                        || owners.get(session).givesWay(room.isOverrunBy(bytesOf(session)))));
+                        || (owners.get(session).givesWay(room.isOverrunBy(bytesOf(session)))
+                                && (room.isOverrunBy(bytesOf(session)) || !session.canWritePages()))));
         long keptBytes = byYielding.get(false).stream()
                 .mapToLong(StoredBacklogs::bytesOf)
                 .sum();
@@ -142,15 +168,16 @@ public final class StoredBacklogs {
     }
 
     private void report(BacklogRoom room) {
-        fill.accumulate(room.fill());
-        if (room.fill() >= HALF && !hasWarned) {
+        double used = Math.max(room.fill(), store.pagesFill());
+        fill.accumulate(used);
+        if (used >= HALF && !hasWarned) {
             LOG.warn(
-                    "stored sessions take half of their room, the publishers of a full one are refused bytes={} max_bytes={};"
+                    "stored sessions take half of their room, the publishers of a full one are refused memory_percent={} disk_percent={};"
                             + " nexusd-cli DURABLES and nexusd-cli MQTT show which subscriber is slow or unused",
-                    room.usedBytes(),
-                    room.capacityBytes());
+                    Math.round(100 * room.fill()),
+                    Math.round(100 * store.pagesFill()));
         }
-        hasWarned = room.fill() >= (hasWarned ? HALF - HYSTERESIS : HALF);
+        hasWarned = used >= (hasWarned ? HALF - HYSTERESIS : HALF);
     }
 
     private static long bytesOf(Session session) {

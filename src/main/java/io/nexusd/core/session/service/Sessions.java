@@ -187,7 +187,7 @@ public final class Sessions {
         HeldSubscription held = new HeldSubscription(session, moved.position(), registry, bus);
         if (journal.isOn()) {
             held.keepIn(journal, sink, moved.messages());
-            registry.backlogs().add(session, sink.backlogOwner());
+
         } else {
             session.mailbox().notePassedIn(journal);
             held.keepInMemory(sink, moved.messages());

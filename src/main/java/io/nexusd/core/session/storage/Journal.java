@@ -27,9 +27,9 @@ import java.util.function.Supplier;
  * message that it still has to deliver. The parts of the mailbox report every message that enters or leaves them, so one that only moves
  * between them is not written again. Lives on the event loop of the sessions.
  */
-public final class Journal {
+public final class Journal implements SessionPages.Owner {
     /** That of a session that is not stored. It ignores everything. */
-    public static final Journal NONE = new Journal(null, null, null, null);
+    public static final Journal NONE = new Journal(null, null, null, null, null);
 
     // The numbers of the rows.
     static final long HEAD = SessionRowCodec.HEAD;
@@ -56,6 +56,14 @@ public final class Journal {
         default Bytes part(int slot) {
             return Bytes.EMPTY;
         }
+
+        /** A number that is equal for two copies of the session only if they take the same messages. */
+        long filtersDigest();
+
+        /** Whether a message from a page is still to be delivered. The filters may have changed since the page was written. */
+        default boolean wants(Envelope message) {
+            return true;
+        }
     }
 
     /** What a session had when the last process ended, and the time for which none has run. */
@@ -67,6 +75,7 @@ public final class Journal {
     private final Consumer<Journal> onChanged;
     private final MessageReferences references = new MessageReferences();
     private final PassedMessages passed = new PassedMessages();
+    private final SessionPages pages;
     /** The states of the references to write; empty for one to delete. Null for none, like the next field. */
     private Map<Stored, Optional<Bytes>> changedMessages;
 
@@ -84,7 +93,8 @@ public final class Journal {
     /** Whether the messages follow the mailbox. They stay as they are while the session is on its way to another node. */
     private boolean isFollowing;
 
-    Journal(String key, Disk disk, StoredMessages messages, Consumer<Journal> onChanged) {
+    Journal(String key, Disk disk, StoredMessages messages, PageStore pageStore, Consumer<Journal> onChanged) {
+        pages = new SessionPages(key, this, pageStore);
         this.key = key;
         this.disk = disk;
         this.messages = messages;
@@ -96,7 +106,7 @@ public final class Journal {
 
     /** That of a session in memory which may have a stored copy elsewhere. It notes only what has passed, for the merge with that copy. */
     public static Journal unstored() {
-        Journal journal = new Journal(null, null, null, null);
+        Journal journal = new Journal(null, null, null, null, null);
         journal.notesPassed = true;
         return journal;
     }
@@ -186,13 +196,65 @@ public final class Journal {
         }
     }
 
+    /** Adds the pages that travel with these runs. To be called before {@link #addPassed}, which would make them look delivered. */
+    public void addPages(Bytes encoded) {
+        if (notesPassed) {
+            pages.addAll(SessionRowCodec.pages(encoded));
+        }
+    }
+
+    /** What the session has taken in, and its pages, for its parcel. */
+    public Bytes encodePassed() {
+        return pages.hasRows() ? passed.encodePaged(pages.all()) : passed.encode();
+    }
+
+    public SessionPages pages() {
+        return pages;
+    }
+
+    /** Whether messages of the session are on the disk of another node only. */
+    public boolean awaitsPages() {
+        return pages.awaitsAny();
+    }
+
+    @Override
+    public void onPagesChanged() {
+        onChanged.accept(this);
+    }
+
+    @Override
+    public Title epoch() {
+        return source.epoch();
+    }
+
+    @Override
+    public long filtersDigest() {
+        return source == null ? 0 : source.filtersDigest();
+    }
+
+    /** See {@link Source#wants}. */
+    public boolean wants(Envelope message) {
+        return source.wants(message);
+    }
+
+    /** Whether it is stored, and is not on its way to another node. */
+    @Override
+    public boolean isFollowing() {
+        return isFollowing;
+    }
+
+    @Override
     public PassedMessages passed() {
         return passed;
     }
 
     /** Whether the session has a message or has had it, provided that it matched its filters. */
+    @Override
     public boolean knows(Envelope message) {
-        return holds(message) || (notesPassed && passed.contains(message.source(), message.number()));
+        return holds(message)
+                || (notesPassed
+                        && passed.contains(message.source(), message.number())
+                        && !pages.awaits(message.source(), message.number(), message.number()));
     }
 
     /** The memory of its messages if no other session had them. */
@@ -201,14 +263,16 @@ public final class Journal {
     }
 
     /** Whether a message waits in the session. */
+    @Override
     public boolean holds(Envelope message) {
         Stored known = isOn ? messages.find(message) : null;
         return known != null && references.contains(known);
     }
 
-    /** Whether messages were loaded that wait for a subscription. */
+    /** Whether loaded messages or pages wait for a subscription. */
     public boolean hasLoadedMessages() {
-        return loaded.filter(content -> !content.messages().isEmpty()).isPresent();
+        return !pages.isEmpty()
+                || loaded.filter(content -> !content.messages().isEmpty()).isPresent();
     }
 
     /** Removes what was loaded. Without a subscription to take it, it goes with the first write. */
@@ -255,12 +319,7 @@ public final class Journal {
             references.add(held);
             bytes += StoredMessages.queuedBytes(held.envelope);
             if (!isHere && !wasHere) {
-                change(
-                        held,
-                        Optional.of(
-                                message.kind() == Kind.RETAINED
-                                        ? SessionRowCodec.retained(message.sequence())
-                                        : Bytes.EMPTY));
+                change(held, Optional.of(Pages.state(message)));
             }
         }
     }
@@ -329,6 +388,7 @@ public final class Journal {
 
     /** Ends the journal. The caller deletes its rows. */
     void close() {
+        pages.close(!isFollowing);
         isOn = false;
         notesPassed = false;
         isFollowing = false;
@@ -350,8 +410,9 @@ public final class Journal {
                 put(POSITION, SessionRowCodec.encode(now));
             });
         }
-        if (passed.takeChange()) {
-            put(PASSED, passed.encode());
+        boolean hasOtherPages = pages.write(source.epoch(), this::write);
+        if (passed.takeChange() || hasOtherPages) {
+            put(PASSED, pages.hasRows() ? passed.encodePaged(List.of()) : passed.encode());
         }
         if (changedParts != null) {
             changedParts.forEach(slot ->

@@ -5,6 +5,7 @@ import io.nexusd.codec.SessionRowCodec.Run;
 import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Position;
+import io.nexusd.proto.notes.Wire.BacklogPage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -106,6 +107,10 @@ public final class PassedMessages {
         return covers(hash(origin), number, number);
     }
 
+    boolean containsAll(String origin, long first, long last) {
+        return covers(hash(origin), first, last);
+    }
+
     public boolean hasAnyOf(String origin) {
         return covers(hash(origin), Long.MAX_VALUE, 0);
     }
@@ -127,6 +132,11 @@ public final class PassedMessages {
 
     public Bytes encode() {
         return SessionRowCodec.encode(runs().toList());
+    }
+
+    /** The encoding for a session that has pages; see {@link SessionRowCodec#encodePaged}. */
+    Bytes encodePaged(List<BacklogPage> pages) {
+        return SessionRowCodec.encodePaged(runs().toList(), pages);
     }
 
     int bytes() {

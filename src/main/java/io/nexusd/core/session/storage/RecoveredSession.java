@@ -9,6 +9,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.mqtt.Stored;
+import io.nexusd.proto.notes.Wire.BacklogPage;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public final class RecoveredSession {
         SessionRowCodec.Node node =
                 SessionRowCodec.node(state(shared, SessionStore.NODE_ROW).orElse(Bytes.EMPTY));
         StoredSession stored = new StoredSession(head, Journal.NONE);
-        rows.headMap(Journal.FIRST_MESSAGE).forEach((number, row) -> stored.add(number, row.state(), Map.of()));
+        rows.headMap(SessionRowCodec.FIRST_PAGE).forEach((number, row) -> stored.add(number, row.state(), Map.of()));
         for (Row reference : rows.tailMap(Journal.FIRST_MESSAGE).values()) {
             Envelope message = Optional.ofNullable(shared.get(reference.number() - Journal.FIRST_MESSAGE))
                     .flatMap(Row::message)
@@ -60,7 +61,15 @@ public final class RecoveredSession {
                                 ? ofName(state).toByteArray()
                                 : ofClient(state).toByteArray()),
                 queue.stream().map(Queued::message).toList(),
-                state(rows, Journal.PASSED).orElseGet(() -> new PassedMessages().encode()));
+                passed(rows));
+    }
+
+    private static Bytes passed(NavigableMap<Long, Row> rows) {
+        Bytes runs = state(rows, Journal.PASSED).orElseGet(() -> new PassedMessages().encode());
+        List<BacklogPage> pages = rows.subMap(SessionRowCodec.FIRST_PAGE, Journal.FIRST_MESSAGE).values().stream()
+                .map(row -> SessionRowCodec.page(row.state()))
+                .toList();
+        return pages.isEmpty() ? runs : SessionRowCodec.encodePaged(SessionRowCodec.runs(runs), pages);
     }
 
     /** The session without its will. Its epoch is just earlier than that of the original, which prevails if its node still runs. */

@@ -14,10 +14,13 @@ import io.nexusd.codec.SessionRowCodec.Node;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
+import io.nexusd.core.memory.Shares;
 import io.nexusd.core.session.storage.StoredMessages.Stored;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.notes.Wire.PageAnswer;
+import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -44,7 +47,7 @@ public final class SessionStore {
     /** The row under {@link StoredMessages#KEY} with what all sessions share. */
     static final long NODE_ROW = 0;
 
-    private static final int JOURNAL_BYTES = 400;
+    private static final int JOURNAL_BYTES = 500;
 
     /** Continues the stored sessions of one kind. */
     @FunctionalInterface
@@ -54,12 +57,13 @@ public final class SessionStore {
     }
 
     private final Bus bus;
-    /** Null without a disk, like the next three. */
+    /** Null without a disk, like the next five. */
     private Disk disk;
 
     private WriteBehind writes;
     private boolean isRemote;
     private StoredMessages messages;
+    private PageStore pages;
     private Account memory;
     private final Map<Predicate<Title>, Opener> openers = new LinkedHashMap<>();
     private final List<Runnable> onTurnedOn = new ArrayList<>();
@@ -78,6 +82,10 @@ public final class SessionStore {
     private Optional<Position> unstoredFloor = Optional.empty();
 
     private long passedBytes;
+
+    /** The size of the volume; 0 unless the sessions are on the disk of this node. */
+    private long volumeBytes;
+
     private boolean isNodeChanged;
     /** Null except during the load. */
     private Load load;
@@ -104,16 +112,17 @@ public final class SessionStore {
         Disk from = new Disk(vertx, bus, settings, this::commitAndMirror);
         Settings.Node own = settings.node();
         bus.answer(Roaming.STORED, this::committed);
+        bus.answer(Roaming.PAGE_OFFERED, this::onOffer);
         if (from.isOn() && (own.role() == Settings.Role.SERVER || own.placement() == Settings.Placement.EQUAL)) {
-            return loadAll(vertx, from);
+            return loadAll(vertx, from, settings.data());
         }
         bus.on(Roaming.KEEPER_ROOM, room -> onKeeperRoom(vertx, room));
         // The directory of a sidecar may end with it, so it is used only if it has sessions from a time as a server.
         Set<String> keys = new HashSet<>();
-        return from.load(Table.SESSIONS, row -> keys.add(row.key()))
+        return from.loadBefore(Table.SESSIONS, SessionRowCodec.BODIES_KEY, row -> keys.add(row.key()))
                 .compose(v -> keys.stream().allMatch(StoredMessages.KEY::equals)
                         ? Future.succeededFuture()
-                        : loadAll(vertx, from));
+                        : loadAll(vertx, from, settings.data()));
     }
 
     private Future<Optional<String>> commitAndMirror(Storage.Changes changes) {
@@ -125,12 +134,14 @@ public final class SessionStore {
                         : bus.request(Roaming.COMMITTED).otherwiseEmpty().map(problem));
     }
 
-    private Future<Void> loadAll(Vertx vertx, Disk from) {
+    private Future<Void> loadAll(Vertx vertx, Disk from, Settings.Data limits) {
         use(vertx, from);
         return disk.found()
                 .compose(found -> {
                     load = new Load(new LoadLimit(bus.memory(), found.jobBytes()));
-                    return disk.load(Table.SESSIONS, load::add);
+                    volumeBytes = found.volumeBytes();
+                    setLimits(limits);
+                    return disk.loadBefore(Table.SESSIONS, SessionRowCodec.BODIES_KEY, load::add);
                 })
                 .map(v -> {
                     load.end();
@@ -160,6 +171,8 @@ public final class SessionStore {
         disk = chosen;
         writes = new WriteBehind(vertx, disk, this::write);
         messages = new StoredMessages(disk);
+        pages = new PageStore(disk, bus, writes);
+        bus.on(Roaming.PAGE_TAKEN, pages::onTaken);
         memory = bus.memory().open(Holder.SUBSCRIPTIONS);
         bus.on(Roaming.PLACED, this::onGone);
         bus.on(Roaming.OUTDATED, parcel -> onGone(parcel.epoch()));
@@ -223,7 +236,7 @@ public final class SessionStore {
     }
 
     private Journal add(String key) {
-        Journal journal = new Journal(key, disk, messages, one -> {
+        Journal journal = new Journal(key, disk, messages, pages, one -> {
             changed.add(one);
             writes.onChanged();
         });
@@ -259,7 +272,40 @@ public final class SessionStore {
         if (load == null) {
             bus.memory().setStored(messages.queuedBytes());
         }
-        return BacklogRoom.of(bus.memory(), messages.queuedBytes());
+        return BacklogRoom.of(bus.memory(), messages.queuedBytes() + pages.indexBytes());
+    }
+
+    /** The used part of what a single session may have in pages; see {@link BacklogRoom#fill}. Only while sessions are stored. */
+    public double pagesFill() {
+        return pages.fill();
+    }
+
+    /**
+     * Sessions get half of the directory, so that a full one leaves room for all other data. The messages in memory have rows too, and pages get the
+     * rest. Half of a small volume is for the copies of other servers.
+     */
+    public void setLimits(Settings.Data limits) {
+        long sessionBytes = Math.min(limits.maxBytes(), volumeBytes / 2) / 2;
+        pages.setCapacity(
+                Math.max(0, sessionBytes - Shares.storedSessions(bus.memory().limit())));
+    }
+
+    /** The sender deletes a page that is done, so that answer follows the commit. */
+    private Future<PageAnswer> onOffer(Roaming.OfferedPage offer) {
+        Journal journal = journal(offer.title().getKey());
+        if (!journal.isFollowing()
+                || !journal.epoch().getOwner().equals(offer.title().getOwner())) {
+            return Future.succeededFuture(PageAnswer.getDefaultInstance());
+        }
+        long nowNs = System.nanoTime();
+        PageAnswer answer = journal.pages()
+                .onOffer(
+                        offer.page(),
+                        offer.messages().stream()
+                                .map(row -> Pages.message(row, nowNs))
+                                .toList())
+                .build();
+        return answer.getDone() ? committed().map(answer) : Future.succeededFuture(answer);
     }
 
     /** Whether sessions have used up their share of a disk that works and has other room. */
@@ -315,12 +361,16 @@ public final class SessionStore {
         changed.forEach(journal -> journal.write(uptimeMs()));
         changed = new LinkedHashSet<>();
         messages.deleteUnheld();
+        pages.write();
         bus.memory().setStored(messages.queuedBytes());
         if (isNodeChanged) {
             isNodeChanged = false;
             disk.put(Table.SESSIONS, StoredMessages.KEY, NODE_ROW, SessionRowCodec.encode(node), null);
         }
-        memory.set(messages.bytes() + (long) JOURNAL_BYTES * journals.size() + (journals.isEmpty() ? 0 : passedBytes));
+        memory.set(messages.bytes()
+                + pages.heldBytes()
+                + (long) JOURNAL_BYTES * journals.size()
+                + (journals.isEmpty() ? 0 : passedBytes));
     }
 
     /** Opens each session as soon as its rows are read, so that only one of them is in memory twice. */
@@ -353,6 +403,10 @@ public final class SessionStore {
                 Envelope message = EnvelopeEncoder.withHead(row.message().orElseThrow());
                 observe(message.number());
                 byNumber.put(row.number(), messages.onLoaded(row.number(), message));
+            } else if (row.key().equals(SessionRowCodec.PAGES_KEY)) {
+                StoredPage stored = SessionRowCodec.storedPage(row.state());
+                stored.getPage().getRunsList().forEach(run -> observe(run.getLast()));
+                pages.onLoaded(stored);
             } else if (row.number() == Journal.HEAD) {
                 openLast();
                 Head head = SessionRowCodec.head(row.key(), row.state());
@@ -395,6 +449,7 @@ public final class SessionStore {
 
         void end() {
             openLast();
+            pages.onLoaded();
             bus.publish(Roaming.LOADED, new Roaming.Loaded(members(), latestClock));
             if (sessions > 0) {
                 LOG.info("sessions loaded sessions={} messages={}", sessions, byNumber.size());

@@ -54,6 +54,8 @@ final class StoredSession {
             messages.add(
                     message.as(request.isPresent() ? Kind.RETAINED : Kind.LIVE, request.orElse(0), System.nanoTime()));
             journal.onRow(message);
+        } else if (number >= SessionRowCodec.FIRST_PAGE) {
+            journal.pages().onLoaded(number, SessionRowCodec.page(row));
         } else if (number >= Journal.FIRST_PART) {
             append(row);
         }
