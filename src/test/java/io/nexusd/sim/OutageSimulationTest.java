@@ -212,7 +212,8 @@ class OutageSimulationTest {
 
     @Test
     void shouldRefuseToStartWithTooLittleMemoryAndDeleteNothing() {
-        Simulation sim = Visits.mesh(7, 1).up();
+        // Such a directory has no room for pages, so all messages are in memory.
+        Simulation sim = Visits.mesh(7, 1).set("data.max-bytes", 64 << 20).up();
         fill(sim, 0, 350);
         sim.node(0).stop();
 
