@@ -358,15 +358,22 @@ public final class Routing {
      * @param overflows counts by the index of the delivery
      * @param unstored the indexes of the deliveries that the disk has not taken for a subscription that is stored there
      * @param problem the reason for that; otherwise empty
+     * @param committed the indexes of the deliveries that are in the last commit of the stored subscriptions
      */
-    public record Delivered(List<OverflowCount> overflows, List<Integer> unstored, String problem) {
+    public record Delivered(
+            List<OverflowCount> overflows, List<Integer> unstored, String problem, List<Integer> committed) {
         public Delivered {
+            committed = List.copyOf(committed);
             overflows = List.copyOf(overflows);
             unstored = List.copyOf(unstored);
         }
 
         public Delivered(List<OverflowCount> overflows) {
             this(overflows, List.of(), "");
+        }
+
+        public Delivered(List<OverflowCount> overflows, List<Integer> unstored, String problem) {
+            this(overflows, unstored, problem, List.of());
         }
     }
 

@@ -192,4 +192,27 @@ class RemoteCommitSimulationTest {
         assertThat(sim.node(1).view("/peerz").encode()).contains("\"t\"").doesNotContain("$stored");
         assertThat(sim.node(0).metric("nexusd_active_topics")).isEqualTo(1);
     }
+
+    @ParameterizedTest(name = "through node {0}")
+    @ValueSource(ints = {1, 2})
+    void shouldReportAPublishAsUnconfirmedWhileASidecarHasItsSessionOnlyInMemory(int node) {
+        Simulation sim = mesh(1, 2);
+        GrpcSubscription index = sim.grpc(sim.node(1)).subscribe(durable());
+        MqttDevice sensor = sim.mqtt(node);
+        sensor.connect(
+                MqttDevice.session("sensor", Duration.ZERO).cleanSession(true).protocolVersion(MqttVersion.MQTT_3_1_1));
+        sim.node(0).kill();
+        sim.run(ofSeconds(10));
+
+        assertThatThrownBy(() -> sim.node(node).client().publish("t", "0"))
+                .hasMessageContainingAll("UNAVAILABLE", "unconfirmed", "start a server");
+        assertThat(sensor.publish("t", "1").fixedHeader().messageType()).isEqualTo(MqttMessageType.PUBACK);
+        timeOfPublish(sim, node, "other");
+
+        assertThat(index.awaitMessages(2).payloads()).isEqualTo(numbers(0, 2));
+        assertThat(sensor.isOpen()).isTrue();
+        sim.up(0).awaitMesh();
+        sim.run(ofSeconds(2));
+        timeOfPublish(sim, node, "t");
+    }
 }

@@ -133,7 +133,7 @@ class SidecarStateSimulationTest {
         Visits visits = halfDone(sim);
         Fault failure = sim.node(0).breakDisk(fails);
         sim.run(ofSeconds(2));
-        sim.node(3).client().publishNumbers("t/a", 10, 15);
+        sim.node(3).client().publishUnconfirmed("t/a", GrpcClient.numbers(10, 15));
         sim.node(3).stop();
         // The log no longer has them.
         sim.run(ofSeconds(90));
@@ -153,7 +153,7 @@ class SidecarStateSimulationTest {
         Simulation sim = mesh().up(0, 2, 3);
         Visits visits = halfDone(sim);
         Fault failure = sim.node(0).breakDisk(true);
-        sim.node(3).client().publishNumbers("t/a", 10, 15);
+        sim.node(3).client().publishUnconfirmed("t/a", GrpcClient.numbers(10, 15));
         sim.run(ofSeconds(1));
 
         sim.node(2).stop();
@@ -212,7 +212,7 @@ class SidecarStateSimulationTest {
         Visits visits = halfDone(sim).come(2);
         Fault cut = sim.cut(sim.select(0, 1), sim.select(2, 3));
         sim.run(ofSeconds(10));
-        sim.node(2).client().publishNumbers("t/a", 10, 15);
+        sim.node(2).client().publishUnconfirmed("t/a", GrpcClient.numbers(10, 15));
         assertAllOnce(visits.leave(), 15);
         assertThat(sim.publisher(2)
                         .retain("state")
@@ -221,7 +221,7 @@ class SidecarStateSimulationTest {
                         .get(0)
                         .failure())
                 .hasMessageContaining("no server");
-        sim.node(2).client().publishNumbers("t/a", 15, 20);
+        sim.node(2).client().publishUnconfirmed("t/a", GrpcClient.numbers(15, 20));
         cut.end();
         sim.awaitMesh().run(ofSeconds(5));
         sim.node(2).kill();

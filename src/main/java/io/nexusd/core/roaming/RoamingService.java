@@ -38,6 +38,11 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private static final String NO_KEEPER =
             "no server has room for the MQTT sessions and durable subscriptions of this node; delete unused ones, or give the servers more memory or a higher data.max-bytes";
 
+    // Other nodes quote these in the error of a publish, and cut a longer text.
+    private static final String NO_SERVER = "the sidecar reaches no server to store its sessions; start a server";
+    private static final String NO_ROOM =
+            "no server has room for the sessions of the sidecar; check the servers' disks";
+
     private final Bus bus;
     private final Disk disk;
     private final EndingRows endings;
@@ -153,6 +158,13 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     /** Why a publish is refused; empty unless a full session of the mesh wants it. */
     public Optional<String> refusal(Envelope message) {
         return full.refusal(message);
+    }
+
+    /** Why the last commit of the sessions of a sidecar is only in its memory; empty if a server has it. */
+    public Optional<String> whyInMemory() {
+        return journal.isStored() || !placement.isSidecar(notes.peers().self())
+                ? Optional.empty()
+                : Optional.of(journal.isDeclined() ? NO_ROOM : NO_SERVER);
     }
 
     /** Reads what the earlier processes have left. */

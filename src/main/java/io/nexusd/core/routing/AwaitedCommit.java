@@ -10,9 +10,13 @@ final class AwaitedCommit {
     private final BitSet refusable = new BitSet();
     private long lastNumber;
 
+    /** Whether a publisher can be told of a failure. An MQTT 3 device would repeat the message for ever, and send no other. */
+    static boolean isRefusable(Envelope message) {
+        return message.sender().retaining() == Sender.Retaining.OR_REFUSE;
+    }
+
     void add(int index, Envelope message, boolean isForwarded) {
-        // An MQTT 3 device would repeat the message for ever, and send no other.
-        refusable.set(index, message.sender().retaining() == Sender.Retaining.OR_REFUSE);
+        refusable.set(index, isRefusable(message));
         if (isForwarded) {
             lastNumber = message.number();
         }

@@ -263,8 +263,19 @@ final class DispatchBatch implements JobBatch {
         return null;
     }
 
-    /** Refuses the publishes that a stored subscription lacks, and returns the counts by message. */
-    List<OverflowCount> onDelivered(Routing.Delivered delivered) {
+    /**
+     * Refuses the publishes that a stored subscription lacks, and returns the counts by message.
+     *
+     * @param inMemory why the last commit of the stored subscriptions has reached no disk; empty if it has
+     */
+    List<OverflowCount> onDelivered(Routing.Delivered delivered, Optional<String> inMemory) {
+        inMemory.ifPresent(cause -> fail(
+                delivered.committed().stream()
+                        .filter(delivery -> AwaitedCommit.isRefusable(
+                                deliveries.get(delivery).envelope()))
+                        .map(delivery -> deliveryIndexes[delivery]),
+                RemoteCommits.unconfirmed("this node", cause),
+                Routing.Refused.Cause.UNAVAILABLE));
         if (!delivered.unstored().isEmpty()) {
             fail(
                     delivered.unstored().stream().map(delivery -> deliveryIndexes[delivery]),

@@ -96,8 +96,12 @@ final class RemoteCommits implements NoteExchange.Protocol {
 
     private String unconfirmed(NodeId peer, String cause) {
         String name = departed.containsKey(peer) ? departed.get(peer).name() : peers.name(peer);
-        return "the message is unconfirmed: it was published, but a durable subscription or MQTT session on the node '"
-                + name + "' may not have stored it, because " + cause;
+        return unconfirmed("the node '" + name + "'", cause);
+    }
+
+    static String unconfirmed(String place, String cause) {
+        return "the message is unconfirmed: it was published, but a durable subscription or MQTT session on " + place
+                + " may not have stored it, because " + cause;
     }
 
     @Override

@@ -85,6 +85,7 @@ public final class RouterVerticle extends VerticleBase {
     private PublishGate gate;
     private HeldPublishes held;
     private RetainedDrain retainedDrain;
+    private RoamingService roaming;
     private RemoteCommits commits;
     private CommitReports commitReports;
 
@@ -162,11 +163,16 @@ public final class RouterVerticle extends VerticleBase {
                 new LocalSubscriptions(vertx, bus, meters, routes, retained, replay.node()::start, jobs);
         UnreachablePeers unreachable = new UnreachablePeers(
                 notes.peers(), new UnreachableReports(meters, replay.node(), subscriptions.interest()));
-        RoamingService roaming = new RoamingService(
+        roaming = new RoamingService(
                 bus, meters, notes, disk, jobs.node().replication().servers()::directory);
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
         commits = new RemoteCommits(notes.peers(), routes::setStoredFilters);
-        commitReports = new CommitReports(notes.peers(), () -> bus.request(Roaming.STORED));
+        commitReports = new CommitReports(
+                notes.peers(),
+                () -> bus.request(Roaming.STORED)
+                        .compose(v -> roaming.whyInMemory()
+                                .map(Future::<Void>failedFuture)
+                                .orElseGet(Future::succeededFuture)));
         notes.listen(List.of(
                 jobs,
                 replay,
@@ -210,7 +216,7 @@ public final class RouterVerticle extends VerticleBase {
                 startupReplay.start(System.nanoTime());
             }
         });
-        listenToDrain(roaming);
+        listenToDrain();
         reaper = new AlignedTimer(vertx, this::reap);
         reaper.every(settings.delivery().ttlReaperIntervalMs());
         return notes.whileRestoring(() -> jobs.restore().compose(v -> roaming.restore()))
@@ -218,7 +224,7 @@ public final class RouterVerticle extends VerticleBase {
                         disk, () -> notes.when(() -> notes.peers().joining().isSettled(false))));
     }
 
-    private void listenToDrain(RoamingService roaming) {
+    private void listenToDrain() {
         retainedDrain = new RetainedDrain(notes.peers());
         Departure departure =
                 new Departure(notes, List.of(new JobDrain(jobs), roaming, replay, retainedDrain), disk, meters);
@@ -422,7 +428,7 @@ public final class RouterVerticle extends VerticleBase {
                                 Routing.DELIVER,
                                 new Routing.Deliver(
                                         batch.deliveries(), !batch.forwardings().isEmpty(), awaitsCommit))
-                        .map(batch::onDelivered)
+                        .map(delivered -> batch.onDelivered(delivered, roaming.whyInMemory()))
                         .otherwise(List.of());
     }
 

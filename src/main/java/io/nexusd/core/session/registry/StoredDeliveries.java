@@ -52,7 +52,8 @@ public final class StoredDeliveries {
                 .compose(delivered -> store.committed()
                         .compose(v -> store.shortfall()
                                 .map(Future::<Delivered>failedFuture)
-                                .orElseGet(() -> Future.succeededFuture(delivered)))
+                                .orElseGet(() -> Future.succeededFuture(
+                                        new Delivered(delivered.overflows(), List.of(), "", kept))))
                         .otherwise(failure -> failed(delivered, kept, fromPeer, failure)));
     }
 
