@@ -39,9 +39,9 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             "no server has room for the MQTT sessions and durable subscriptions of this node; delete unused ones, or give the servers more memory or a higher data.max-bytes";
 
     // Other nodes quote these in the error of a publish, and cut a longer text.
-    private static final String NO_SERVER = "the sidecar reaches no server to store its sessions; start a server";
+    private static final String NO_SERVER = "the sidecar reaches no server; start a server";
     private static final String NO_ROOM =
-            "no server has room for the sessions of the sidecar; check the servers' disks";
+            "no server has room for its sessions; check the servers";
 
     private final Bus bus;
     private final Disk disk;
