@@ -12,6 +12,8 @@ import io.nexusd.measure.compare.Summary;
 import io.nexusd.measure.compare.TwoJars;
 import io.nexusd.measure.scale.Scale;
 import io.nexusd.measure.soak.Soak;
+import io.nexusd.measure.storm.DurableRace;
+import io.nexusd.measure.storm.LargeBacklogs;
 import io.nexusd.measure.storm.PauseRace;
 import io.nexusd.measure.storm.Storm;
 import java.util.Arrays;
@@ -35,9 +37,11 @@ public final class Harness {
             JobRace.class,
             MqttRace.class,
             PauseRace.class,
+            DurableRace.class,
             Compare.class,
             Scale.class,
             Soak.class,
+            LargeBacklogs.class,
             Storm.class,
             Measure.class);
 

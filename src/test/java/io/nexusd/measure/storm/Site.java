@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -27,9 +28,12 @@ final class Site implements AutoCloseable {
         private final TestDaemon.Builder builder;
         private TestDaemon process;
 
-        private Node(String name, int meshPort, String peers) {
+        final int mqttPort = FreePort.tcp();
+
+        private Node(String name, int meshPort, String peers, UnaryOperator<TestDaemon.Builder> launch) {
             this.name = name;
-            builder = Launch.bin(TestDaemon.onLoopback(name))
+            builder = launch.apply(TestDaemon.onLoopback(name))
+                    .environment("NEXUSD_MQTT_PORT", String.valueOf(mqttPort))
                     .environment("NEXUSD_NODE_NAME", name)
                     .environment("NEXUSD_MESH_PORT", String.valueOf(meshPort))
                     .environment("NEXUSD_PEERS", peers);
@@ -64,23 +68,28 @@ final class Site implements AutoCloseable {
     private final Path directory = Launch.directory("storm");
 
     Site() {
+        this(Launch::bin);
+    }
+
+    /** Starts each process in a given way. */
+    Site(UnaryOperator<TestDaemon.Builder> launch) {
         List<Integer> ports =
                 IntStream.range(0, SERVERS).mapToObj(i -> FreePort.tcp()).toList();
         String peers = ports.stream().map(port -> Fleet.HOST + ":" + port).collect(Collectors.joining(","));
         for (int port : ports) {
-            Node server = new Node("server-" + servers.size(), port, peers);
+            Node server = new Node("server-" + servers.size(), port, peers, launch);
             server.builder
                     .environment("NEXUSD_DATA_DIR", server.data().toString())
                     .environment("NEXUSD_JOBS_GROUPS", GROUP + "/" + TOPIC);
             servers.add(server);
         }
-        ofPublisher = sidecar("sidecar-publisher", peers);
-        ofWorkers = sidecar("sidecar-workers", peers);
+        ofPublisher = sidecar("sidecar-publisher", peers, launch);
+        ofWorkers = sidecar("sidecar-workers", peers, launch);
         nodes().forEach(Node::start);
     }
 
-    private Node sidecar(String name, String peers) {
-        Node sidecar = new Node(name, FreePort.tcp(), peers);
+    private Node sidecar(String name, String peers, UnaryOperator<TestDaemon.Builder> launch) {
+        Node sidecar = new Node(name, FreePort.tcp(), peers, launch);
         sidecar.builder.environment("NEXUSD_NODE_ROLE", "sidecar");
         return sidecar;
     }
@@ -100,8 +109,12 @@ final class Site implements AutoCloseable {
 
     /** The server that owns the most jobs. */
     Node busiest() {
+        return withMost("nexusd_jobs_backlog");
+    }
+
+    Node withMost(String gauge) {
         return servers.stream()
-                .max(Comparator.comparingDouble(server -> server.process.metric("nexusd_jobs_backlog")))
+                .max(Comparator.comparingDouble(server -> server.process.metric(gauge)))
                 .orElseThrow();
     }
 

@@ -40,6 +40,12 @@ public final class Storm implements Callable<Integer> {
     int jobs;
 
     @Option(
+            names = "--messages",
+            defaultValue = "100000",
+            description = "The backlog of a durable subscription before the first fault; ${DEFAULT-VALUE}.")
+    int messages;
+
+    @Option(
             names = "--faults",
             split = ",",
             description = "The faults in their order; by default all in a random order: ${COMPLETION-CANDIDATES}.")
@@ -65,8 +71,13 @@ public final class Storm implements Callable<Integer> {
                 "out of order");
         try (Site site = new Site()) {
             site.awaitMesh();
-            try (Traffic traffic = new Traffic(site)) {
+            try (Traffic traffic = new Traffic(site);
+                    StormSessions sessions = new StormSessions(site, messages)) {
                 run(site, traffic, random, table);
+                int lost = sessions.finish();
+                if (lost > 0) {
+                    failures.add(lost + " confirmed messages never reached their stored sessions");
+                }
             }
         }
         table.print();
