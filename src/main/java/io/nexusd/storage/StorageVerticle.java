@@ -161,6 +161,9 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private Future<Storage.Page> read(Storage.Table table, Callable<List<Database.Entry>> rows) {
+        if (isStopped) {
+            return Future.failedFuture("the data directory is closed");
+        }
         return watched(() -> new Storage.Page(RowCodec.decode(table, rows.call())))
                 .andThen(result -> {
                     readFailure = Optional.ofNullable(result.cause()).map(e -> failure("read", e));
