@@ -175,6 +175,6 @@ final class FullFilters {
                         + ShellWord.first(ClientIdPattern.literal(name)) + "`";
         return "the message is not published, because " + subject
                 + " wants this topic; try again when its subscriber has caught up, " + ending
-                + " if it is unused, or give its node more memory";
+                + " if it is unused, or give its node more room (data.max-bytes)";
     }
 }
