@@ -181,8 +181,8 @@ public final class Roaming {
     /** Whether the keeper has no data directory, although nobody has chosen that. */
     public record KeeperPlace(boolean isLacking) {}
 
-    /** The stored number of other nodes, and the latest reading of the clock of the mesh that the stored sessions may contain. */
-    public record Loaded(Members members, long clock) {}
+    /** The stored number of other nodes, the latest reading of the clock of the mesh that the stored sessions may contain, and the commits so far. */
+    public record Loaded(Members members, long clock, long commits) {}
 
     /** A number of other nodes that may have sessions, and its highest value of the last day. */
     public record Members(int count, int peak) {}

@@ -81,8 +81,9 @@ public final class SessionRowCodec {
         return Bytes.wrap(page.toByteArray());
     }
 
-    public static Bytes encode(Node node) {
+    public static Bytes encode(Node node, long commits) {
         return bytes(SessionRows.NodeRow.newBuilder()
+                .setCommits(commits)
                 .setFloor(node.floor().map(Position::text).orElse(""))
                 .setMembers(node.members())
                 .setPeakMembers(node.peakMembers())
@@ -122,6 +123,11 @@ public final class SessionRowCodec {
                 row.getWrittenAtMs(),
                 row.getUptimeMs(),
                 row.getMemoryLimitBytes());
+    }
+
+    /** The number of commits in the row of a {@link Node}. */
+    public static long commits(Bytes state) {
+        return parse(SessionRows.NodeRow.parser(), state).getCommits();
     }
 
     public static Head head(String key, Bytes state) {

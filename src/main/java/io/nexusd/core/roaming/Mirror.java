@@ -52,6 +52,7 @@ final class Mirror {
     private final Map<String, String> owners = new LinkedHashMap<>();
 
     private MirrorRow source;
+    private long commits;
 
     Mirror(Disk disk, String id, MirrorRow source) {
         this.disk = disk;
@@ -120,6 +121,11 @@ final class Mirror {
         return source.getDirectory();
     }
 
+    /** The number of the last commit of that directory that the mirror has. */
+    long commits() {
+        return commits;
+    }
+
     boolean has(Title session) {
         return session.getOwner().equals(owners.get(session.getKey()));
     }
@@ -156,6 +162,9 @@ final class Mirror {
     }
 
     private void index(String key, Row row) {
+        if (key.equals(SHARED) && row.number() == SessionRowCodec.HEAD) {
+            commits = SessionRowCodec.commits(row.state());
+        }
         if (!isSession(key)) {
             return;
         }

@@ -32,6 +32,7 @@ final class Mirroring {
     private final AtomicInteger singleDisk = new AtomicInteger();
 
     private boolean isLoaded;
+    private long loadedCommits;
 
     Mirroring(Bus bus, Meters meters, NoteExchange notes, Disk disk, Supplier<String> directory, Mirrors mirrors) {
         this.bus = bus;
@@ -64,7 +65,8 @@ final class Mirroring {
     }
 
     /** The sessions of this node are loaded, so it can be the keeper of others. */
-    void onLoaded(boolean hasSessions) {
+    void onLoaded(boolean hasSessions, long commits) {
+        loadedCommits = commits;
         isLoaded = true;
         if (hasSessions) {
             sender.onSession();
@@ -96,6 +98,7 @@ final class Mirroring {
                     Note.newBuilder()
                             .setMirrorOffer(MirrorOffer.newBuilder()
                                     .setDirectory(directory.get())
+                                    .setCommits(loadedCommits)
                                     .setAsks(asks)));
         }
     }
@@ -128,7 +131,10 @@ final class Mirroring {
             case MIRROR_STORED -> sender.onVerdict(from, note.getMirrorStored());
             default -> {
                 sender.onKeeper(from);
-                mirrors.onDirectory(from, note.getMirrorOffer().getDirectory());
+                mirrors.onDirectory(
+                        from,
+                        note.getMirrorOffer().getDirectory(),
+                        note.getMirrorOffer().getCommits());
                 if (note.getMirrorOffer().getAsks()) {
                     offer(from, false);
                 }

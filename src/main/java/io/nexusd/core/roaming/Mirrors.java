@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * The complete mirrors of other servers, and when their sessions continue here. Lives on the event loop of the router.
  *
  * <p>A mirror that was current until its holder fell silent takes the place of the holder. An outdated mirror would repeat the messages that
- * subscribers have processed since, so it is used only if the holder's data directory is lost.
+ * subscribers have processed since, so it is used only if the holder's data directory is lost, or has gone back in time.
  */
 final class Mirrors {
     private static final Logger LOG = LoggerFactory.getLogger(Mirrors.class);
@@ -163,15 +163,18 @@ final class Mirrors {
                 .anyMatch(kept -> kept.mirror.holderName().equals(name));
     }
 
-    /** A member has stated the id of its data directory. */
-    void onDirectory(NodeId member, String directory) {
+    /** A member has stated the id of its data directory, and the commits with which it has found it. */
+    void onDirectory(NodeId member, String directory, long commits) {
         for (Kept kept : List.copyOf(byHolder.values())) {
             Mirror mirror = kept.mirror;
             if (mirror.holder().equals(member)) {
                 continue;
             }
-            if (mirror.directory().equals(directory)) {
+            boolean isSame = mirror.directory().equals(directory);
+            if (isSame && commits >= mirror.commits()) {
                 release(mirror.holder());
+            } else if (isSame && kept.state != State.ORPHANED) {
+                change(kept, State.ORPHANED);
             } else if (kept.state == State.OUTDATED
                     && mirror.holderName().equals(peers.name(member))
                     && !peers.isReachable(mirror.holder())) {

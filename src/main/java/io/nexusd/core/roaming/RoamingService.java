@@ -40,8 +40,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     // Other nodes quote these in the error of a publish, and cut a longer text.
     private static final String NO_SERVER = "the sidecar reaches no server; start a server";
-    private static final String NO_ROOM =
-            "no server has room for its sessions; check the servers";
+    private static final String NO_ROOM = "no server has room for its sessions; check the servers";
 
     private final Bus bus;
     private final Disk disk;
@@ -130,7 +129,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         bus.on(Roaming.LOADED, loaded -> {
             hasDisk = true;
             node.onLoaded(loaded);
-            mirroring.onLoaded(node.sessions() > 0);
+            mirroring.onLoaded(node.sessions() > 0, loaded.commits());
             notes.wake();
         });
         bus.on(Roaming.PROTECTION, node::onProtection);

@@ -82,6 +82,7 @@ public final class SessionStore {
     private Optional<Position> unstoredFloor = Optional.empty();
 
     private long passedBytes;
+    private long commits;
 
     /** The size of the volume; 0 unless the sessions are on the disk of this node. */
     private long volumeBytes;
@@ -356,6 +357,7 @@ public final class SessionStore {
         if (!journals.isEmpty() && node.memoryLimitBytes() != bus.memory().limit()) {
             change(node.floor(), members());
         }
+        isNodeChanged |= !isRemote && (!deleted.isEmpty() || !changed.isEmpty());
         deleted.forEach(key -> disk.delete(Table.SESSIONS, key, 0, Long.MAX_VALUE));
         deleted.clear();
         changed.forEach(journal -> journal.write(uptimeMs()));
@@ -365,7 +367,7 @@ public final class SessionStore {
         bus.memory().setStored(messages.queuedBytes());
         if (isNodeChanged) {
             isNodeChanged = false;
-            disk.put(Table.SESSIONS, StoredMessages.KEY, NODE_ROW, SessionRowCodec.encode(node), null);
+            disk.put(Table.SESSIONS, StoredMessages.KEY, NODE_ROW, SessionRowCodec.encode(node, ++commits), null);
         }
         memory.set(messages.bytes()
                 + pages.heldBytes()
@@ -398,6 +400,7 @@ public final class SessionStore {
         private void read(Row row) {
             if (row.key().equals(StoredMessages.KEY) && row.number() == NODE_ROW) {
                 node = SessionRowCodec.node(row.state());
+                commits = SessionRowCodec.commits(row.state());
                 node.floor().ifPresent(floor -> observe(floor.floor()));
             } else if (row.key().equals(StoredMessages.KEY)) {
                 Envelope message = EnvelopeEncoder.withHead(row.message().orElseThrow());
@@ -450,7 +453,7 @@ public final class SessionStore {
         void end() {
             openLast();
             pages.onLoaded();
-            bus.publish(Roaming.LOADED, new Roaming.Loaded(members(), latestClock));
+            bus.publish(Roaming.LOADED, new Roaming.Loaded(members(), latestClock, commits));
             if (sessions > 0) {
                 LOG.info("sessions loaded sessions={} messages={}", sessions, byNumber.size());
             }
