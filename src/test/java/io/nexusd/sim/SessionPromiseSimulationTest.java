@@ -43,7 +43,10 @@ class SessionPromiseSimulationTest {
     private int published;
 
     static LongStream seeds() {
-        return Seeds.of(4);
+        // With the last seed, an outdated copy has the messages of pages that the present copy awaits.
+        return System.getProperty("nexusd.seed") == null
+                ? LongStream.concat(Seeds.of(3), LongStream.of(21)).distinct()
+                : Seeds.of(1);
     }
 
     @ParameterizedTest(name = "seed {0}")

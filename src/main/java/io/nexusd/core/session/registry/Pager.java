@@ -22,13 +22,15 @@ final class Pager implements SessionPages.Reader {
 
     private static final Logger LOG = LoggerFactory.getLogger(Pager.class);
 
-    /** How long a subscriber waits for a page that no server offers. A server restarts, or its keeper takes over, within this time. */
+    /** How long a subscriber waits for a page that no server sends. A server restarts, or its keeper takes over, within this time. */
     private static final long AWAIT_NS = 60_000_000_000L;
 
     private static final long RETRY_NS = 5_000_000_000L;
 
     /** A session without a disk asks again only after a second, so it takes this many pages ahead. */
     private static final int PAGES_AHEAD = 8;
+
+    private record Wait(long pageId, long offers, long sinceNs) {}
 
     private final BooleanSupplier isLossless;
     private final Journal journal;
@@ -43,8 +45,9 @@ final class Pager implements SessionPages.Reader {
     /** The messages in pages that count as targets of this subscription. */
     private long counted;
 
-    private long seenOffers;
-    private OptionalLong blockedNs = OptionalLong.empty();
+    /** Null unless the subscriber waits for an awaited page. */
+    private Wait wait;
+
     private OptionalLong failedNs = OptionalLong.empty();
     private boolean isReading;
     private boolean isClosed;
@@ -199,6 +202,7 @@ final class Pager implements SessionPages.Reader {
     @Override
     public void onPagesChanged() {
         if (!isClosed) {
+            uncount(Meters.Dropped.SUPERSEDED);
             // An awaited page that has arrived changes no order.
             if (count() > 0) {
                 inFlight.deferParked(this::followsPages);
@@ -215,7 +219,7 @@ final class Pager implements SessionPages.Reader {
         return added;
     }
 
-    /** Deletes the pages that have expired, and ends the wait for pages that nobody offers. */
+    /** Deletes the pages that have expired, and ends the wait for pages that nobody sends. */
     void tick(long nowNs) {
         if (!isActive()) {
             return;
@@ -225,13 +229,13 @@ final class Pager implements SessionPages.Reader {
         }
         uncount(Meters.Dropped.EXPIRED);
         boolean isBlocked = !pages.isEmpty() && !sink.isAway() && inFlight.parked() == 0 && !pages.isHere(pages.next());
-        if (!isBlocked || seenOffers != pages.offers()) {
-            seenOffers = pages.offers();
-            blockedNs = OptionalLong.empty();
-        } else if (blockedNs.isEmpty()) {
-            blockedNs = OptionalLong.of(nowNs);
-        } else if (nowNs - blockedNs.getAsLong() > AWAIT_NS) {
-            pages.passAwaited();
+        if (!isBlocked) {
+            wait = null;
+        } else if (wait == null || wait.pageId() != pages.next().getId()) {
+            wait = new Wait(pages.next().getId(), pages.offers(), nowNs);
+        } else if (nowNs - wait.sinceNs() > AWAIT_NS) {
+            // A server that offers other pages may have all but this one.
+            pages.passAwaited(wait.offers() == pages.offers() ? Integer.MAX_VALUE : 1);
             LOG.warn(
                     "no server in reach has the older messages of a session, so its subscriber gets the later ones first messages={};"
                             + " start the servers that have stopped",

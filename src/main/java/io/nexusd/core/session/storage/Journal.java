@@ -199,7 +199,9 @@ public final class Journal implements SessionPages.Owner {
     /** Adds the pages that travel with these runs. To be called before {@link #addPassed}, which would make them look delivered. */
     public void addPages(Bytes encoded) {
         if (notesPassed) {
-            pages.addAll(SessionRowCodec.pages(encoded));
+            PassedMessages ofOther = new PassedMessages();
+            ofOther.addAll(encoded);
+            pages.addAll(SessionRowCodec.pages(encoded), ofOther);
         }
     }
 

@@ -125,6 +125,16 @@ public final class Pages {
         return false;
     }
 
+    /** Whether a copy of a session has passed all messages of a page, and has none of them in its own pages. */
+    static boolean isAmong(BacklogPage page, PassedMessages passed, List<BacklogPage> itsPages) {
+        return page.getRunsCount() > 0
+                && page.getRunsList().stream()
+                        .allMatch(run -> passed.containsAll(run.getOrigin(), run.getFirst(), run.getLast())
+                                && itsPages.stream()
+                                        .noneMatch(
+                                                own -> overlaps(own, run.getOrigin(), run.getFirst(), run.getLast())));
+    }
+
     /** The clock of the mesh at the first message of a page. */
     static long firstNumber(BacklogPage page) {
         return page.getRunsList().stream()

@@ -218,34 +218,37 @@ public final class SessionPages {
         remove(rowOf(next().getId()).orElseThrow());
     }
 
-    /** Lets later messages overtake the pages before the first one that is here. They are still delivered if they arrive. */
-    public void passAwaited() {
-        for (BacklogPage page : due().takeWhile(one -> !isHere(one)).toList()) {
-            long row = rowOf(page.getId()).orElseThrow();
-            unlist(row);
-            list(row, page.toBuilder().setLate(true).build());
-        }
+    /** Lets later messages overtake at most this many pages before the first one that is here. They are still delivered if they arrive. */
+    public void passAwaited(int maxPages) {
+        due().takeWhile(page -> !isHere(page)).limit(maxPages).toList().forEach(this::markLate);
+    }
+
+    private void markLate(BacklogPage page) {
+        long row = rowOf(page.getId()).orElseThrow();
+        unlist(row);
+        list(row, page.toBuilder().setLate(true).build());
     }
 
     // Other copies of the session
 
     /** Adds the pages of the session on its last node, or of another copy. To be called before the runs of that copy are added. */
-    void addAll(List<BacklogPage> others) {
+    void addAll(List<BacklogPage> others, PassedMessages ofOther) {
+        List<BacklogPage> replaced = due().filter(page -> !isHere(page) && Pages.isAmong(page, ofOther, others))
+                .toList();
+        // The other copy brings their messages, and may have told their servers that they are done.
+        replaced.forEach(this::markLate);
         Set<Long> known =
                 pages.values().stream().map(BacklogPage::getId).collect(Collectors.toCollection(HashSet::new));
         List<BacklogPage> lacking = others.stream()
                 .filter(page -> isValid(page) && known.add(page.getId()) && !hasHad(page))
                 .map(page -> isHere(page) ? page.toBuilder().clearLate().build() : page)
                 .toList();
-        if (lacking.isEmpty()) {
-            return;
-        }
-        if (!isEmpty() && Pages.firstNumber(lacking.getFirst()) < Pages.firstNumber(next())) {
+        if (!lacking.isEmpty() && !isEmpty() && Pages.firstNumber(lacking.getFirst()) < Pages.firstNumber(next())) {
             lacking.reversed().forEach(this::addFirst);
         } else {
             lacking.forEach(this::addLast);
         }
-        if (reader != null) {
+        if (reader != null && lacking.size() + replaced.size() > 0) {
             reader.onPagesChanged();
         }
     }
