@@ -426,7 +426,12 @@ public final class BoundedQueue<E extends BoundedQueue.Element> {
 
     /** The full share of the queue, 0 to 1. */
     public double fill() {
-        return QueueFill.of(size(), limit, bytes(), effectiveByteLimit());
+        return fill(effectiveByteLimit());
+    }
+
+    /** The same under another limit of bytes. */
+    public double fill(long maxBytes) {
+        return QueueFill.of(size(), limit, bytes(), maxBytes);
     }
 
     /** The limit of bytes, or less if the shared memory ends earlier. */

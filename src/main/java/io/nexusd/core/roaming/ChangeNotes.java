@@ -39,8 +39,10 @@ final class ChangeNotes {
                 + changes.puts().stream().mapToLong(SessionImage::sizeOf).sum();
     }
 
-    static SessionChanges.Builder encode(Changes part, long nowNs) {
-        SessionChanges.Builder note = SessionChanges.newBuilder();
+    /** The note for a part. {@code isFirst} begins a snapshot, and {@code isLast} ends a transaction. */
+    static SessionChanges.Builder encode(Changes part, long serial, boolean isFirst, boolean isLast, long nowNs) {
+        SessionChanges.Builder note =
+                SessionChanges.newBuilder().setSerial(serial).setFirst(isFirst).setLast(isLast);
         for (Range range : part.deletes()) {
             note.addDeletesBuilder().setKey(range.key()).setFrom(range.from()).setTo(range.to());
         }

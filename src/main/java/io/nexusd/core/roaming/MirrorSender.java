@@ -274,10 +274,11 @@ final class MirrorSender implements Standby.Source {
         unsentBytes -= part.bytes();
         isSnapshotSent |= part.end() == End.OF_SNAPSHOT;
         SessionChanges.Builder note = ChangeNotes.encode(
-                        part.changes(), peers.clock().nowNs())
-                .setSerial(serial)
-                .setFirst(isFirst)
-                .setLast(part.end() != End.NONE)
+                        part.changes(),
+                        serial,
+                        isFirst,
+                        part.end() != End.NONE,
+                        peers.clock().nowNs())
                 .setCompletes(part.end() == End.OF_SNAPSHOT)
                 .setDirectory(isFirst ? directory.get() : "");
         peers.send(to, Note.newBuilder().setMirrorChanges(note));

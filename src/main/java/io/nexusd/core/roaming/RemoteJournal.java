@@ -178,10 +178,7 @@ final class RemoteJournal implements Standby.Source {
     public Standby.Sent send(NodeId to, long serial, boolean isFirst) {
         Part part = unsent.remove();
         SessionChanges.Builder note = ChangeNotes.encode(
-                        part.changes(), peers.clock().nowNs())
-                .setSerial(serial)
-                .setFirst(isFirst)
-                .setLast(part.isLast());
+                part.changes(), serial, isFirst, part.isLast(), peers.clock().nowNs());
         if (isFirst) {
             note.addAllDeparted(departed);
         }

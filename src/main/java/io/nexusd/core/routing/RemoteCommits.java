@@ -25,12 +25,8 @@ import java.util.function.BiConsumer;
  * of the publishing calls bound the waits. Does no I/O. Not thread-safe.
  */
 final class RemoteCommits implements NoteExchange.Protocol {
-    private static final Future<Optional<String>> NO_PROBLEM = Future.succeededFuture(Optional.empty());
 
     private record Wait(long number, long untilNs, Promise<Optional<String>> problem) {}
-
-    /** A server that drains or has left. Its filters are kept until another server can have its sessions. */
-    private record Departed(String name, Rank rank) {}
 
     private final NotePeers peers;
     private final BiConsumer<NodeId, List<String>> setFilters;
@@ -39,7 +35,8 @@ final class RemoteCommits implements NoteExchange.Protocol {
     /** The question that each node has not answered in time. Publishers wait for it once, and again when it has answered. */
     private final Map<NodeId, Long> overdue = new HashMap<>();
 
-    private final Map<NodeId, Departed> departed = new HashMap<>();
+    /** The names of the servers with disks that have left. Their filters are kept until another server can have their sessions. */
+    private final Map<NodeId, String> departed = new HashMap<>();
 
     /** Creates the waits of a node, which passes the filters of the stored sessions of each peer to its routes. */
     RemoteCommits(NotePeers peers, BiConsumer<NodeId, List<String>> setFilters) {
@@ -62,7 +59,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
      */
     Future<Optional<String>> await(NodeId peer, long number) {
         if (number == 0 || overdue.containsKey(peer) || !mayAnswer(peer)) {
-            return hasServerFor(peer) ? NO_PROBLEM : Future.succeededFuture(withoutAnswer(peer));
+            return Future.succeededFuture(withoutAnswer(peer));
         }
         Wait wait = new Wait(number, peers.clock().nowNs() + NotePeers.PATIENCE_NS, Promise.promise());
         waits.computeIfAbsent(peer, first -> new ArrayDeque<>()).add(wait);
@@ -80,7 +77,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
 
     /** Whether a server is in reach that has the sessions of a node, or can be their keeper. */
     private boolean hasServerFor(NodeId peer) {
-        Rank rank = departed.containsKey(peer) ? departed.get(peer).rank() : peers.rank(peer);
+        Rank rank = departed.containsKey(peer) ? Rank.SERVER_WITH_DISK : peers.rank(peer);
         Rank needed = rank == Rank.SIDECAR && peers.isRanked() ? Rank.SERVER : rank;
         return !peers.rank(peers.self()).isBelow(needed)
                 || peers.standby(id ->
@@ -95,7 +92,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
     }
 
     private String unconfirmed(NodeId peer, String cause) {
-        String name = departed.containsKey(peer) ? departed.get(peer).name() : peers.name(peer);
+        String name = departed.containsKey(peer) ? departed.get(peer) : peers.name(peer);
         return unconfirmed("the node '" + name + "'", cause);
     }
 
@@ -136,7 +133,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
     public void onDown(Membership.PeerDown down) {
         overdue.remove(down.id());
         if (peers.rank(down.id()) == Rank.SERVER_WITH_DISK) {
-            departed.put(down.id(), new Departed(peers.name(down.id()), Rank.SERVER_WITH_DISK));
+            departed.put(down.id(), peers.name(down.id()));
         } else {
             setFilters.accept(down.id(), List.of());
         }

@@ -9,7 +9,6 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.model.TopicTrie;
 import io.nexusd.model.Utf8Order;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 
 /**
  * The routes of topics: the local subscriptions, peers and groups that get a message. Owns the tries of filters and a bounded cache of
@@ -187,16 +185,9 @@ public final class RouteTable implements JobRoutes {
         if (before == null) {
             return;
         }
-        List<String> after = ordered(filters);
-        List<String> changed = new ArrayList<>();
-        difference(before, after, removed -> {
-            removePeerInterest(id, removed);
-            changed.add(removed);
-        });
-        difference(after, before, added -> {
-            addPeerInterest(id, added);
-            changed.add(added);
-        });
+        List<String> after = FilterLists.ordered(filters);
+        List<String> changed = FilterLists.compare(
+                before, after, removed -> removePeerInterest(id, removed), added -> addPeerInterest(id, added));
         interestByPeer.put(id, after);
         peerInterestBytes += Topic.memoryOfFilters(after) - Topic.memoryOfFilters(before);
         invalidate(changed);
@@ -205,30 +196,6 @@ public final class RouteTable implements JobRoutes {
     /** Replaces the filters of the stored sessions of a node, which may have left. */
     void setStoredFilters(NodeId id, List<String> filters) {
         invalidate(storing.set(id, filters));
-    }
-
-    /** The distinct filters in byte order. Nodes send them so, in which case the list is returned unchanged. */
-    private static List<String> ordered(List<String> filters) {
-        for (int i = 1; i < filters.size(); i++) {
-            if (Utf8Order.INSTANCE.compare(filters.get(i - 1), filters.get(i)) >= 0) {
-                return filters.stream().distinct().sorted(Utf8Order.INSTANCE).toList();
-            }
-        }
-        return filters;
-    }
-
-    /** Finds the elements of an ordered list that another ordered list does not have, in one pass over both. */
-    private static void difference(List<String> list, List<String> other, Consumer<String> found) {
-        int at = 0;
-        for (String one : list) {
-            int order = -1;
-            while (at < other.size() && (order = Utf8Order.INSTANCE.compare(other.get(at), one)) < 0) {
-                at++;
-            }
-            if (at == other.size() || order != 0) {
-                found.accept(one);
-            }
-        }
     }
 
     void removePeer(NodeId id) {

@@ -4,7 +4,6 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Topic;
 import io.nexusd.model.TopicTrie;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,19 +18,10 @@ final class StoringPeers {
     /** Replaces the filters of a node, and returns those that have come or gone. */
     List<String> set(NodeId peer, List<String> filters) {
         List<String> before = filtersByPeer.getOrDefault(peer, List.of());
-        Set<String> gone = new HashSet<>(before);
-        Set<String> changed = new LinkedHashSet<>();
-        for (String filter : filters) {
-            if (!gone.remove(filter)) {
-                trie.add(filter, peer);
-                changed.add(filter);
-            }
-        }
-        gone.forEach(filter -> trie.remove(filter, peer));
-        changed.addAll(gone);
-        bytes += Topic.memoryOfFilters(filters) - Topic.memoryOfFilters(before);
-        filtersByPeer.compute(peer, (id, old) -> filters.isEmpty() ? null : filters);
-        return List.copyOf(changed);
+        List<String> after = FilterLists.ordered(filters);
+        bytes += Topic.memoryOfFilters(after) - Topic.memoryOfFilters(before);
+        filtersByPeer.compute(peer, (id, old) -> after.isEmpty() ? null : after);
+        return FilterLists.compare(before, after, gone -> trie.remove(gone, peer), added -> trie.add(added, peer));
     }
 
     List<NodeId> match(String topic) {

@@ -1,5 +1,6 @@
 package io.nexusd.mesh.gossip;
 
+import io.nexusd.model.StoredFilter;
 import java.util.List;
 
 /**
@@ -11,6 +12,10 @@ final class MemberInterest {
     static final int LARGE_FILTERS = 256;
 
     private List<String> filters = List.of();
+
+    /** The filters without the marks of stored sessions. */
+    private List<String> unmarked = List.of();
+
     private long hash;
     /** Of the stored interest; it only grows. 0 where the member does not state it. */
     private long revision;
@@ -101,6 +106,7 @@ final class MemberInterest {
     boolean store(List<String> newFilters, long newHash, long newRevision) {
         boolean changed = !known || !filters.equals(newFilters);
         filters = newFilters;
+        unmarked = changed ? StoredFilter.withoutMarks(newFilters) : unmarked;
         hash = newHash;
         revision = newRevision;
         known = true;
@@ -122,6 +128,10 @@ final class MemberInterest {
 
     List<String> filters() {
         return filters;
+    }
+
+    List<String> unmarkedFilters() {
+        return unmarked;
     }
 
     /** The hash that the member sent with the stored filters. */

@@ -8,7 +8,6 @@ import io.nexusd.model.Endpoint;
 import io.nexusd.model.FetchAttempts;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
-import io.nexusd.model.StoredFilter;
 import io.nexusd.proto.mesh.GossipFrame.Alive;
 import io.nexusd.proto.mesh.GossipFrame.Rumour;
 import java.util.List;
@@ -325,7 +324,7 @@ final class RemoteMember {
                 suspected ? State.SUSPECTED : State.ALIVE,
                 isNeighbour || suspected ? heardWallMs : Math.max(heardWallMs, rumouredWallMs),
                 interest.hash(),
-                StoredFilter.withoutMarks(interest.filters()),
+                interest.unmarkedFilters(),
                 linked,
                 linked ? Optional.of(encrypted) : Optional.empty(),
                 Optional.ofNullable(reachedAt),

@@ -8,7 +8,6 @@ import io.nexusd.core.session.Notice.BackpressureWarning;
 import io.nexusd.core.session.Notice.BackpressureWarning.Cause;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.storage.Journal;
-import io.nexusd.model.QueueFill;
 import io.nexusd.model.Settings;
 import io.nexusd.telemetry.Meters;
 import java.util.List;
@@ -275,7 +274,7 @@ public final class DeliveryQueue implements BackpressureMonitor.Receiver {
     }
 
     public double fill() {
-        return QueueFill.of(queue.size(), queue.limit(), queue.bytes(), effectiveByteLimit());
+        return queue.fill(effectiveByteLimit());
     }
 
     public long byteLimit() {
