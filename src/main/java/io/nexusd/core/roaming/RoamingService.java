@@ -276,7 +276,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         if (node.isMoving()
                 || committing > 0
                 || (mayGetHeir && undelivered() > 0)
-                || (peers.isRetiring() && remaining() + pages.sender().sessions() > 0)) {
+                || (peers.isRetiring() && remaining() > 0)) {
             return Optional.of("a server with a data directory and free memory for the sessions");
         }
         // The holders change to another keeper of this rank, and then release their replicas.
@@ -288,13 +288,12 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     @Override
     public void reportLeftovers(boolean isOnDisk, Drainable.Losses losses) {
-        if (remaining() > undelivered()) {
+        if (node.sessions() > undelivered()) {
             LOG.info(
                     "sessions stay {} sessions={}",
                     !node.isRemote()
                             ? "in the data directory until this node starts again"
-                            : "at the server that stores them",
-                    remaining());
+                            : "at the server that stores them", node.sessions());
         }
         if (pages.sender().sessions() > 0) {
             LOG.info(
@@ -309,9 +308,9 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                         : "these MQTT sessions and named subscriptions end");
     }
 
-    /** The number of sessions that no other node has taken yet. */
+    /** The number of sessions that no other node has taken yet, or whose pages are still here. */
     public int remaining() {
-        return node.sessions();
+        return node.sessions() + pages.sender().sessions();
     }
 
     /** The number of sessions that would end with this process. */
