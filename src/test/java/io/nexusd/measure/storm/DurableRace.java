@@ -131,10 +131,12 @@ public final class DurableRace implements Callable<Integer> {
     private void measureJetStream() throws Exception {
         Path directory = Launch.directory("durable");
         List<NatsServer> servers = NatsServer.ofOtherVersion(directory, REPLICAS);
-        try (Connection publisher = servers.getFirst().connect()) {
+        Connection publisher = servers.getFirst().connect();
+        try {
             WorkQueueStream.create(publisher, TOPIC, StorageType.File, REPLICAS);
             measure("JetStream", new JetStreamContender(publisher.jetStream(), servers.getLast()));
         } finally {
+            publisher.close();
             servers.forEach(NatsServer::close);
             ShellCommand.run("rm", "-rf", directory.toString());
         }

@@ -23,8 +23,10 @@ final class BodyCounts {
     private final NavigableMap<Long, Span> byFirst = new TreeMap<>();
     private long bodyBytes;
 
-    /** Adds a reference to some messages. Those that had none count with the given size. */
-    void hold(long first, long last, long bytesEach) {
+    /** Adds a reference to some messages. Those that had none count with the given size, rounded so that similar spans can join. */
+    void hold(long first, long last, long averageBytes) {
+        long step = Math.max(1, Long.highestOneBit(averageBytes) / 8);
+        long bytesEach = Math.ceilDiv(averageBytes, step) * step;
         cutBefore(first);
         cutBefore(last + 1);
         for (long next = first; next <= last; next = byFirst.get(next).last() + 1) {
@@ -35,6 +37,18 @@ final class BodyCounts {
                 bodyBytes += (span.last() - next + 1) * bytesEach;
             }
             byFirst.put(next, new Span(span.last(), span.pages() + 1, span.bytesEach()));
+        }
+        joinAt(last + 1);
+        joinAt(first);
+    }
+
+    private void joinAt(long number) {
+        Span span = byFirst.get(number);
+        Map.Entry<Long, Span> lower = byFirst.lowerEntry(number);
+        if (span != null
+                && lower != null
+                && lower.getValue().equals(new Span(number - 1, span.pages(), span.bytesEach()))) {
+            byFirst.put(lower.getKey(), byFirst.remove(number));
         }
     }
 

@@ -32,6 +32,9 @@ final class PageStore {
 
     private static final int RECENT_DIVISOR = 64;
 
+    /** The part of the memory limit that the descriptions of all pages may take. */
+    private static final int INDEX_DIVISOR = 4;
+
     private record Identity(String messageId, String topic, String origin, long number) {}
 
     private final Disk disk;
@@ -108,7 +111,10 @@ final class PageStore {
     /** What a session may add to its pages on this disk and to those that are on their way here. It has no room unless that is positive. */
     long roomFor(long storedBytes, long awaitedBytes) {
         BacklogRoom room = new BacklogRoom(capacityBytes, counts.bodyBytes() + awaitedBytes);
-        return disk.refusal(Table.SESSIONS, "").isPresent() ? 0 : room.shareBytes() - storedBytes - awaitedBytes;
+        return indexBytes() > bus.memory().limit() / INDEX_DIVISOR
+                        || disk.refusal(Table.SESSIONS, "").isPresent()
+                ? 0
+                : room.shareBytes() - storedBytes - awaitedBytes;
     }
 
     /** The memory of further messages that may wait for the next commit. */
@@ -272,7 +278,7 @@ final class PageStore {
     }
 
     /** The memory that grows with the pages. */
-    long indexBytes() {
+    private long indexBytes() {
         return indexBytes + counts.heldBytes();
     }
 

@@ -44,4 +44,15 @@ class BodyCountsTest {
             assertThat(counts.bodyBytes()).isEqualTo(10L * (NUMBERS - gaps.cardinality()));
         }
     }
+
+    @Test
+    void shouldNeedOneEntryForManySmallPages() {
+        BodyCounts counts = new BodyCounts();
+        counts.hold(1, 1, 250);
+        long ofOne = counts.heldBytes();
+
+        IntStream.rangeClosed(2, 1000).forEach(number -> counts.hold(number, number, 250 + number % 3));
+
+        assertThat(counts.heldBytes()).isEqualTo(ofOne);
+    }
 }
