@@ -14,9 +14,12 @@ public record BacklogRoom(long capacityBytes, long usedBytes) {
     private static final int GUARANTEED_DIVISOR = 16;
 
     /** Returns the room that a budget leaves, in which the used bytes are charged already. */
-    static BacklogRoom of(MemoryBudget budget, long usedBytes) {
+    static BacklogRoom of(MemoryBudget budget, long usedBytes, boolean isAtKeeper) {
+        // A keeper of the same size stores a quarter of its limit for one node. A session is to be full before its
+        // keeper declines it.
+        long maxBytes = isAtKeeper ? budget.limit() / 16 * 5 : Shares.storedSessions(budget.limit());
         long available = Math.max(budget.limit() / GUARANTEED_DIVISOR, usedBytes + budget.room(Holder.RETAINED));
-        return new BacklogRoom(Math.min(Shares.storedSessions(budget.limit()), available), usedBytes);
+        return new BacklogRoom(Math.min(maxBytes, available), usedBytes);
     }
 
     /** What one session may hold at present. */

@@ -273,7 +273,7 @@ public final class SessionStore {
         if (load == null) {
             bus.memory().setStored(messages.queuedBytes());
         }
-        return BacklogRoom.of(bus.memory(), messages.queuedBytes() + pages.indexBytes());
+        return BacklogRoom.of(bus.memory(), messages.queuedBytes(), isRemote);
     }
 
     /** The used part of what a single session may have in pages; see {@link BacklogRoom#fill}. Only while sessions are stored. */
