@@ -9,9 +9,12 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
+import io.nexusd.proto.notes.Wire.BacklogPage;
 import io.nexusd.proto.notes.Wire.FullSessions;
+import io.nexusd.proto.notes.Wire.PageAnswer;
 import io.nexusd.proto.notes.Wire.Roll;
 import io.nexusd.proto.notes.Wire.RollCall;
+import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.proto.notes.Wire.Testament;
 import io.nexusd.proto.notes.Wire.Title;
 import java.util.List;
@@ -125,6 +128,18 @@ public final class Roaming {
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Query<Void, Void> COMMITTED = Query.patient("roaming.committed");
 
+    /** Sessions have moved away, and their pages are still on the disk of this node. */
+    @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
+    public static final Address<LeftPages> PAGES_LEFT = new Address<>("roaming.pages-left");
+
+    /** The session of such a page no longer needs it. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<TakenPage> PAGE_TAKEN = new Address<>("roaming.page-taken");
+
+    /** A server has a page of a session of this node. The reply that it is done follows the commit. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Query<OfferedPage, PageAnswer> PAGE_OFFERED = Query.patient("roaming.page-offered");
+
     /** Lists or ends the sessions of all nodes. */
     @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
     public static final Query<RollCall, GetMqttClientsResponse> CENSUS = Query.patient("roaming.census");
@@ -139,6 +154,23 @@ public final class Roaming {
 
     private Roaming() {}
 
+    /** Pages without their session. The serial differs each time that a page is left. */
+    public record LeftPages(List<StoredPage> pages, long serial) {
+        public LeftPages {
+            pages = List.copyOf(pages);
+        }
+    }
+
+    /** A page that was left under this serial. */
+    public record TakenPage(long id, long serial) {}
+
+    /** A page, with its messages if the session has asked for them. */
+    public record OfferedPage(Title title, BacklogPage page, List<Storage.Row> messages) {
+        public OfferedPage {
+            messages = List.copyOf(messages);
+        }
+    }
+
     /**
      * A stored session that has ended.
      *
@@ -149,8 +181,8 @@ public final class Roaming {
     /** Whether the keeper has no data directory, although nobody has chosen that. */
     public record KeeperPlace(boolean isLacking) {}
 
-    /** The stored number of other nodes, and the latest reading of the clock of the mesh that the stored sessions may contain. */
-    public record Loaded(Members members, long clock) {}
+    /** The stored number of other nodes, the latest reading of the clock of the mesh that the stored sessions may contain, and the commits so far. */
+    public record Loaded(Members members, long clock, long commits) {}
 
     /** A number of other nodes that may have sessions, and its highest value of the last day. */
     public record Members(int count, int peak) {}
@@ -228,8 +260,8 @@ public final class Roaming {
      * A session between two nodes.
      *
      * @param state in the encoding of its frontend
-     * @param messages those that its client has yet to get, in order
-     * @param passed which messages it has ever taken in, in the encoding of the sessions; empty unless it is or was stored
+     * @param messages those in memory that its client has yet to get, in order
+     * @param passed which messages it has ever taken in, and the list of its pages, in the encoding of the sessions; empty unless it is or was stored
      * @param isStored whether it stays on the disk of its node until another one has taken it
      */
     public record Parcel(Title epoch, Bytes state, List<Envelope> messages, Bytes passed, boolean isStored) {

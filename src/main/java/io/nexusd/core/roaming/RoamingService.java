@@ -38,6 +38,10 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private static final String NO_KEEPER =
             "no server has room for the MQTT sessions and durable subscriptions of this node; delete unused ones, or give the servers more memory or a higher data.max-bytes";
 
+    // Other nodes quote these in the error of a publish, and cut a longer text.
+    private static final String NO_SERVER = "the sidecar reaches no server; start a server";
+    private static final String NO_ROOM = "no server has room for its sessions; check the servers";
+
     private final Bus bus;
     private final Disk disk;
     private final EndingRows endings;
@@ -50,6 +54,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private final Placement placement;
     private final RemoteJournal journal;
     private final KeptSessions kept;
+    private final PageExchange pages;
     private final Mirrors mirrors;
     private final Mirroring mirroring;
     private final FullFilters full;
@@ -74,7 +79,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         placement = notes.peers().placement();
         journal = new RemoteJournal(notes.peers());
         kept = new KeptSessions(notes.peers(), disk, bus.memory(), node, this);
-        mirrors = new Mirrors(notes.peers(), disk, node, this, notes::wake);
+        pages = new PageExchange(bus, notes, disk, node, journal::isStored);
+        mirrors = new Mirrors(notes.peers(), disk, node, this, pages.sender(), notes::wake);
         mirroring = new Mirroring(bus, meters, notes, disk, directory, mirrors);
         full = new FullFilters(notes.peers());
         census = new ClientCensus(
@@ -112,6 +118,10 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                 })));
         bus.on(Roaming.RESTORED, node::onRestored);
         bus.on(Roaming.ENDED, node::onEnded);
+        bus.on(Roaming.PAGES_LEFT, left -> {
+            mirroring.onPagesLeft();
+            pages.onLeft(left);
+        });
         bus.on(Roaming.FULL, own -> {
             full.setOwn(own.getFullList());
             notes.wake();
@@ -119,7 +129,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         bus.on(Roaming.LOADED, loaded -> {
             hasDisk = true;
             node.onLoaded(loaded);
-            mirroring.onLoaded(node.sessions() > 0);
+            mirroring.onLoaded(node.sessions() > 0, loaded.commits());
             notes.wake();
         });
         bus.on(Roaming.PROTECTION, node::onProtection);
@@ -147,6 +157,13 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     /** Why a publish is refused; empty unless a full session of the mesh wants it. */
     public Optional<String> refusal(Envelope message) {
         return full.refusal(message);
+    }
+
+    /** Why the last commit of the sessions of a sidecar is only in its memory; empty if a server has it. */
+    public Optional<String> whyInMemory() {
+        return journal.isStored() || !placement.isSidecar(notes.peers().self())
+                ? Optional.empty()
+                : Optional.of(journal.isDeclined() ? NO_ROOM : NO_SERVER);
     }
 
     /** Reads what the earlier processes have left. */
@@ -271,13 +288,17 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     @Override
     public void reportLeftovers(boolean isOnDisk, Drainable.Losses losses) {
-        if (remaining() > undelivered()) {
+        if (node.sessions() > undelivered()) {
             LOG.info(
                     "sessions stay {} sessions={}",
                     !node.isRemote()
                             ? "in the data directory until this node starts again"
-                            : "at the server that stores them",
-                    remaining());
+                            : "at the server that stores them", node.sessions());
+        }
+        if (pages.sender().sessions() > 0) {
+            LOG.info(
+                    "older messages of sessions stay in the data directory, and their keeper or the next start of this node passes them on sessions={}",
+                    pages.sender().sessions());
         }
         losses.add(
                 Meters.Unplaced.SESSIONS,
@@ -287,9 +308,9 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                         : "these MQTT sessions and named subscriptions end");
     }
 
-    /** The number of sessions that no other node has taken yet. */
+    /** The number of sessions that no other node has taken yet, or whose pages are still here. */
     public int remaining() {
-        return node.sessions();
+        return node.sessions() + pages.sender().sessions();
     }
 
     /** The number of sessions that would end with this process. */
@@ -364,6 +385,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             case SESSION_CHANGES -> kept.onChanges(from, note.getSessionChanges());
             case SESSIONS_STORED -> journal.onVerdict(from, note.getSessionsStored());
             case MIRROR_CHANGES, MIRROR_STORED, MIRROR_OFFER -> mirroring.onNote(from, note);
+            case PAGE_OFFERS, PAGE_ANSWER -> pages.onNote(from, note);
             case FULL_SESSIONS -> full.onNote(from, note.getFullSessions());
             default -> node.onNote(from, note);
         }
@@ -403,19 +425,25 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         isWaiting |= mirroring.advance();
         node.setMirrorKeeper(mirroring.keeper());
         isWaiting |= node.advance();
+        pages.advance();
         charge();
         return isWaiting || isCounting;
     }
 
     private void charge() {
-        memory.set(node.willBytes() + journal.heldBytes() + full.heldBytes() + mirroring.heldBytes());
+        memory.set(node.willBytes()
+                + journal.heldBytes()
+                + full.heldBytes()
+                + mirroring.heldBytes()
+                + pages.sender().heldBytes());
     }
 
     @Override
     public void tick() {
         node.tick();
         kept.tick();
-        mirroring.tick(node.sessions() > 0);
+        pages.sender().tick();
+        mirroring.tick(node.sessions() + pages.sender().sessions() > 0);
         full.tick();
         journal.standby().reconsider();
         if (hasDisk
