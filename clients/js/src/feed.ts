@@ -116,8 +116,9 @@ export class Feed implements SettlementListener {
 
   /** Stops and continues reading. The daemon queues messages meanwhile; other streams of the connection are not affected. */
   pause(isPaused: boolean): void {
-    this.#isPaused = isPaused;
-    if (isPaused && !this.#isFinishing) {
+    // The daemon limits the jobs of a worker, and the cancellation of a running job must not wait behind the others.
+    this.#isPaused = isPaused && !(this.isAcknowledged && this.request.group);
+    if (this.#isPaused && !this.#isFinishing) {
       this.#stream?.pause();
     } else {
       this.#stream?.resume();
