@@ -43,8 +43,8 @@ class BoundsTest {
     private static final long OBJECT_BYTES = 1024;
 
     /** Times, ratios, and numbers that are part of a format. */
-    private static final Pattern NO_BOUND =
-            Pattern.compile(".*_(NS|MS|DIVISOR)|.*_NS_PER_.*|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|FNV_PRIME|UNCOUNTED");
+    private static final Pattern NO_BOUND = Pattern.compile(
+            ".*_(NS|MS|DIVISOR)|.*_NS_PER_.*|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|FNV_PRIME|HASH_MULTIPLIER|NONE|UNCOUNTED");
 
     @Test
     void shouldListEveryLargeConstant() throws IOException {
