@@ -60,16 +60,24 @@ class TrackedDeadLetterSimulationTest {
     }
 
     private Message last(List<MessageEvent> events, int count) {
-        sim.await("a message", () -> events.stream().filter(MessageEvent::hasMessage).count() == count);
-        return events.stream().filter(MessageEvent::hasMessage).toList().getLast().getMessage();
+        sim.await(
+                "a message",
+                () -> events.stream().filter(MessageEvent::hasMessage).count() == count);
+        return events.stream()
+                .filter(MessageEvent::hasMessage)
+                .toList()
+                .getLast()
+                .getMessage();
     }
 
     private AckRequest.Builder report() {
-        return AckRequest.newBuilder().setSubscriptionId(worker.getFirst().getSubscriptionInfo().getSubscriptionId());
+        return AckRequest.newBuilder()
+                .setSubscriptionId(worker.getFirst().getSubscriptionInfo().getSubscriptionId());
     }
 
     private TrackedJob call(String method) {
-        return client.stream(method, List.of(JobRequest.newBuilder().setId(id).build()), TrackedJob.parser()).getFirst();
+        return client.stream(method, List.of(JobRequest.newBuilder().setId(id).build()), TrackedJob.parser())
+                .getFirst();
     }
 
     private TrackedJob await(JobStage state) {
@@ -82,7 +90,8 @@ class TrackedDeadLetterSimulationTest {
         client.acknowledge(report().addRejected(last(worker, 1).getDeliveryId()).setError("oops"));
 
         assertThat(await(JobStage.JOB_FAILED).getError()).isEqualTo("oops");
-        assertThat(List.of(last(observer, 1), last(undertaker, 1))).noneMatch(message -> message.containsHeaders(JobHeaders.TRACKED_BY));
+        assertThat(List.of(last(observer, 1), last(undertaker, 1)))
+                .noneMatch(message -> message.containsHeaders(JobHeaders.TRACKED_BY));
 
         client.unsubscribe(undertaker.getFirst().getSubscriptionInfo().getSubscriptionId());
         sim.run(Duration.ofSeconds(2));
@@ -92,7 +101,8 @@ class TrackedDeadLetterSimulationTest {
         AckRequest.Builder done = report().addDeliveryIds(delivery);
         done.addResultsBuilder().setDeliveryId(delivery).setPayload(ByteString.copyFromUtf8("at last"));
         client.acknowledge(done);
-        assertThat(await(JobStage.JOB_DONE).getResult().getPayload().toStringUtf8()).isEqualTo("at last");
+        assertThat(await(JobStage.JOB_DONE).getResult().getPayload().toStringUtf8())
+                .isEqualTo("at last");
     }
 
     @Test
@@ -108,7 +118,10 @@ class TrackedDeadLetterSimulationTest {
     void shouldMakeNoDeadLetterOfACancelledJob() {
         long delivery = last(worker, 1).getDeliveryId();
         assertThat(call("CancelJob").getStopping()).isTrue();
-        sim.await("the order to stop", Duration.ofSeconds(1), () -> worker.getLast().getCancelledJobs().getDeliveryIdsList().contains(delivery));
+        sim.await(
+                "the order to stop",
+                Duration.ofSeconds(1),
+                () -> worker.getLast().getCancelledJobs().getDeliveryIdsList().contains(delivery));
 
         client.acknowledge(report().addRejected(delivery).setGiveUp(true));
 

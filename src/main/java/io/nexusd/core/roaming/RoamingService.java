@@ -293,7 +293,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                     "sessions stay {} sessions={}",
                     !node.isRemote()
                             ? "in the data directory until this node starts again"
-                            : "at the server that stores them", node.sessions());
+                            : "at the server that stores them",
+                    node.sessions());
         }
         if (pages.sender().sessions() > 0) {
             LOG.info(

@@ -184,7 +184,9 @@ final class Dispatch {
     private static Envelope withoutInstructions(Envelope envelope) {
         return envelope.headers().isEmpty()
                 ? envelope
-                : envelope.without(JobHeaders.REQUIRE_JOB).without(JobHeaders.RESEND_ID).without(JobHeaders.TRACKED_BY);
+                : envelope.without(JobHeaders.REQUIRE_JOB)
+                        .without(JobHeaders.RESEND_ID)
+                        .without(JobHeaders.TRACKED_BY);
     }
 
     /** What this node has against a publish. */

@@ -85,9 +85,8 @@ final class JobPublishes {
         boolean isKept = false;
         local = local == null ? node.intake().begin() : local;
         for (String group : groups) {
-            Packed ofGroup = options.isTracked()
-                    ? Packed.of(Tracked.forGroup(envelope, options, group, groups))
-                    : message;
+            Packed ofGroup =
+                    options.isTracked() ? Packed.of(Tracked.forGroup(envelope, options, group, groups)) : message;
             JobCopy job = new JobCopy(group, ofGroup, status, principal);
             Admission admission = local.add(job, false, isSoleReceiver);
             batch.addJob(index, job.id(), admission);
