@@ -26,10 +26,13 @@ public final class Bounds {
             "jobs/dispatch/Leases.REMEMBERED",
             "jobs/dispatch/Leases.REMEMBERED_FAILURES",
             "jobs/dispatch/ReportedEnds.BATCH",
+            "jobs/dispatch/ReportedEnds.BATCH_BYTES",
+            "jobs/dispatch/ReportedEnds.RECENT_BYTES",
             "jobs/intake/KeyFences.MAX_TEXTS",
             "jobs/intake/Promises.MAX_PROMISES",
             "jobs/intake/Submitter.NOTE_BYTES",
             "jobs/operations/JobChanges.IDS_PER_NOTE",
+            "jobs/operations/JobChanges.MAX_NAMED_IDS",
             "jobs/replication/OpenSegments.BLOCK",
             "jobs/replication/OpenSegments.SEGMENT_BYTES",
             "jobs/replication/Repairs.WINDOW_BYTES",
@@ -38,6 +41,9 @@ public final class Bounds {
             "jobs/segment/SegmentReader.SCAN_BYTES",
             "jobs/store/JobRetention.EVICTED_AT_ONCE",
             "jobs/store/Room.MAX_PAGE_BYTES",
+            "jobs/tracking/Answers.MAX_PUSHED_BYTES",
+            "jobs/tracking/Outbox.NOTE_BYTES",
+            "jobs/tracking/Watches.MAX_UNREAD_BYTES",
             "retained/RetainedTombstones.MAX_DEPARTURES");
 
     private Bounds() {}

@@ -33,6 +33,10 @@ class BoundsTest {
             "jobs/service/JobMeters.MAX_GROUPS",
             "jobs/store/ErrorTexts.MIN_LIMIT_BYTES",
             "jobs/store/Job.NOTE_ERROR_CHARS",
+            "jobs/tracking/Answers.MAX_WAITING",
+            "jobs/tracking/LostServers.MAX_NAMES",
+            "jobs/tracking/Watchers.MAX_WATCHERS",
+            "jobs/tracking/Watches.MAX_JOBS",
             "retained/RetainedTombstones.BYTES",
             "retained/RetainedTombstones.MAX_TOMBSTONES");
 
@@ -44,7 +48,7 @@ class BoundsTest {
 
     /** Times, ratios, and numbers that are part of a format. */
     private static final Pattern NO_BOUND = Pattern.compile(
-            ".*_(NS|MS|DIVISOR)|.*_NS_PER_.*|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|FNV_PRIME|HASH_MULTIPLIER|NONE|UNCOUNTED");
+            ".*_(NS|MS|DIVISOR)|.*_NS_PER_.*|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|CANCELLED|FNV_PRIME|HASH_MULTIPLIER|NONE|UNCOUNTED");
 
     @Test
     void shouldListEveryLargeConstant() throws IOException {

@@ -39,6 +39,9 @@ public final class JobChanges {
     private static final Bytes MOVES_TO = Bytes.utf8(JobHeaders.MOVES_TO);
     private static final int IDS_PER_NOTE = 8192;
 
+    /** Each note costs its receivers a pass over their ids, so a purge of more jobs on disk frees all ids of the group. */
+    private static final int MAX_NAMED_IDS = 131_072;
+
     /** That of a UUID. The table of ids also has entries whose values are counters. */
     private static final int UUID_VARIANT = 2;
 
@@ -141,8 +144,13 @@ public final class JobChanges {
 
     /** Frees the deduplication id of a job with the next {@link #flush}. */
     public void onDeleted(JobCopy job) {
-        if (!job.message().header(DEDUP_ID).isEmpty()
-                && freed(job.group()).addMessageIds(job.message().messageId()).getMessageIdsCount() >= IDS_PER_NOTE) {
+        if (!job.message().header(DEDUP_ID).isEmpty()) {
+            free(job.group(), job.message().messageId());
+        }
+    }
+
+    private void free(String group, String messageId) {
+        if (freed(group).addMessageIds(messageId).getMessageIdsCount() >= IDS_PER_NOTE) {
             flush();
         }
     }
@@ -153,6 +161,7 @@ public final class JobChanges {
         store.select(job -> job.id.group().equals(group)
                         && !job.message().header(DEDUP_ID).isEmpty())
                 .forEach(job -> withIds.put(job, job.copy()));
+        Optional<List<UUID>> onDisk = store.backlog().withIds(group, isWhole, MAX_NAMED_IDS);
         long spilled = store.spilled();
         if (isWhole) {
             store.remove(group, Removal.DELETED);
@@ -161,7 +170,9 @@ public final class JobChanges {
         }
         withIds.keySet().removeIf(Job::isOpen);
         withIds.values().forEach(this::onDeleted);
-        if (store.spilled() < spilled) {
+        if (onDisk.isPresent()) {
+            onDisk.get().forEach(messageId -> free(group, messageId.toString()));
+        } else if (store.spilled() < spilled) {
             freed(group).setAll(true);
         }
         flush();

@@ -15,8 +15,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /** The jobs that this node owns and has only on its disk, by group. Does no I/O. Not thread-safe. */
 public final class DiskBacklog {
@@ -258,6 +260,22 @@ public final class DiskBacklog {
                 : byName.getOrDefault(name, List.of()).stream()
                         .filter(group -> group.ordered > 0)
                         .toList();
+    }
+
+    /** The message ids of the jobs of a group that have a deduplication id. Empty if they are more than a limit, or only the disk knows them. */
+    public Optional<List<UUID>> withIds(String group, boolean includesFailed, int limit) {
+        List<UUID> messageIds = new ArrayList<>();
+        for (OwnedSegment owned : of(group).segments) {
+            owned.segment.forEachId(id -> {
+                if (owned.isUnloaded(id.slot) && (includesFailed || !owned.failed.get(id.slot))) {
+                    messageIds.add(id.messageId());
+                }
+            });
+            if (messageIds.size() > limit || (!owned.segment.isRead() && owned.segment.mayHaveIds())) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(messageIds);
     }
 
     /** Has a job read before others. */
