@@ -187,8 +187,12 @@ public final class JobStore {
         select(job -> job.state == State.UNCERTAIN && isFree.test(job)).forEach(job -> rest(job, Transition.RESOLVE));
     }
 
-    /** Takes a job from the {@link DiskBacklog} into the memory. */
-    void load(OwnedSegment owned, Item item) {
+    /**
+     * Takes a job from the {@link DiskBacklog} into the memory.
+     *
+     * @param isInherited whether it counts as taken over from another node even if no worker can have it
+     */
+    void load(OwnedSegment owned, Item item, boolean isInherited) {
         JobCopy copy = item.job();
         int slot = item.slot();
         boolean mayRun = owned.doubtful.get(slot);
@@ -202,7 +206,7 @@ public final class JobStore {
             return;
         }
         replication.cache(owned.segment, item);
-        Job job = table.add(copy, owned, slot, mayRun);
+        Job job = table.add(copy, owned, slot, mayRun || isInherited);
         // The next owner asks the workers only about the jobs that it knows to have been offered.
         boolean waits = !owned.segment.wasOffered(slot) && !copy.status().isFailed();
         offer(job);

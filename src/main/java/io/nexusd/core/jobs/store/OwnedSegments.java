@@ -182,7 +182,8 @@ public final class OwnedSegments implements Ownership {
     private void loadFromMemory(OwnedSegment owned, int slot) {
         JobCopy job = owned.segment.inMemory(slot);
         if (job != null) {
-            store.load(owned, new Item(slot, owned.segment.revision(slot), job));
+            boolean isInherited = owned.segment.wasOffered(slot) && !owned.failed.get(slot);
+            store.load(owned, new Item(slot, owned.segment.revision(slot), job), isInherited);
         }
     }
 

@@ -116,7 +116,7 @@ public final class Paging {
         hasFailed |= items.isEmpty();
         for (Item item : items.orElse(List.of())) {
             if (owned.isUnloaded(item.slot())) {
-                store.load(owned, item);
+                store.load(owned, item, false);
             }
         }
     }
