@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of the runbook in the manual, on the nodes and the billing service of the example shop. */
+/** The commands of the runbook in the manual, on the nodes and the billing service of the example shop, without the pauses of that service. */
 @ExtendWith(ShowLogs.class)
 @LongRun
 class RunbookIT {
@@ -79,10 +79,11 @@ class RunbookIT {
         Iterator<String> steps = Files.readAllLines(Path.of("docs/operating/jobs.md")).stream()
                 .filter(line -> line.startsWith("nexusd-cli "))
                 .iterator();
+        String source = Files.readString(BILLING).replace("time.sleep(STEP_S)", "pass");
+        Path goodRelease = Files.writeString(dir.resolve("fixed.py"), source);
         Path badRelease = Files.writeString(
                 dir.resolve("billing.py"),
-                Files.readString(BILLING)
-                        .replace("order[\"cents\"]", "order[\"price\"]")
+                source.replace("order[\"cents\"]", "order[\"price\"]")
                         .replace("logging.basicConfig()", "logging.disable()"));
         List<String> invoices = new CopyOnWriteArrayList<>();
         try (TestDaemon a = node(0);
@@ -111,7 +112,7 @@ class RunbookIT {
             run(a, steps.next().replace("$ID", id));
 
             b.terminate();
-            try (Program fixed = billing(BILLING, a)) {
+            try (Program fixed = billing(goodRelease, a)) {
                 assertThat(run(a, steps.next())).contains("999 jobs would be retried");
                 b.exitCode(LIMIT);
                 try (TestDaemon restarted = node(1)) {

@@ -228,9 +228,17 @@ class HttpIT {
         }
     }
 
-    /** A path of the description with valid values. A lease is that of a new job. */
+    /** A path of the description with valid values. A lease or an id is that of a new job. */
     private String withParameters(String path) throws Exception {
         String take = "/v1/jobs/take?group=described&filter=described-job";
+        if (path.contains("{id}")) {
+            send(request(daemon, "/v1/jobs/take?group=tracked&filter=described-tracked")
+                    .POST(BodyPublishers.noBody()));
+            JsonObject published = new JsonObject(send(request(daemon, "/v1/publish/described-tracked?keep_ms=60000")
+                            .POST(BodyPublishers.ofString("x")))
+                    .body());
+            return path.replace("{id}", published.getString("message_id"));
+        }
         if (!path.contains("{lease}")) {
             return switch (path) {
                 case "/v1/jobs/take" -> take;
