@@ -23,6 +23,7 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.MessageIds;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.jobs.ErrorCount;
+import io.nexusd.proto.jobs.FreedIds;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.JobProgress;
@@ -312,16 +313,30 @@ class JobTaskTest extends DispatchFixture {
     }
 
     @Test
-    void shouldFreeAllIdsOnlyIfAPurgeDeletesUnreadRows() {
+    void shouldFreeOnlyTheIdsOfPurgedJobs() {
         UUID waiting = remember(admit(job(DEDUP_ID, "1")).copy());
         UUID failed = remember(admit(job(GROUP, failed(), DEDUP_ID, "2")).copy());
-        IdTable.Entry mark = store.ids().put(id(1, HOUR));
+        UUID done = remember(job());
+        JobCopy onDisk = job(DEDUP_ID, "3");
+        spill(onDisk);
+        UUID spilled = remember(onDisk);
         changes.purge(GROUP, false);
         assertThat(store.ids().get("w", waiting)).isNull();
+        assertThat(store.ids().get("w", spilled)).isNull();
         assertThat(store.ids().get("w", failed)).isNotNull();
-        spill(1, GROUP, JobStatus.NEW);
-        changes.purge(GROUP, false);
-        assertThat(store.ids().get("w", failed)).isNull();
+        assertThat(store.ids().get("w", done)).isNotNull();
+    }
+
+    @Test
+    void shouldFreeAllIdsButNoMarkIfAPurgeCannotNameThem() {
+        JobCopy onDisk = job(DEDUP_ID, "1");
+        spill(onDisk);
+        UUID spilled = remember(onDisk);
+        IdTable.Entry mark = store.ids().put(id(1, HOUR));
+        assertThat(store.backlog().withIds(GROUP, false, 1)).contains(List.of(spilled));
+        assertThat(store.backlog().withIds(GROUP, false, 0)).isEmpty();
+        changes.onFreed(FreedIds.newBuilder().setGroup("w").setAll(true).build());
+        assertThat(store.ids().get("w", spilled)).isNull();
         assertThat(store.ids().get("w", mark.digest())).isEqualTo(mark);
     }
 
