@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -92,7 +93,7 @@ final class JobWatches {
      * @param ended is completed with the last state. If the caller fails it, the watch ends
      */
     void add(String id, Consumer<JobState> onState, CompletableFuture<JobState> ended) {
-        if (!loop.run(() -> add(id, new Watcher(onState, ended)))) {
+        if (!loop.run(() -> add(id.toLowerCase(Locale.ROOT), new Watcher(onState, ended)))) {
             ended.completeExceptionally(new NexusdException(Reason.CLOSED, "the client is closed"));
         }
     }

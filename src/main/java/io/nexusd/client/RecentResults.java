@@ -8,9 +8,9 @@ import java.util.SequencedMap;
  * result too. A job whose result has left this memory runs again. Not thread-safe.
  */
 final class RecentResults {
-    private static final long MAX_BYTES = 8 * 1024 * 1024;
+    private static final long MAX_BYTES = 16 * 1024 * 1024;
 
-    /** The estimated size of an entry without its payload. It limits the entries to 16,384. */
+    /** The estimated size of an entry without its payload. It limits the entries to 32,768. */
     private static final int ENTRY_BYTES = 512;
 
     private final SequencedMap<String, JobOutput> byId = new LinkedHashMap<>();

@@ -13,6 +13,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -113,6 +114,16 @@ class ClientTrackedJobsIT {
             assertThat(state.attempts()).isOne();
             assertThat(state.keptUntil()).isEqualTo(state.endedAt().map(end -> end.plus(Duration.ofDays(1))));
         }
+    }
+
+    /** Some databases print a UUID in that form. */
+    @Test
+    void shouldFindAJobByItsIdInUpperCase() {
+        client.work(group, job -> JobOutput.of("done"));
+        String id = client.submit(topic, "hello").id().toUpperCase(Locale.ROOT);
+
+        assertThat(client.result(id, LIMIT).text()).isEqualTo("done");
+        assertThat(client.cancel(id).stage()).isEqualTo(Stage.DONE);
     }
 
     @Test
