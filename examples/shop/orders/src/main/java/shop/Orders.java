@@ -26,7 +26,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public class Orders {
     private static final Duration PRICE_TIMEOUT = Duration.ofSeconds(5);
-    private static final String KEEP_MS = String.valueOf(Duration.ofDays(1).toMillis());
+    private static final Duration KEEP = Duration.ofDays(1);
 
     record Cart(String item, int quantity, String customer) {}
 
@@ -58,7 +58,7 @@ public class Orders {
                 .toString();
         Order order = new Order(id, cart.item(), cart.quantity(), Long.parseLong(cents));
         Receipt receipt = nexusd.publishJob("orders/placed", order,
-                job -> job.dedupId(id).orderKey(customer).header("nexusd-keep-ms", KEEP_MS));
+                job -> job.dedupId(id).orderKey(customer).keep(KEEP));
         return new Confirmation(order, receipt.messageId(), receipt.copies(), receipt.isDuplicate());
     }
 
