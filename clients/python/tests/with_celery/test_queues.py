@@ -130,6 +130,27 @@ class QueuesTest(unittest.TestCase):
         with self.assertRaisesRegex(ChannelError, "NOT_FOUND"):
             consumer.consume()
 
+    def test_gives_a_task_once_although_a_second_worker_is_just_starting(self) -> None:
+        queue = Queue("shared", Exchange("x", "fanout"), auto_delete=True)
+        self.consume(queue)
+        # Other options make another client, as in another process.
+        other = self.enterContext(Connection(self.url, transport_options={"timeout": LIMIT_S}))
+        late: list[Any] = []
+        starting = Consumer(other, [queue], on_message=late.append)
+        self.producer.publish("first", exchange="x", headers={"task": "add", "id": "1"})
+        self.assertEqual(self.bodies(1), ["first"])
+        self.producer.publish("notice", exchange="x")
+        until(lambda: queue(other).queue_declare(passive=True).message_count)
+        starting.consume()
+        other.drain_events(timeout=LIMIT_S)
+        self.assertEqual([message.payload for message in late], ["notice"])
+
+    def test_refuses_a_task_for_a_temporary_queue_whose_worker_has_left(self) -> None:
+        self.consume(Queue("brief", expires=LIMIT_S)).cancel()
+        other = self.enterContext(Connection(self.url, transport_options={"timeout": LIMIT_S}))
+        with self.assertRaisesRegex(ChannelError, "no queue takes the task"):
+            Producer(other).publish("", routing_key="brief", headers={"task": "add", "id": "1"})
+
     def test_refuses_a_task_that_no_queue_takes(self) -> None:
         shop = Shop(self)
         with self.assertRaisesRegex(OperationalError, "no queue takes the task"):

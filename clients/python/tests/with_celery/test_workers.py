@@ -80,6 +80,8 @@ class ControlTest(unittest.TestCase):
                     "options": {"auto_delete": True},
                 }
                 control.add_consumer(queue, destination=[f"{name}@test"], reply=True, timeout=LIMIT_S, **options)
+        # A worker replies before it consumes.
+        until(lambda: all("Started consuming from shared" in shop.log(name) for name in ("one", "two")))
         shop.send("mark", "all", queue=Broadcast("all"))
         shop.send("mark", "shared", queue=Queue("shared", auto_delete=True))
         until(lambda: len(shop.starts()) >= 3)

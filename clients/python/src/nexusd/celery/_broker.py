@@ -95,20 +95,14 @@ class Broker:
         if queues and not envelope.exchange:
             return
         needs_receiver = envelope.is_task and not queues and self.exchange_kinds.get(envelope.exchange) != "fanout"
-        if needs_receiver:
-            self._stop_collecting(envelope)
+        if envelope.is_task:
+            topic = self.topics.of_task(topic)
         receipt = self.client.publish(topic, payload, content_type=CONTENT_TYPE, ttl=envelope.ttl_s)
         if needs_receiver and not (receipt.receivers or receipt.copies):
             raise ChannelError(
                 f"no queue takes the task with the exchange {envelope.exchange!r} and the routing key"
                 f" {envelope.routing_key!r}; declare a durable queue, or start the worker of the temporary one"
             )
-
-    def _stop_collecting(self, task: Envelope) -> None:
-        """The sender of a task declares its queue too. A temporary one that it does not read would swallow the task."""
-        for queue in self._temporary.copy().values():
-            if not queue.consumers and queue.takes(task):
-                self.delete_temporary(queue)
 
     def _publish_job(self, queue: str, payload: bytes, envelope: Envelope) -> None:
         topic = self.topics.queue(queue)

@@ -153,8 +153,8 @@ class Channel(base.StdChannel):
         if (temporary := self._declared(queue)) is None:
             reader = JobReader(broker, queue, self._transport.lease_s, wake)
         else:
-            if not no_ack and temporary.owner is None:
-                temporary.share()
+            if not no_ack:
+                temporary.set_working(True)
             reader = TemporaryReader(broker, temporary, wake)
         consumer_tag = consumer_tag or str(uuid.uuid4())
         self.consumers.add(consumer_tag, Consumer(reader, bool(no_ack), lambda each: callback(self._message(each))))

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import Protocol, cast
 
 from .._deliveries import Deliveries
-from .._errors import fresh
+from .._errors import NexusdError, fresh
 from .._message import Lease, Message
 from ._broker import Broker
 from ._temporary import TemporaryQueue
@@ -100,5 +100,15 @@ class TemporaryReader:
             self._queue.put_back(message)
         if self._on_ready is not None:
             self._queue.leave(self._on_ready)
-            if self._queue.is_auto_delete and not self._queue.consumers:
+            if not self._queue.consumers:
+                self._on_unused()
+
+    def _on_unused(self) -> None:
+        if self._queue.is_auto_delete:
+            self._broker.delete_temporary(self._queue)
+        elif self._queue.owner is None:
+            try:
+                self._queue.set_working(False)
+            except NexusdError:
+                # It would go on taking the tasks of other workers.
                 self._broker.delete_temporary(self._queue)

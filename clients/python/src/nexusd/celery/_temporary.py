@@ -20,7 +20,11 @@ _REMEMBERED_IDS = 4096
 
 
 class TemporaryQueue:
-    """Collects the messages of one plain subscription for each binding. For any number of threads."""
+    """Collects the messages of one plain subscription for each binding. For any number of threads.
+
+    Every process that declares a queue has its own copy of it. So tasks arrive only while the process works on the
+    queue: an earlier task would run here and on another worker, and a sender of tasks would swallow them.
+    """
 
     def __init__(self, client: Client, topics: Topics, name: str) -> None:
         self.name = name
@@ -31,7 +35,7 @@ class TemporaryQueue:
         self.message_ttl_s = math.inf
         self._client = client
         self._topics = topics
-        self._group: str | None = None
+        self._is_working = False
         self._subscribing = threading.RLock()
         self._subscriptions: dict[Binding, Subscription] = {}
         self._lock = threading.Lock()
@@ -55,11 +59,6 @@ class TemporaryQueue:
     def touch(self) -> None:
         self._used_at = monotonic()
 
-    def takes(self, envelope: Envelope) -> bool:
-        with self._subscribing:
-            bindings = list(self._subscriptions)
-        return any(each.exchange == envelope.exchange and each.matches(envelope.routing_key) for each in bindings)
-
     def bind(self, binding: Binding) -> None:
         with self._subscribing:
             if binding not in self._subscriptions:
@@ -70,14 +69,14 @@ class TemporaryQueue:
             for binding in [each for each in self._subscriptions if (each.exchange, each.key) == (exchange, key)]:
                 self._subscriptions.pop(binding).close()
 
-    def share(self) -> None:
-        """From now on, takes turns with the other processes that share a queue of this name."""
+    def set_working(self, is_working: bool) -> None:
+        """A working process gets tasks too, in turns with the other workers of a queue of this name."""
         with self._subscribing:
-            if self._group is None:
-                self._group = level(self.name)
-                for binding, plain in list(self._subscriptions.items()):
+            if is_working != self._is_working:
+                self._is_working = is_working
+                for binding, earlier in list(self._subscriptions.items()):
                     self._subscriptions[binding] = self._subscribe(binding)
-                    plain.drain()
+                    earlier.drain()
 
     def listen(self, on_ready: Callable[[], object]) -> None:
         with self._lock:
@@ -125,7 +124,9 @@ class TemporaryQueue:
 
     def _subscribe(self, binding: Binding) -> Subscription:
         handler = partial(self._on_message, binding)
-        return self._client.subscribe(self._topics.filter(binding), handler, group=self._group, on_event=self._on_event)
+        topic_filter = self._topics.filter(binding, with_tasks=self._is_working)
+        group = level(self.name) if self._is_working and self.owner is None else None
+        return self._client.subscribe(topic_filter, handler, group=group, on_event=self._on_event)
 
     def _on_message(self, binding: Binding, message: Message) -> None:
         envelope = Envelope.decode(message.payload)

@@ -66,8 +66,15 @@ class Topics:
         """Only the first word of the key is in the topic. It separates the events of workers from those of tasks."""
         return f"{self.prefix}/exchanges/{level(name)}/{level(routing_key.partition('.')[0])}"
 
-    def filter(self, binding: Binding) -> str:
+    def of_task(self, topic: str) -> str:
+        """The topic of a task for temporary queues, which only their workers get."""
+        return f"{topic}/task"
+
+    def filter(self, binding: Binding, with_tasks: bool) -> str:
         """Covers all messages that match the binding, and maybe others."""
+        return f"{self._filter(binding)}/#" if with_tasks else self._filter(binding)
+
+    def _filter(self, binding: Binding) -> str:
         if not binding.exchange:
             return self.queue(binding.queue)
         if binding.kind == "fanout" or (binding.kind == "topic" and binding.key.partition(".")[0] in ("*", "#")):
