@@ -32,7 +32,6 @@ public final class Bounds {
             "jobs/intake/Promises.MAX_PROMISES",
             "jobs/intake/Submitter.NOTE_BYTES",
             "jobs/operations/JobChanges.IDS_PER_NOTE",
-            "jobs/operations/JobChanges.MAX_NAMED_IDS",
             "jobs/replication/OpenSegments.BLOCK",
             "jobs/replication/OpenSegments.SEGMENT_BYTES",
             "jobs/replication/Repairs.WINDOW_BYTES",

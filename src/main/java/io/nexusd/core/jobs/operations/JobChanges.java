@@ -1,11 +1,13 @@
 package io.nexusd.core.jobs.operations;
 
+import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.replication.IdTable;
+import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.Job.State;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Carries out what operators do to jobs, together with its effect on their ids and keys. Does no I/O. Not thread-safe. */
@@ -39,8 +42,8 @@ public final class JobChanges {
     private static final Bytes MOVES_TO = Bytes.utf8(JobHeaders.MOVES_TO);
     private static final int IDS_PER_NOTE = 8192;
 
-    /** Each note costs its receivers a pass over their ids, so a purge of more jobs on disk frees all ids of the group. */
-    private static final int MAX_NAMED_IDS = 131_072;
+    /** The window of an id begins at its key owner, which a publish may reach this much later. */
+    private static final long SUBMISSION_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** That of a UUID. The table of ids also has entries whose values are counters. */
     private static final int UUID_VARIANT = 2;
@@ -144,15 +147,28 @@ public final class JobChanges {
 
     /** Frees the deduplication id of a job with the next {@link #flush}. */
     public void onDeleted(JobCopy job) {
-        if (!job.message().header(DEDUP_ID).isEmpty()) {
-            free(job.group(), job.message().messageId());
+        String id = job.message().header(DEDUP_ID);
+        if (!id.isEmpty()) {
+            UUID digest = digests.ofId(job.group(), job.message().topic(), job.principal(), id);
+            free(job.group(), digest, job.message().messageId());
         }
     }
 
-    private void free(String group, String messageId) {
-        if (freed(group).addMessageIds(messageId).getMessageIdsCount() >= IDS_PER_NOTE) {
+    private void free(String group, UUID digest, String messageId) {
+        FreedIds.Builder ids = freed(group)
+                .addMessageIds(messageId)
+                .addDigests(digest.getMostSignificantBits())
+                .addDigests(digest.getLeastSignificantBits());
+        if (ids.getMessageIdsCount() >= IDS_PER_NOTE) {
             flush();
         }
+    }
+
+    /** Any other id ends with the body of its job. So the notes of a purge are bounded by the table of ids, whatever the backlog. */
+    private boolean mayBeInTable(String name, OpenId id) {
+        long ageNs = peers.clock().sinceNs(id.segment.index().lastNumber());
+        return ageNs - MeshClock.SKEW_NS < rules.get().keys().windowNs() + SUBMISSION_NS
+                || store.ids().get(name, id.digest()) != null;
     }
 
     /** Deletes the backlog of a group, or all its jobs. */
@@ -161,8 +177,8 @@ public final class JobChanges {
         store.select(job -> job.id.group().equals(group)
                         && !job.message().header(DEDUP_ID).isEmpty())
                 .forEach(job -> withIds.put(job, job.copy()));
-        Optional<List<UUID>> onDisk = store.backlog().withIds(group, isWhole, MAX_NAMED_IDS);
-        long spilled = store.spilled();
+        String name = SharedFilter.nameOf(group);
+        List<OpenId> onDisk = store.backlog().ids(group, isWhole, id -> mayBeInTable(name, id));
         if (isWhole) {
             store.remove(group, Removal.DELETED);
         } else {
@@ -170,11 +186,7 @@ public final class JobChanges {
         }
         withIds.keySet().removeIf(Job::isOpen);
         withIds.values().forEach(this::onDeleted);
-        if (onDisk.isPresent()) {
-            onDisk.get().forEach(messageId -> free(group, messageId.toString()));
-        } else if (store.spilled() < spilled) {
-            freed(group).setAll(true);
-        }
+        onDisk.forEach(id -> free(group, id.digest(), id.messageId().toString()));
         flush();
     }
 
@@ -193,6 +205,24 @@ public final class JobChanges {
     }
 
     void onFreed(FreedIds ids) {
+        if (ids.getDigestsCount() != 2 * ids.getMessageIdsCount() || ids.getAll()) {
+            onFreedWithoutDigests(ids);
+            return;
+        }
+        List<IdTable.Entry> entries = new ArrayList<>();
+        for (int i = 0; i < ids.getMessageIdsCount(); i++) {
+            IdTable.Entry entry =
+                    store.ids().get(ids.getGroup(), new UUID(ids.getDigests(2 * i), ids.getDigests(2 * i + 1)));
+            // A later job may have the id by now.
+            if (entry != null && entry.messageId().equals(ids.getMessageIds(i))) {
+                entries.add(entry);
+            }
+        }
+        store.ids().remove(ids.getGroup(), entries);
+    }
+
+    /** The note of a node of release 0.6, during an upgrade. */
+    private void onFreedWithoutDigests(FreedIds ids) {
         Set<String> messageIds = new HashSet<>(ids.getMessageIdsList());
         store.ids()
                 .free(

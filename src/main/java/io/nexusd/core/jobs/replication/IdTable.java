@@ -24,9 +24,6 @@ public final class IdTable {
 
     private static final int NUMBERS = 5;
 
-    /** The size of an id in a note. */
-    public static final int ENCODED_BYTES = (NUMBERS + 1) * Long.BYTES;
-
     /**
      * The digest of an id, a value of 128 bits, and its end on the monotonic clock.
      *

@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentIndex;
@@ -15,10 +16,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
+import java.util.function.Predicate;
 
 /** The jobs that this node owns and has only on its disk, by group. Does no I/O. Not thread-safe. */
 public final class DiskBacklog {
@@ -262,20 +262,17 @@ public final class DiskBacklog {
                         .toList();
     }
 
-    /** The message ids of the jobs of a group that have a deduplication id. Empty if they are more than a limit, or only the disk knows them. */
-    public Optional<List<UUID>> withIds(String group, boolean includesFailed, int limit) {
-        List<UUID> messageIds = new ArrayList<>();
+    /** The deduplication ids of the jobs of a group that meet a condition. */
+    public List<OpenId> ids(String group, boolean includesFailed, Predicate<OpenId> condition) {
+        List<OpenId> ids = new ArrayList<>();
         for (OwnedSegment owned : of(group).segments) {
             owned.segment.forEachId(id -> {
-                if (owned.isUnloaded(id.slot) && (includesFailed || !owned.failed.get(id.slot))) {
-                    messageIds.add(id.messageId());
+                if (owned.isUnloaded(id.slot) && (includesFailed || !owned.failed.get(id.slot)) && condition.test(id)) {
+                    ids.add(id);
                 }
             });
-            if (messageIds.size() > limit || (!owned.segment.isRead() && owned.segment.mayHaveIds())) {
-                return Optional.empty();
-            }
         }
-        return Optional.of(messageIds);
+        return ids;
     }
 
     /** Has a job read before others. */

@@ -10,6 +10,7 @@ import static io.nexusd.proto.jobs.JobState.STATE_WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.Removal;
@@ -101,12 +102,17 @@ class JobTaskTest extends DispatchFixture {
         store.detach(admit(job()), lease(1, 5));
     }
 
+    /** Returns the digest under which the id of a job is remembered. */
     private UUID remember(JobCopy job) {
         UUID id = UUID.fromString(idOf(job));
+        String stated = job.message().header(JobChanges.DEDUP_ID);
+        UUID digest = stated.isEmpty()
+                ? id
+                : new Digests().ofId(job.group(), job.message().topic(), job.principal(), stated);
         store.ids()
                 .put(new IdTable.Entry(
-                        "w", id, id.getMostSignificantBits(), id.getLeastSignificantBits(), nowNs + ns(HOUR)));
-        return id;
+                        "w", digest, id.getMostSignificantBits(), id.getLeastSignificantBits(), nowNs + ns(HOUR)));
+        return digest;
     }
 
     @ParameterizedTest
@@ -328,13 +334,34 @@ class JobTaskTest extends DispatchFixture {
     }
 
     @Test
-    void shouldFreeAllIdsButNoMarkIfAPurgeCannotNameThem() {
+    void shouldKeepTheIdsOfFinishedJobsWhenALargeBacklogIsPurged() {
+        UUID done = remember(job(DEDUP_ID, "done"));
+        List<UUID> purged = new ArrayList<>();
+        for (int i = 0; i < 140_000; i++) {
+            JobCopy onDisk = job(DEDUP_ID, "id" + i);
+            spill(onDisk);
+            purged.add(remember(onDisk));
+        }
+        changes.purge(GROUP, false);
+        assertThat(store.ids().get("w", done)).isNotNull();
+        assertThat(purged).allMatch(digest -> store.ids().get("w", digest) == null);
+    }
+
+    @Test
+    void shouldNotFreeAnIdThatALaterJobHas() {
+        JobCopy deleted = job(DEDUP_ID, "1");
+        UUID digest = remember(job(DEDUP_ID, "1"));
+        changes.onDeleted(deleted);
+        changes.flush();
+        assertThat(store.ids().get("w", digest)).isNotNull();
+    }
+
+    @Test
+    void shouldFreeAllIdsButNoMarkIfAnOlderNodeCannotNameThem() {
         JobCopy onDisk = job(DEDUP_ID, "1");
         spill(onDisk);
         UUID spilled = remember(onDisk);
         IdTable.Entry mark = store.ids().put(id(1, HOUR));
-        assertThat(store.backlog().withIds(GROUP, false, 1)).contains(List.of(spilled));
-        assertThat(store.backlog().withIds(GROUP, false, 0)).isEmpty();
         changes.onFreed(FreedIds.newBuilder().setGroup("w").setAll(true).build());
         assertThat(store.ids().get("w", spilled)).isNull();
         assertThat(store.ids().get("w", mark.digest())).isEqualTo(mark);
