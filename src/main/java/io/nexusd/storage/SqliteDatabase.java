@@ -29,7 +29,7 @@ final class SqliteDatabase implements Database {
     private static final Logger LOG = LoggerFactory.getLogger(SqliteDatabase.class);
 
     /** What a row counts for in a page besides its content. */
-    private static final int ROW_BYTES = 256;
+    static final int ROW_BYTES = 256;
 
     /** Unused pages beyond these are returned, so many a second. */
     private static final int SPARE_PAGES = 2048;
@@ -398,9 +398,9 @@ final class SqliteDatabase implements Database {
             if (!Objects.equals(fileKey, fileKey())) {
                 throw new IOException(directory.file() + " was replaced while this node was running");
             }
-            execute("BEGIN IMMEDIATE");
+            statements.get("BEGIN IMMEDIATE").execute();
             work.run();
-            execute("COMMIT");
+            statements.get("COMMIT").execute();
             steps.incrementAndGet();
         } catch (SQLException | IOException e) {
             notedAtMs = 0;

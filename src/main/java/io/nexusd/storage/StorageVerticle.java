@@ -52,6 +52,9 @@ public final class StorageVerticle extends VerticleBase {
     private final AtomicLong slow = new AtomicLong();
     private final SlowDisk slowDisk = new SlowDisk();
 
+    /** Used on the thread. */
+    private final Measuring measuring = new Measuring();
+
     private Settings settings;
     private WorkerExecutor thread;
     private Database database;
@@ -144,14 +147,18 @@ public final class StorageVerticle extends VerticleBase {
 
     private Future<Optional<String>> commit(Storage.Changes changes) {
         long beganMs = MonotonicClock.nowMs();
+        boolean isTight = !room.equals(Storage.Room.ENOUGH);
         return watched(() -> {
-                    database.commit(changes.deletes(), RowCodec.encode(changes.puts()));
-                    return database.usage();
+                    List<Database.Entry> puts = RowCodec.encode(changes.puts());
+                    database.commit(changes.deletes(), puts);
+                    return measuring.isDueAfter(puts, isTight)
+                            ? Optional.of(database.usage())
+                            : Optional.<Database.Usage>empty();
                 })
                 .transform(result -> {
                     writeFailure = Optional.ofNullable(result.cause()).map(e -> failure("written", e));
                     if (result.succeeded()) {
-                        onUsage(result.result());
+                        result.result().ifPresent(this::onUsage);
                         slowDisk.onCommit(MonotonicClock.nowMs() - beganMs);
                         probeIfDue();
                     }
