@@ -75,9 +75,9 @@ final class Causes {
                                                 last, last.endNs - Checker.SETTLE.toNanos(), last.endNs))));
     }
 
-    /** A retained message is confirmed from one disk. That disk was destroyed with the message or a later one, and this daemon ended before its own commit. */
+    /** The disk of this daemon could not store the message, and the other disk with the message or a later one was destroyed. */
     private boolean hasMissedTheCommit(Daemon last, Publication message) {
-        return (reach.lastRanNs(last) - message.answeredNs < IN_TRANSIT_NS || !reach.hasSaved(last))
+        return !reach.hasSaved(last)
                 && daemons.stream()
                         .anyMatch(other -> other.hasDisk
                                 && !other.keepsDisk()

@@ -10,9 +10,11 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.sim.load.Simulated;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retained messages in data directories, on disks that lose what was not committed. */
@@ -52,6 +54,49 @@ class StoredRetainedSimulationTest {
         sim.run(ofSeconds(11));
 
         assertThat(state(sim.up(), size - 1)).containsExactlyInAnyOrder("new", "lasting");
+    }
+
+    @ParameterizedTest(name = "through a {0}, without disk {1}")
+    @CsvSource({"server, 0", "sidecar, 0", "sidecar, 1"})
+    void shouldKeepAConfirmedValueThroughTheLossOfOneDisk(String role, int lost) {
+        Simulation sim = mesh(3, 3);
+        sim.node(2).set("node.role", "sidecar").set("data.dir", "memory");
+        sim.up();
+        sim.node(1 - lost).disk().setLatency(ofMillis(200));
+        sim.node(role.equals("server") ? 0 : 2).client().publish(retained("s/a", "kept"));
+        sim.nodes().forEach(SimNode::vanish);
+        sim.node(lost).loseDisk();
+
+        assertThat(state(sim.up(), 0)).containsExactly("kept");
+    }
+
+    @ParameterizedTest(name = "node {0}")
+    @ValueSource(ints = {1, 2})
+    void shouldAvoidASecondDiskThatHangs(int hanging) {
+        Simulation sim = mesh(4, 3).up();
+        sim.node(hanging).disk().stall();
+        Duration before = sim.now();
+        for (int i = 0; i < 10; i++) {
+            sim.node(0).client().publish(retained("s/" + i, "m"));
+        }
+
+        assertThat(sim.now().minus(before)).isLessThan(ofSeconds(2));
+        assertThat(sim.node(3 - hanging).disk().rows(Table.RETAINED)).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"full", "hanging", "frozen", "killed"})
+    void shouldConfirmFromOneDiskIfTheOtherServerIs(String fault) {
+        Simulation sim = mesh(5, 2).up();
+        switch (fault) {
+            case "full" -> sim.node(1).disk().setFull(true);
+            case "hanging" -> sim.node(1).disk().stall();
+            case "frozen" -> sim.node(1).pause();
+            default -> sim.node(1).kill();
+        }
+        sim.node(0).client().publish(retained("s/a", "kept"));
+
+        assertThat(sim.node(0).disk().rows(Table.RETAINED)).isOne();
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers the {@link RetainedCommits} of nodes of a lower rank. Lives on the event loop of the router. */
+/** Answers the {@link RetainedCommits} and {@link RetainedReplicas} of other nodes. Lives on the event loop of the router. */
 final class RetainedKeeper {
     /** A message that has not followed its request within this time is fetched. */
     private static final long FETCH_NS = 250_000_000L;

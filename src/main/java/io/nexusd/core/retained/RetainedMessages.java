@@ -38,6 +38,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,6 +94,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     private final RetainedSync sync;
     private final RetainedRelay relay;
     private final RetainedCommits commits;
+    private final RetainedReplicas replicas;
     private final RetainedKeeper keeper;
     private final RetainedCatchUp catchUp;
     private final PresenceHosts hosts;
@@ -166,6 +168,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 topic -> !subscriptionsOfTopic.apply(topic).isEmpty(),
                 this::onFetched);
         commits = new RetainedCommits(peers);
+        replicas = new RetainedReplicas(peers);
         catchUp = new RetainedCatchUp(peers, sync);
         hosts = new PresenceHosts(peers.self().value());
         checks = new PresenceChecks(bus, peers.self(), store, this::take, sync::clearIgnored);
@@ -258,20 +261,22 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         return !due.isEmpty();
     }
 
-    /** Ends a burst of publishes. Completes when they are on the disk and at the keeper, as far as this node has these. */
+    /** Ends a burst of publishes. Completes when they are on the disk, at the keeper and at a replica, as far as this node has these. */
     public Future<Void> committed() {
-        Future<Void> remote = commits.committed();
+        Future<Void> kept = commits.committed();
+        Future<Void> copied = replicas.committed();
         Future<Void> local = disk == null ? Future.succeededFuture() : disk.committed();
-        if (remote.succeeded()) {
+        if (kept.succeeded() && copied.succeeded()) {
             return local;
         }
         notes.wake();
-        return remote.compose(v -> local);
+        return kept.compose(v -> local).compose(v -> copied);
     }
 
     @Override
-    public Optional<NodeId> keeper() {
-        return commits.keeper();
+    public List<NodeId> keepers() {
+        return Stream.concat(commits.keeper().stream(), replicas.replica().stream())
+                .toList();
     }
 
     @Override
@@ -340,6 +345,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         Envelope newest = envelope.publishedAt(store.timestampFor(envelope.topic(), envelope.timestampMs()));
         offer(newest);
         commits.onPublish(newest);
+        replicas.onPublish(newest, commits.keeper());
         changed();
         return newest;
     }
@@ -446,7 +452,13 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         switch (note.getKindCase()) {
             case RETAINED -> relay.onNote(from, note.getRetained());
             case STORE_RETAINED -> keeper.onRequest(from, note.getStoreRetained());
-            case RETAINED_STORED -> commits.onAnswer(from, note.getRetainedStored());
+            case RETAINED_STORED -> {
+                if (RetainedReplicas.isOwn(note.getRetainedStored())) {
+                    replicas.onAnswer(from, note.getRetainedStored());
+                } else {
+                    commits.onAnswer(from, note.getRetainedStored());
+                }
+            }
             default -> {}
         }
     }
@@ -454,6 +466,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     @Override
     public void onReset(NodeId peer) {
         commits.onReset(peer);
+        replicas.onReset(peer);
         sync.onReset(peer);
     }
 
@@ -500,7 +513,8 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     @Override
     public boolean advance() {
         keeper.advance();
-        return commits.advance() || keeper.isWaiting();
+        boolean awaitsReplica = replicas.advance();
+        return commits.advance() || awaitsReplica || keeper.isWaiting();
     }
 
     /** Adds a subscription that gets the retained messages which are fetched from now on. */

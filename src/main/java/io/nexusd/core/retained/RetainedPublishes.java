@@ -20,9 +20,9 @@ public interface RetainedPublishes {
     /** Stores a retained publish of a peer; returns those of the subscriptions that have not got the message yet. */
     List<Long> onPeerMessage(Envelope envelope, List<Long> subscriptions);
 
-    /** The node of a higher rank that has to get the last publish, also if it is no neighbour. */
-    default Optional<NodeId> keeper() {
-        return Optional.empty();
+    /** The servers whose commits the last publish waits for. They have to get it, also if they are no neighbours. */
+    default List<NodeId> keepers() {
+        return List.of();
     }
 
     /** A publish is not stored because no server is in reach, which is temporary. */

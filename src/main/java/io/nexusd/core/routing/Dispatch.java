@@ -229,7 +229,7 @@ final class Dispatch {
             if (envelope.retain()) {
                 peers.addAll(routes.neighbours(envelope.topic()));
                 // Before its greeting, a message would hide the earlier ones from the keeper. It fetches this one then.
-                retained.keeper().filter(routes::hasPeer).ifPresent(peers::addKeeper);
+                retained.keepers().stream().filter(routes::hasPeer).forEach(peers::addKeeper);
             }
             receivers = peers.receivers();
         }

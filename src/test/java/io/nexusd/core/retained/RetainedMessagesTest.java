@@ -465,7 +465,7 @@ class RetainedMessagesTest {
     void shouldConfirmAPublishAfterItsKeeper() {
         NodeId keeper = router.add("disk", Rank.SERVER_WITH_DISK);
         router.run(() -> retained.onPublish(message("a", 1)));
-        assertThat(retained.keeper()).contains(keeper);
+        assertThat(retained.keepers()).containsExactly(keeper);
         Future<Void> committed = router.call(retained::committed);
         retained.onReset(keeper);
         router.pass(30);
