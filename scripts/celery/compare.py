@@ -5,6 +5,7 @@ The tasks have late acknowledgements and no results. Each reports to a pipe, so 
 
 import contextlib
 import os
+import signal
 import socket
 import statistics
 import subprocess
@@ -19,6 +20,7 @@ app = Celery("compare")
 app.conf.update(task_acks_late=True, task_ignore_result=True)
 
 START_S = 120
+SETTLE_S = 1
 
 
 @app.task(name="report")
@@ -30,11 +32,12 @@ def report(pipe: str) -> None:
 @contextlib.contextmanager
 def running(log: Path, *command: str) -> Iterator[None]:
     with log.open("ab") as output:
-        process = subprocess.Popen(command, stdout=output, stderr=output, cwd=Path(__file__).parent)
+        process = subprocess.Popen(command, stdout=output, stderr=output, cwd=Path(__file__).parent, process_group=0)
     try:
         yield
     finally:
-        process.terminate()
+        # In an orderly shutdown, the pool of Celery may wait 30 s for the result of its last task.
+        os.killpg(process.pid, signal.SIGKILL)
         process.wait()
 
 
@@ -62,13 +65,15 @@ def measure(url: str, directory: Path, tasks: int) -> tuple[float, float, float]
             run(tasks // 5 + 1)
             rate = tasks / run(tasks)
             latencies_ms = [1000 * run(1) for _ in range(tasks // 10 + 2)]
+            # An unacknowledged task would run again in the next round.
+            time.sleep(SETTLE_S)
     return rate, statistics.median(latencies_ms), statistics.quantiles(latencies_ms, n=100, method="inclusive")[-1]
 
 
 def main(directory: Path, tasks: int, rounds: int) -> None:
     os.mkfifo(directory / "pipe")
     own, other = free_port(), free_port()
-    nexusd = ("java", "-jar", os.environ["NEXUSD_JAR"], "--bind=127.0.0.1", "--multicast=false", "--mesh-port=0")
+    nexusd = (str(Path(__file__).resolve().parents[2] / "bin/nexusd"), "--multicast=false", "--mesh-port=0")
     nexusd += ("--admin-port=0", f"--app-port={own}", f"--data-dir={directory / 'data'}")
     redis = ("redis-server", "--bind", "127.0.0.1", "--port", str(other), "--dir", str(directory), "--save", "")
     redis += ("--appendonly", "yes", "--appendfsync", "always")
