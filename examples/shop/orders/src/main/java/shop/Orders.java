@@ -64,7 +64,7 @@ public class Orders {
 
     @ExceptionHandler
     ProblemDetail notForSale(ResponderFailedException failure) {
-        return ProblemDetail.forStatusAndDetail(HttpStatus.UNPROCESSABLE_ENTITY, failure.error());
+        return ProblemDetail.forStatusAndDetail(HttpStatus.UNPROCESSABLE_CONTENT, failure.error());
     }
 
     @ExceptionHandler
