@@ -37,14 +37,19 @@ public final class TrackedStates {
     /** Why a result cannot be kept; empty if it can. */
     public static Optional<String> problemWithResult(JobData result) {
         if (result.getPayload().size() > Tracked.MAX_RESULT_BYTES) {
-            return Optional.of("its result has " + result.getPayload().size() + " bytes, and at most "
-                    + Tracked.MAX_RESULT_BYTES + " are allowed; store it elsewhere, and return its address");
+            return Optional.of(resultTooLarge(String.valueOf(result.getPayload().size())));
         }
         return result.getContentType().length() <= Tracked.MAX_CONTENT_TYPE_CHARS
                 ? Optional.empty()
                 : Optional.of("the content type of its result has "
                         + result.getContentType().length() + " characters, and at most "
                         + Tracked.MAX_CONTENT_TYPE_CHARS + " are allowed");
+    }
+
+    /** The error of a job whose result has that many bytes. */
+    public static String resultTooLarge(String size) {
+        return "its result has " + size + " bytes, and at most " + Tracked.MAX_RESULT_BYTES
+                + " are allowed; store it elsewhere, and return its address";
     }
 
     public static boolean isValidProgress(JobData progress) {

@@ -26,13 +26,15 @@ final class RequestBody implements UnfinishedRequests.Request {
 
     private final HttpExchange exchange;
     private final int maxBytes;
+    private final Consumer<String> onTooLarge;
     private final ContentCoding coding;
     private final UnfinishedRequests requests;
     private final UnfinishedRequests.Place place = new UnfinishedRequests.Place(this);
     private final Buffer body = Buffer.buffer();
     private boolean isOver;
 
-    private RequestBody(HttpExchange exchange, int maxBytes, ContentCoding coding) {
+    private RequestBody(HttpExchange exchange, int maxBytes, Consumer<String> onTooLarge, ContentCoding coding) {
+        this.onTooLarge = onTooLarge;
         this.coding = coding;
         this.exchange = exchange;
         this.maxBytes = maxBytes;
@@ -45,6 +47,20 @@ final class RequestBody implements UnfinishedRequests.Request {
      * @param receiver called when the body is complete
      */
     static void read(HttpExchange exchange, int maxBytes, Consumer<Buffer> receiver) {
+        read(
+                exchange,
+                maxBytes,
+                size -> exchange.refuse(tooLarge("payload has " + size + " bytes; at most " + maxBytes
+                        + " are allowed (app.max-payload-bytes)")),
+                receiver);
+    }
+
+    /**
+     * Reads a body that has a limit of its own.
+     *
+     * @param onTooLarge has to answer the exchange. It gets the number of bytes, or a text such as "more than 1024"
+     */
+    static void read(HttpExchange exchange, int maxBytes, Consumer<String> onTooLarge, Consumer<Buffer> receiver) {
         String transfer = String.join(", ", exchange.request().headers().getAll(HttpHeaders.TRANSFER_ENCODING));
         String stated = String.join(", ", exchange.request().headers().getAll(HttpHeaders.CONTENT_ENCODING));
         Optional<ContentCoding> coding = ContentCoding.of(stated);
@@ -62,7 +78,7 @@ final class RequestBody implements UnfinishedRequests.Request {
                             "Content-Encoding '" + SafeText.excerpt(stated) + "' is not supported; use one of "
                                     + ContentCoding.ACCEPTED));
         } else {
-            new RequestBody(exchange, maxBytes, coding.get()).read(receiver);
+            new RequestBody(exchange, maxBytes, onTooLarge, coding.get()).read(receiver);
         }
     }
 
@@ -118,11 +134,18 @@ final class RequestBody implements UnfinishedRequests.Request {
         return length.length() > 18 || Long.parseLong(length) > coding.maxEncodedBytes(maxBytes);
     }
 
+    static Problem tooLarge(String detail) {
+        return new Problem(PAYLOAD_TOO_LARGE, GrpcStatus.RESOURCE_EXHAUSTED, detail);
+    }
+
     private void refuseSize(String size) {
-        stop(new Problem(
-                PAYLOAD_TOO_LARGE,
-                GrpcStatus.RESOURCE_EXHAUSTED,
-                "payload has " + size + " bytes; at most " + maxBytes + " are allowed (app.max-payload-bytes)"));
+        isOver = true;
+        release();
+        try {
+            onTooLarge.accept(size);
+        } catch (GrpcStatusException e) {
+            exchange.refuse(e);
+        }
     }
 
     private void onChunk(Buffer chunk) {

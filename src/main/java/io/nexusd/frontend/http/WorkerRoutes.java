@@ -50,10 +50,9 @@ final class WorkerRoutes {
     static final Set<String> REJECT_PARAMETERS = Set.of("error", "delay_ms", "give_up");
 
     private static final int GONE = 410;
-    private static final int TOO_LARGE = 413;
     private static final int MAX_BODY_BYTES = 64 * 1024;
 
-    /** A result up to this size is read, so that its job fails with the reason. A larger request is refused at once. */
+    /** A result up to this size is read, so that its sender gets the answer. A larger one fails its job unread, and may lose the connection. */
     private static final int MAX_RESULT_BODY_BYTES = 4 * 1024 * 1024;
 
     private static final int MAX_JOBS = 1000;
@@ -184,23 +183,30 @@ final class WorkerRoutes {
 
     /** Acknowledges a job, with the body as its result. One that is too large fails the job. */
     void result(HttpExchange exchange, String lease) {
-        readOutput(exchange, MAX_RESULT_BODY_BYTES, result -> {
-            Optional<String> problem = TrackedStates.problemWithResult(result);
-            report(
-                    exchange,
-                    lease,
-                    problem.isEmpty()
-                            ? LeaseOrder.newBuilder().setVerb(Verb.ACKNOWLEDGE).setData(result)
-                            : LeaseOrder.newBuilder().setVerb(Verb.GIVE_UP).setError(problem.get()),
-                    () -> problem.ifPresentOrElse(
-                            text -> exchange.refuse(new Problem(
-                                    TOO_LARGE, GrpcStatus.RESOURCE_EXHAUSTED, "the job has failed: " + text)),
-                            () -> succeed(exchange)));
-        });
+        Consumer<String> fail = problem -> report(
+                exchange,
+                lease,
+                LeaseOrder.newBuilder().setVerb(Verb.GIVE_UP).setError(problem),
+                () -> exchange.refuse(RequestBody.tooLarge("the job has failed: " + problem)));
+        readOutput(
+                exchange,
+                MAX_RESULT_BODY_BYTES,
+                size -> fail.accept(TrackedStates.resultTooLarge(size)),
+                result -> TrackedStates.problemWithResult(result)
+                        .ifPresentOrElse(
+                                fail,
+                                () -> report(
+                                        exchange,
+                                        lease,
+                                        LeaseOrder.newBuilder()
+                                                .setVerb(Verb.ACKNOWLEDGE)
+                                                .setData(result))));
     }
 
     void progress(HttpExchange exchange, String lease) {
-        readOutput(exchange, Tracked.MAX_PROGRESS_BYTES, progress -> {
+        Consumer<String> refuse = size -> exchange.refuse(RequestBody.tooLarge(
+                "the progress has " + size + " bytes; at most " + Tracked.MAX_PROGRESS_BYTES + " are allowed"));
+        readOutput(exchange, Tracked.MAX_PROGRESS_BYTES, refuse, progress -> {
             if (!TrackedStates.isValidProgress(progress)) {
                 throw invalid("the content type has more than " + Tracked.MAX_CONTENT_TYPE_CHARS + " characters");
             }
@@ -211,10 +217,11 @@ final class WorkerRoutes {
         });
     }
 
-    private static void readOutput(HttpExchange exchange, int maxBytes, Consumer<JobData> handler) {
+    private static void readOutput(
+            HttpExchange exchange, int maxBytes, Consumer<String> onTooLarge, Consumer<JobData> handler) {
         Parameters.of(exchange.request().query(), Set.of());
         String contentType = exchange.header("content-type");
-        RequestBody.read(exchange, maxBytes, body -> {
+        RequestBody.read(exchange, maxBytes, onTooLarge, body -> {
             try {
                 handler.accept(JobData.newBuilder()
                         .setPayload(ByteString.copyFrom(body.getBytes()))
@@ -299,7 +306,9 @@ final class WorkerRoutes {
 
     /** Reads the parameters in the URL and in the body, which is a form or a JSON object. */
     private static void read(HttpExchange exchange, Set<String> known, Consumer<Parameters> handler) {
-        RequestBody.read(exchange, MAX_BODY_BYTES, body -> {
+        Consumer<String> refuse = size -> exchange.refuse(RequestBody.tooLarge(
+                "the parameters have " + size + " bytes; at most " + MAX_BODY_BYTES + " are allowed"));
+        RequestBody.read(exchange, MAX_BODY_BYTES, refuse, body -> {
             try {
                 String query = Stream.of(Objects.toString(exchange.request().query(), ""), asQuery(body))
                         .flatMap(part -> Stream.of(part.split("&")))

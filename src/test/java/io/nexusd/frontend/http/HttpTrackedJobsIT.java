@@ -1,5 +1,6 @@
 package io.nexusd.frontend.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.security.TokenFile;
@@ -7,6 +8,8 @@ import io.nexusd.testkit.Program;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -146,6 +149,29 @@ class HttpTrackedJobsIT {
         assertThat(report(take("large"), "result", "x".repeat(65_537))).isEqualTo(413);
 
         assertThat(json("GET", "jobs/" + id).encode()).contains("\"failed\"", "65537 bytes, and at most 65536");
+    }
+
+    @Test
+    void shouldFailAJobWhoseResultIsTooLargeToBeRead() throws IOException {
+        String id = submit("large");
+        String head = "POST /v1/leases/" + take("large") + "/result HTTP/1.1\r\nHost: node\r\n"
+                + "Authorization: Bearer ada\r\nExpect: 100-continue\r\nContent-Length: 7000000\r\n\r\n";
+
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.appPort())) {
+            socket.getOutputStream().write(head.getBytes(UTF_8));
+            assertThat(socket.getInputStream()).asString(UTF_8).contains(" 413 ", "the job has failed");
+        }
+
+        assertThat(json("GET", "jobs/" + id).encode()).contains("\"failed\"", "7000000 bytes, and at most 65536");
+    }
+
+    @Test
+    void shouldNameTheLimitOfAProgress() {
+        HttpResponse<String> response =
+                begin("ada", "POST", "leases/any/progress", "x".repeat(1025)).join();
+
+        assertThat(response.statusCode()).isEqualTo(413);
+        assertThat(response.body()).contains("progress has 1025 bytes", "1024").doesNotContain("max-payload-bytes");
     }
 
     @Test
