@@ -151,15 +151,14 @@ final class Deliveries {
 
     /** The jobs of these deliveries of the present stream are cancelled. Releases the unstarted jobs, and signals the others. */
     synchronized void cancel(Set<Long> deliveryIds) {
-        Predicate<ReceivedMessage> isNamed = job -> job.isTracked()
-                && stream.equals(job.acknowledger())
+        Predicate<ReceivedMessage> isNamed = job -> stream.equals(job.acknowledger())
                 && deliveryIds.contains(job.delivery().deliveryId());
         for (ReceivedMessage job : waiting.keySet().stream().filter(isNamed).toList()) {
             waiting.remove(job);
             job.postponeInTurn(0);
         }
         claims.unreported().stream()
-                .filter(isNamed)
+                .filter(isNamed.and(ReceivedMessage::isTracked))
                 .forEach(job -> job.tracking().cancel());
     }
 

@@ -94,7 +94,7 @@ public final class JobOutput {
         }
         return contentType.length() <= MAX_CONTENT_TYPE_CHARS
                 ? ""
-                : "the content type of the " + kind + " has " + contentType.length() + " characters, and at most "
+                : "the " + kind + " has a content type of " + contentType.length() + " characters, and at most "
                         + MAX_CONTENT_TYPE_CHARS + " are allowed; shorten it";
     }
 

@@ -35,8 +35,7 @@ final class TrackedJobs {
 
     static NexusdException failureOf(GrpcStatus status, String text) {
         return status == GrpcStatus.UNIMPLEMENTED
-                ? new NexusdException(
-                        Reason.REJECTED, "the daemon is of a version without tracked jobs; upgrade the daemon")
+                ? new NexusdException(Reason.REJECTED, "the daemon is too old for tracked jobs; upgrade it")
                 : Failures.of(status, text);
     }
 

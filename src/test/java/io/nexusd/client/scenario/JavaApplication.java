@@ -42,6 +42,7 @@ final class JavaApplication {
     private final String name;
     private final Map<String, String> options;
     private final NexusdClient client;
+    private final JavaTracking tracking;
     private final AtomicLong faultEndMs = new AtomicLong();
     private final ScheduledExecutorService publishing = Executors.newSingleThreadScheduledExecutor();
 
@@ -59,6 +60,7 @@ final class JavaApplication {
             builder.closeTimeout(Duration.ofMinutes(2));
         }
         client = (options.containsKey("token") ? builder.tokenFile(Path.of(options.get("token"))) : builder).connect();
+        tracking = new JavaTracking(client, options, this::print);
     }
 
     public static void main(String[] args) throws IOException {
@@ -69,7 +71,7 @@ final class JavaApplication {
             Map<String, String> options = Stream.of(words)
                     .skip(2)
                     .map(word -> word.split("=", 2))
-                    .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+                    .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (earlier, later) -> later));
             JavaApplication role = roles.computeIfAbsent(words[0], name -> new JavaApplication(name, options));
             new Thread(() -> role.run(words[1])).start();
         }
@@ -111,7 +113,9 @@ final class JavaApplication {
             case "withdraw" -> presence.close();
             case "close" -> close();
             case "drain" -> client.drain();
-            default -> throw new IllegalArgumentException(command);
+            case "submit" -> tracking.submit(jobMessage());
+            case "perform" -> client.subscribe(subscription(), tracking::perform);
+            default -> tracking.run(command);
         }
         print("did", command);
     }
@@ -246,7 +250,7 @@ final class JavaApplication {
         }
     }
 
-    private String job() {
+    private Message jobMessage() {
         Message job = Message.of(
                 options.get("topic"), options.getOrDefault("text", "0,sleep,0").replace(',', ' '));
         job = options.containsKey("delay") ? job.delay(Duration.ofMillis(number("delay", 0))) : job;
@@ -254,7 +258,11 @@ final class JavaApplication {
                 ? job.deliverAt(Instant.ofEpochMilli(Long.parseLong(options.get("due"))))
                 : job;
         job = options.containsKey("id") ? job.dedupId(options.get("id")) : job;
-        job = options.containsKey("key") ? job.orderKey(options.get("key")) : job;
+        return options.containsKey("key") ? job.orderKey(options.get("key")) : job;
+    }
+
+    private String job() {
+        Message job = jobMessage();
         try {
             job = options.containsKey("required") ? job.requireJob() : job;
             Receipt receipt =

@@ -30,7 +30,7 @@ class TrackedJobsIT {
 
     @BeforeAll
     static void start(@TempDir Path data) {
-        applications = TrackedQueue.applications();
+        applications = Application.inEachLanguage();
         builder = TestDaemon.onLoopback("tracked").environment("NEXUSD_DATA_DIR", data.toString());
         daemon = builder.start().awaitReady();
     }
@@ -259,9 +259,9 @@ class TrackedJobsIT {
     }
 
     private static List<String> logged(Role role, String id) {
-        return role.application()
-                .errors()
-                .lines()
+        // The logger of Java writes to standard output.
+        return Stream.of(role.application().errors(), role.application().otherOutput())
+                .flatMap(String::lines)
                 .filter(line -> line.contains(id))
                 .toList();
     }

@@ -39,7 +39,7 @@ class TrackedProtocolIT {
 
     @BeforeAll
     static void start() {
-        applications = TrackedQueue.applications();
+        applications = Application.inEachLanguage();
     }
 
     @AfterAll

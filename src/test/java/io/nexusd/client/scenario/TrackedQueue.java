@@ -23,13 +23,6 @@ final class TrackedQueue implements AutoCloseable {
         this.address = address;
     }
 
-    /** The clients that have the commands for tracked jobs. */
-    static List<Application> applications() {
-        List<Language> languages = List.of(Language.JAVASCRIPT, Language.PYTHON, Language.ASYNCIO, Language.GO);
-        languages.forEach(Language::command);
-        return languages.stream().map(Application::new).toList();
-    }
-
     /** Gives a command to a new client without waiting for it. Its options replace the defaults. */
     Role send(String command, String options) {
         Role role = application.send((command + " topic=" + topic + " at=" + address + " " + options).strip());
