@@ -119,9 +119,13 @@ class QueuesTest(unittest.TestCase):
             with Connection(self.url) as connection:
                 Consumer(connection, [Queue(f"q{number}", Exchange("x", "fanout"), **kinds[number % 3])]).consume()
             self.assertEqual(self.client.publish(f"{self.prefix}/queues/q{number}", b"").copies, 0)
-        # A declaration ends the expired queues.
-        Queue("last", exclusive=True)(self.connection).declare()
-        until(lambda: self.client.publish(f"{self.prefix}/exchanges/x/key", b"").receivers == 0)
+
+        def count_receivers() -> int:
+            # A declaration ends the queues that have expired by then.
+            Queue("last", exclusive=True)(self.connection).declare()
+            return self.client.publish(f"{self.prefix}/exchanges/x/key", b"").receivers
+
+        until(lambda: count_receivers() == 0)
         self.assertEqual(self.client.list_retained(f"{self.prefix}/#"), [])
 
     def test_makes_no_group_of_a_temporary_queue_that_has_ended(self) -> None:
