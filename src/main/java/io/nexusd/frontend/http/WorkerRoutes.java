@@ -186,7 +186,7 @@ final class WorkerRoutes {
         Consumer<String> fail = problem -> report(
                 exchange,
                 lease,
-                LeaseOrder.newBuilder().setVerb(Verb.GIVE_UP).setError(problem),
+                LeaseOrder.newBuilder().setVerb(Verb.GIVE_UP).setError(JobStatus.cut(problem)),
                 () -> exchange.refuse(RequestBody.tooLarge("the job has failed: " + problem)));
         readOutput(
                 exchange,
