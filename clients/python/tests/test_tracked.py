@@ -62,9 +62,16 @@ class BlockingTest(unittest.TestCase):
         self.client.close()
         self.assertRaises(nexusd.ClosedError, next, states)
 
+    def test_tells_with_a_timeout_of_zero_whether_a_job_has_its_result(self) -> None:
+        done, delayed = self.client.submit(self.topic, "a"), self.client.submit(self.topic, "b", delay=3600)
+        self.jobs.receive(LIMIT_S).ack(result="there")
+        done.result(LIMIT_S)
+        self.assertEqual(done.result(0).text(), "there")
+        self.assertRaisesRegex(TimeoutError, "it is delayed$", delayed.result, 0)
+
     def test_refuses_wrong_arguments(self) -> None:
         for keep in (0, timedelta(days=15)):
-            with self.assertRaisesRegex(ValueError, "keep is"):
+            with self.assertRaisesRegex(ValueError, "keep is .* from 0.001 to 1209600 seconds"):
                 self.client.submit(self.topic, "a", keep=keep)
         with self.assertRaisesRegex(TypeError, "'retain' is unknown"):
             self.client.submit(self.topic, "a", retain=True)  # type: ignore[call-arg]

@@ -90,7 +90,7 @@ def seconds(low: float, high: float = 1e12) -> Rule:
         if not isinstance(value, int | float) or isinstance(value, bool):
             raise wrong_type(name, value, "a number of seconds")
         if not low <= value <= high:
-            raise ValueError(f"{name} is {value}; it must be from {low:g} to {high:g} seconds")
+            raise ValueError(f"{name} is {value}; it must be from {low:.10g} to {high:.10g} seconds")
 
     return check
 

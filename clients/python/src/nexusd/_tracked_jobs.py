@@ -98,12 +98,15 @@ class TrackedJobs:
         deadline = monotonic() + (timeout_s or 0)
         with self.watch(job_id) as watch:
             last: JobState | None = None
-            while state := (yield from (watch.next() if timeout_s is None else watch.next_by(deadline))):
+            while state := (yield from (watch.next_by(deadline) if timeout_s else watch.next())):
                 if state.result is not None:
                     return state.result
                 if watch.is_over:
                     raise JobFailedError(state)
                 last = state
+                if timeout_s == 0:
+                    # It has asked for the present state only.
+                    break
             reason = watch.silence() if last is None else f"it is {last.state}"
             raise TimeoutError(f"job {job_id} has no result within {timeout_s} s; {reason}")
 
