@@ -23,7 +23,7 @@ export interface WatchJobOptions {
 }
 
 export interface JobResultOptions extends WatchJobOptions {
-  /** The longest wait, after which the call fails with `DEADLINE_EXCEEDED`; by default there is no limit. */
+  /** The longest wait, after which the call fails with `DEADLINE_EXCEEDED`; by default there is no limit. With 0, it waits only for the present state. */
   readonly timeoutMs?: number;
 }
 
@@ -64,6 +64,10 @@ export function tracked(options: SubmitOptions): PublishOptions {
 function notFound(id: string): NexusdError {
   const reasons = 'it was not submitted, or by another principal, or its outcome has expired';
   return new NexusdError('NOT_FOUND', `no tracked job has the id '${id.slice(0, MAX_ID_LENGTH)}'; ${reasons}`);
+}
+
+function noResult({ id, state }: JobState, limitMs: number): string {
+  return `job ${id} has no result within ${limitMs} ms; it is ${state}`;
 }
 
 function checked(id: string): string {
@@ -139,7 +143,12 @@ export class TrackedJobs {
   async result(id: string, options: JobResultOptions = {}): Promise<JobOutput> {
     checkResultOptions('the options of result', options);
     let last: JobState | undefined;
-    for await (last of this.#states(id, options.signal, options.timeoutMs ?? undefined));
+    // A timeout of 0 asks for the present state only.
+    for await (last of this.#states(id, options.signal, options.timeoutMs || undefined)) {
+      if (options.timeoutMs === 0 && ['delayed', 'waiting', 'running'].includes(last.state)) {
+        throw new NexusdError('DEADLINE_EXCEEDED', noResult(last, 0));
+      }
+    }
     if (last?.result === undefined) {
       throw new JobFailedError(last as JobState);
     }
@@ -178,9 +187,9 @@ export class TrackedJobs {
   #onTimeout(id: string, latest: LatestState, limitMs: number | undefined): void {
     const { connector } = this.calls;
     const what = `no state of job ${id} has come within ${limitMs ?? this.timeoutMs} ms`;
-    const silence = connector.isConnected ? `${what}: a server that may have the job is out of reach` : connector.unavailable(what).message;
+    const silence = connector.isConnected ? `${what}: the daemon is slow, or a server that may have the job is out of reach` : connector.unavailable(what).message;
     if (limitMs !== undefined) {
-      const text = latest.job ? `job ${id} has no result within ${limitMs} ms; it is ${stateOf(latest.job).state}` : silence;
+      const text = latest.job ? noResult(stateOf(latest.job), limitMs) : silence;
       latest.onFailure(new NexusdError('DEADLINE_EXCEEDED', text));
     } else if (latest.job === undefined) {
       latest.onFailure(new NexusdError('UNAVAILABLE', silence));
