@@ -35,7 +35,7 @@ final class TrackedJobs {
 
     static NexusdException failureOf(GrpcStatus status, String text) {
         return status == GrpcStatus.UNIMPLEMENTED
-                ? new NexusdException(Reason.REJECTED, "the daemon is too old for tracked jobs; upgrade it")
+                ? new NexusdException(Reason.REJECTED, "the daemon is too old for tracked jobs; upgrade the daemon")
                 : Failures.of(status, text);
     }
 
