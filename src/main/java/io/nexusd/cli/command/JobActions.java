@@ -127,7 +127,7 @@ final class JobActions {
                     "MoveJobs",
                     ChangeJobsRequest.newBuilder().setAll(true).setTo(to),
                     "moved",
-                    "running, or on a topic that no filter of the target matches");
+                    "running, on a topic that no filter of the target matches, or tracked while the target has the message too");
         }
     }
 

@@ -401,6 +401,33 @@ class TrackedMeshTest {
     }
 
     @Test
+    void shouldCountTheAttemptThatACancellationHasStopped() {
+        String id = submit(a);
+        app.worker(GROUP, 1);
+        assertThat(cancel(id).getAttempts()).isOne();
+
+        report(app, new Jobs.LeaseEnd(app.effects.leases.removeFirst().id(), Result.RETURNED, Optional.empty()));
+
+        assertThat(state(id))
+                .extracting(TrackedState::getStage, TrackedState::getAttempts)
+                .containsExactly(Stage.CANCELLED, 1);
+    }
+
+    @Test
+    void shouldNotMoveAJobOntoAnUntrackedJobOfItsMessage() {
+        app.work(OTHER, Result.DONE);
+        String id = submit(a, JobHeaders.KEEP_GROUP, "w");
+
+        assertThat(a.run(command(JobCommand.Verb.MOVE, id).addTargets(OTHER)).getSkipped())
+                .isOne();
+
+        assertThat(app.work(OTHER, Result.DONE)).containsExactly(id);
+        assertThat(state(id))
+                .extracting(TrackedState::getStage, TrackedState::getGroup)
+                .containsExactly(Stage.WAITING, "w/j/#");
+    }
+
+    @Test
     void shouldKeepTheIdThroughARetryAndAMove() {
         String id = submit(a);
         List<TrackedState> seen = watch(List.of(id));

@@ -144,8 +144,8 @@ public final class Attempts {
         JobStatus status = next(job, reported);
         GroupTable.Group group = groups.get(job.id.group());
         if (job.isCancelled() && !status.hasLease()) {
-            // It ends as soon as it waits.
-            store.retry(job, JobStatus.due(status.deliveries(), 0, status.error(), 0), false);
+            // It ends as soon as it waits. A client releases it, which would take back an attempt that was reported.
+            store.retry(job, JobStatus.due(Math.max(status.deliveries(), job.attempts()), 0, status.error(), 0), false);
         } else if (status.isFailed()) {
             store.fail(job, status);
         } else if (status.hasLease()) {

@@ -5,6 +5,7 @@ import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.operations.Selections.Selection;
+import io.nexusd.core.jobs.operations.TargetLookups.Found;
 import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Place;
@@ -77,7 +78,7 @@ final class JobTask {
     private final Set<String> busyKeys = new HashSet<>();
 
     /** For the messages of the present step that the owners were asked for, whether the target has them. */
-    private final Map<String, Boolean> inTarget = new HashMap<>();
+    private final Map<String, Found> inTarget = new HashMap<>();
 
     /** The segments for which this node has waited. The node that gets one of them may have ended its part before. */
     private final Set<Segment> awaited = new HashSet<>();
@@ -357,7 +358,7 @@ final class JobTask {
         isWaiting = true;
         lookups.ask(command, unknown, result -> {
             isWaiting = false;
-            unknown.forEach(id -> inTarget.put(id, result.found().contains(id)));
+            unknown.forEach(id -> inTarget.put(id, result.found().getOrDefault(id, Found.NONE)));
             progress.addAllSilentNodes(result.silent());
             if (!result.silent().isEmpty()) {
                 steps.clear();
@@ -419,7 +420,10 @@ final class JobTask {
     private boolean change(JobCopy job, JobState state, Place place) {
         boolean deletes = command.getVerb() == Verb.DELETE;
         Optional<JobCopy> successor = deletes ? Optional.empty() : JobEdits.successor(job, state, command);
-        if (!deletes && successor.isEmpty()) {
+        Found twin = inTarget.getOrDefault(job.message().messageId(), Found.NONE);
+        // Its id would never get an outcome.
+        boolean losesTracking = twin == Found.UNTRACKED && place.segment().isTracked(place.slot());
+        if (!deletes && (successor.isEmpty() || losesTracking)) {
             progress.setSkipped(progress.getSkipped() + 1);
             return false;
         }
@@ -442,7 +446,7 @@ final class JobTask {
             return true;
         } else if (command.getVerb() != Verb.MOVE) {
             changes.add(successor.orElseThrow(), place);
-        } else if (!inTarget.getOrDefault(job.message().messageId(), false)) {
+        } else if (twin == Found.NONE) {
             changes.move(job, successor.orElseThrow().group(), place, isKeyBusy(job));
         }
         return true;

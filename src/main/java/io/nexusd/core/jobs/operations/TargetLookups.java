@@ -32,13 +32,20 @@ final class TargetLookups {
 
     private static final int MAX_SEARCHES = 256;
 
+    /** The kind of job that the target has of a message. */
+    enum Found {
+        NONE,
+        UNTRACKED,
+        TRACKED
+    }
+
     /** The messages that the target has, and the names of the owners that have not answered. */
-    record Result(Set<String> found, List<String> silent) {}
+    record Result(Map<String, Found> found, List<String> silent) {}
 
     private static final class Question {
         private final JobLookup lookup;
         private final Consumer<Result> reply;
-        private final Set<String> found = new HashSet<>();
+        private final Map<String, Found> found = new HashMap<>();
 
         /** By the owners whose answer has not ended, when they were last heard. */
         private final Map<NodeId, Long> heardNs = new TreeMap<>();
@@ -140,7 +147,8 @@ final class TargetLookups {
         }
         if (answer.getEnded()) {
             question.heardNs.remove(from);
-            question.found.addAll(answer.getMessageIdsList());
+            answer.getMessageIdsList().forEach(id -> question.found.putIfAbsent(id, Found.UNTRACKED));
+            answer.getTrackedIdsList().forEach(id -> question.found.put(id, Found.TRACKED));
         } else {
             question.heardNs.replace(from, peers.clock().nowNs());
         }

@@ -57,6 +57,7 @@ final class TargetSearch {
     private final NavigableSet<String> wanted = new TreeSet<>();
 
     private final Set<String> found = new TreeSet<>();
+    private final Set<String> tracked = new TreeSet<>();
 
     private JobLookup lookup = JobLookup.getDefaultInstance();
     private long begunNs;
@@ -83,6 +84,7 @@ final class TargetSearch {
         isTargetMoving = false;
         steps.clear();
         found.clear();
+        tracked.clear();
         wanted.clear();
         wanted.addAll(next.getMessageIdsList());
         return true;
@@ -103,11 +105,13 @@ final class TargetSearch {
      */
     JobsFound answer() {
         noteMoves();
+        boolean namesJobs = isEnded() && !isTargetMoving;
         return JobsFound.newBuilder()
                 .setOperation(lookup.getOperation())
                 .setSerial(lookup.getSerial())
                 .setEnded(isEnded())
-                .addAllMessageIds(isEnded() && !isTargetMoving ? found : Set.of())
+                .addAllMessageIds(namesJobs ? found : Set.of())
+                .addAllTrackedIds(namesJobs ? tracked : Set.of())
                 .build();
     }
 
@@ -183,6 +187,9 @@ final class TargetSearch {
             return false;
         }
         found.add(message.messageId());
+        if (segment.isTracked(item.slot())) {
+            tracked.add(message.messageId());
+        }
         return true;
     }
 }
