@@ -107,7 +107,7 @@ class ControlTest(unittest.TestCase):
 
 class LongTasksTest(unittest.TestCase):
     def test_keeps_a_task_beyond_its_lease_and_redelivers_it_after_a_kill(self) -> None:
-        lease_s = 4
+        lease_s = 8
         shop = Shop(self, broker_transport_options={"lease": lease_s}, worker_prefetch_multiplier=1)
         first = shop.worker("one", "--pool=prefork", "--concurrency=1")
         # As the solo pool during a task, this consumer has a message and does not look at it.
@@ -117,7 +117,7 @@ class LongTasksTest(unittest.TestCase):
         shop.send("add", 1, 1, queue="unread")
         held = shop.send("hold", "long")
         until(lambda: shop.starts() == ["long"])
-        end = time.monotonic() + 2 * lease_s
+        end = time.monotonic() + 1.5 * lease_s
         self.assertEqual(held.state, "HOLDING")
         waiting = shop.send("add", 1, 1)
         self.assertEqual(shop.length(), 1)

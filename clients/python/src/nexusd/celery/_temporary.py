@@ -126,7 +126,10 @@ class TemporaryQueue:
         handler = partial(self._on_message, binding)
         topic_filter = self._topics.filter(binding, with_tasks=self._is_working)
         group = level(self.name) if self._is_working and self.owner is None else None
-        return self._client.subscribe(topic_filter, handler, group=group, on_event=self._on_event)
+        subscription = self._client.subscribe(topic_filter, handler, group=group, on_event=self._on_event)
+        # A queue that ends discards its messages in any case.
+        subscription._consumer.reports_discards = False
+        return subscription
 
     def _on_message(self, binding: Binding, message: Message) -> None:
         envelope = Envelope.decode(message.payload)
@@ -151,7 +154,7 @@ class TemporaryQueue:
                 self._end = event
                 self._notify()
         elif not isinstance(event, Resumed):
-            _log.warn("the queue %s reports %s", self.name, event)
+            _log.warn("the temporary queue %s may have missed messages: %s", self.name, event.reason)
 
     def _notify(self) -> None:
         for listener in self._listeners:
