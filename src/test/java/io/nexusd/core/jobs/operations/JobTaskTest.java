@@ -10,7 +10,6 @@ import static io.nexusd.proto.jobs.JobState.STATE_WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.Removal;
