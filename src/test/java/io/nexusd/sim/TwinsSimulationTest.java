@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,5 +100,30 @@ class TwinsSimulationTest {
         assertThat(done).isPositive();
         assertThat(runsAtBothServers()).isEqualTo(JOBS - done);
         sim.checkNothingLost();
+    }
+
+    @ParameterizedTest(name = "with workers on the servers: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldNotRepeatAJobWhoseEndManyOthersHaveFollowed(boolean onServers) {
+        sim = new Simulation(1, 5).scaleDown(512).declare("workers", "jobs");
+        sim.select(0, 1, 2).forEach(server -> server.set("data.dir", "data"));
+        sim.select(3, 4).forEach(sidecar -> sidecar.set("node.role", "sidecar"));
+        sim.up(0, 1, 3, 4).run(ofSeconds(3));
+        List<Worker> workers = (onServers ? List.of(0, 1) : List.of(4))
+                .stream().map(node -> sim.worker("workers", "jobs", node)).toList();
+        publisher = sim.publisher(3);
+        publisher.publish("jobs", 1).awaitConfirmed();
+
+        sim.cutOneWay(sim.select(0, 1), sim.select(3));
+        publisher.publish("jobs", JOBS);
+        sim.run(ofMillis(100));
+        sim.node(2).start();
+        sim.publisher(0).every(ofMillis(10), "jobs");
+        publisher.awaitConfirmed();
+        sim.run(ofSeconds(5));
+
+        assertThat(workers.stream().flatMap(worker -> worker.started().stream()))
+                .containsAll(publisher.publications())
+                .doesNotHaveDuplicates();
     }
 }

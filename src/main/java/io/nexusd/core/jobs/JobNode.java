@@ -342,7 +342,7 @@ public final class JobNode {
 
     private void onInquiry(NodeId from, Note question) {
         boolean hasReported = leases.reportTracked(from, question.getInquire());
-        Outcomes held = leases.holding(from, question.getInquire());
+        Outcomes held = leases.holding(from, question.getInquire(), submitted.doneInDoubt());
         Note answer = Note.newBuilder().setHolding(held).build();
         boolean hasClaimed = leaseCalls.onInquiry(from);
         if (!hasClaimed && !hasReported && held.getOutcomesCount() == 0 && !from.equals(peers.self())) {

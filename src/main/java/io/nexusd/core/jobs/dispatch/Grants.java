@@ -398,6 +398,10 @@ public final class Grants {
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
         store.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
+        // The first owner of a repeated job knows of its end for longer than the node of its worker.
+        if (store.all().stream().anyMatch(Job::mayBeDoneElsewhere)) {
+            peers.placement().jobOwners().stream().filter(peers::isReachable).forEach(concerned::add);
+        }
 
         // The question must not overtake the grants that are on their way.
         Set<NodeId> lessees = new LinkedHashSet<>();

@@ -336,12 +336,12 @@ public final class Leases {
         return !asked.isEmpty();
     }
 
-    /** Answers an inquiry. The node may own any of the jobs, so it gets their reports too. */
-    public Outcomes holding(NodeId inquirer, Inquire inquiry) {
+    /** Answers an inquiry. The node may own any of the jobs, so it gets their reports too. It also learns of some {@code done} jobs of this owner. */
+    public Outcomes holding(NodeId inquirer, Inquire inquiry, Stream<JobId> done) {
         flush();
         List<JobOutcome> outcomes = new ArrayList<>();
         Predicate<JobId> isAsked = isAskedBy(inquiry);
-        Stream.concat(ends.untracked(), completed.stream())
+        Stream.concat(done, Stream.concat(ends.untracked(), completed.stream()))
                 .distinct()
                 .filter(isAsked)
                 .forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));

@@ -3,11 +3,13 @@ package io.nexusd.core.jobs.intake;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.replication.Twins;
 import io.nexusd.core.jobs.store.Job;
+import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The jobs that each node has submitted last. Only its next note shows that the node has got the answer, so it may submit these jobs to another
@@ -51,6 +53,14 @@ final class LastSubmissions {
 
     private void add(Twins.Fact fact, Taken last, Predicate<Job> applies) {
         twins.add(fact, last.jobs().stream().filter(applies).map(job -> job.id).toList());
+    }
+
+    /** The jobs that workers have done, and that their nodes may yet submit elsewhere. The end of a tracked job needs its result. */
+    Stream<JobId> done() {
+        return byLane.values().stream()
+                .flatMap(taken -> taken.jobs().stream())
+                .filter(job -> job.isDone() && !job.isTracked)
+                .map(job -> job.id);
     }
 
     /** Forgets the jobs that their nodes would have given up by now. */

@@ -212,6 +212,11 @@ public final class Submitted {
         last.onReset(member);
     }
 
+    /** The jobs that are done, although their submission may yet be repeated at another server. */
+    public Stream<JobId> doneInDoubt() {
+        return last.done();
+    }
+
     /** Forgets the senders that were declined long ago. */
     private void forgetDeclined() {
         Iterator<Long> oldest = declinedNs.values().iterator();

@@ -172,6 +172,11 @@ public final class Job {
         return status.deliveries() + (state == State.LEASED ? 1 : 0);
     }
 
+    /** Whether it waits for an inquiry, because an earlier admission of it may be done. */
+    public boolean mayBeDoneElsewhere() {
+        return mayHaveTwin && state == State.UNCERTAIN;
+    }
+
     public boolean isOpen() {
         return state != State.CLOSED;
     }

@@ -15,6 +15,7 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Inquire;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +43,7 @@ class LeasesTest extends DispatchFixture {
 
     private List<JobOutcome> holding(NodeId inquirer, String... sources) {
         return decode(leases.holding(
-                inquirer, Inquire.newBuilder().addAllSources(List.of(sources)).build()));
+                inquirer, Inquire.newBuilder().addAllSources(List.of(sources)).build(), Stream.empty()));
     }
 
     @Test
