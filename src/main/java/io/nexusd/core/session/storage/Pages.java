@@ -135,6 +135,18 @@ public final class Pages {
                                                 own -> overlaps(own, run.getOrigin(), run.getFirst(), run.getLast())));
     }
 
+    /** Whether a page has all messages of another one. A session replaces its small last page by a longer one. */
+    static boolean replaces(BacklogPage longer, BacklogPage page) {
+        return longer.getId() != page.getId()
+                && !longer.getLate()
+                && longer.getFilters() == page.getFilters()
+                && longer.getMessages() >= page.getMessages()
+                && page.getRunsCount() > 0
+                && page.getRunsList().stream()
+                        .allMatch(run -> overlaps(longer, run.getOrigin(), run.getFirst(), run.getFirst())
+                                && overlaps(longer, run.getOrigin(), run.getLast(), run.getLast()));
+    }
+
     /** The clock of the mesh at the first message of a page. */
     static long firstNumber(BacklogPage page) {
         return page.getRunsList().stream()

@@ -233,16 +233,20 @@ public final class SessionPages {
 
     /** Adds the pages of the session on its last node, or of another copy. To be called before the runs of that copy are added. */
     void addAll(List<BacklogPage> others, PassedMessages ofOther) {
-        List<BacklogPage> replaced = due().filter(page -> !isHere(page) && Pages.isAmong(page, ofOther, others))
-                .toList();
-        // The other copy brings their messages, and may have told their servers that they are done.
-        replaced.forEach(this::markLate);
         Set<Long> known =
                 pages.values().stream().map(BacklogPage::getId).collect(Collectors.toCollection(HashSet::new));
         List<BacklogPage> lacking = others.stream()
                 .filter(page -> isValid(page) && known.add(page.getId()) && !hasHad(page))
-                .map(page -> isHere(page) ? page.toBuilder().clearLate().build() : page)
+                .map(page -> page.toBuilder()
+                        .setLate(!isHere(page) && (page.getLate() || due().anyMatch(own -> Pages.replaces(own, page))))
+                        .build())
                 .toList();
+        List<BacklogPage> replaced = due().filter(page -> !isHere(page)
+                        && (Pages.isAmong(page, ofOther, others)
+                                || lacking.stream().anyMatch(other -> Pages.replaces(other, page))))
+                .toList();
+        // The other copy brings their messages, and may have told their servers that they are done.
+        replaced.forEach(this::markLate);
         if (!lacking.isEmpty() && !isEmpty() && Pages.firstNumber(lacking.getFirst()) < Pages.firstNumber(next())) {
             lacking.reversed().forEach(this::addFirst);
         } else {
