@@ -6,6 +6,7 @@ import io.nats.client.JetStream;
 import io.nats.client.api.StorageType;
 import io.nexusd.measure.Launch;
 import io.nexusd.measure.Table;
+import io.nexusd.measure.Usage;
 import io.nexusd.measure.Waiting;
 import io.nexusd.measure.WorkQueueStream;
 import io.nexusd.testkit.NatsServer;
@@ -42,6 +43,14 @@ public final class DurableRace implements Callable<Integer> {
         void awaitAll();
     }
 
+    enum Product {
+        NEXUSD,
+        JETSTREAM
+    }
+
+    /** Messages a second, and the CPU time of all servers for one message. */
+    private record Result(double rate, double cpuUs) {}
+
     @Option(names = "--durable", hidden = true)
     boolean isSelected;
 
@@ -57,51 +66,71 @@ public final class DurableRace implements Callable<Integer> {
             description = "The rounds after one that warms up; ${DEFAULT-VALUE}.")
     int rounds;
 
-    private final Table table = new Table(
-            "A durable subscriber, messages a second",
-            "system",
-            "round",
-            "live",
-            "publishing while it is away",
-            "catching up");
+    @Option(
+            names = "--systems",
+            split = ",",
+            defaultValue = "NEXUSD,JETSTREAM",
+            description = "The systems to measure; ${DEFAULT-VALUE}.")
+    List<Product> systems;
+
+    private final Table rates = table("A durable subscriber, messages a second");
+    private final Table costs = table("CPU time of the three servers, microseconds for a message");
+
+    private static Table table(String title) {
+        return new Table(title, "system", "round", "live", "publishing while it is away", "catching up");
+    }
 
     @Override
     public Integer call() throws Exception {
-        measureNexusd();
-        measureJetStream();
-        table.print();
+        if (systems.contains(Product.NEXUSD)) {
+            measureNexusd();
+        }
+        if (systems.contains(Product.JETSTREAM)) {
+            measureJetStream();
+        }
+        rates.print();
+        costs.print();
         return 0;
     }
 
-    private void measure(String system, Contender contender) throws Exception {
+    private void measure(String system, List<Long> pids, Contender contender) throws Exception {
         for (int round = 0; round <= rounds; round++) {
-            double live;
+            Result live;
             try (AutoCloseable _ = contender.subscribe()) {
-                long liveNs = System.nanoTime();
+                Usage usage = begin(system + ": live", pids);
                 contender.publish(messages);
                 contender.awaitAll();
-                live = rateSince(liveNs);
+                live = end(usage);
             }
-            long awayNs = System.nanoTime();
+            Usage usage = begin(system + ": away", pids);
             contender.publish(messages);
-            double away = rateSince(awayNs);
-            long returnedNs = System.nanoTime();
+            Result away = end(usage);
+            usage = begin(system + ": catching up", pids);
             try (AutoCloseable _ = contender.subscribe()) {
                 contender.awaitAll();
-                table.row(system, round == 0 ? "warm-up" : round, live, away, rateSince(returnedNs));
+                Result returned = end(usage);
+                Object name = round == 0 ? "warm-up" : round;
+                rates.row(system, name, live.rate(), away.rate(), returned.rate());
+                costs.row(system, name, live.cpuUs(), away.cpuUs(), returned.cpuUs());
             }
         }
     }
 
-    private double rateSince(long startedNs) {
-        return messages / Waiting.secondsSince(startedNs);
+    private static Usage begin(String step, List<Long> pids) {
+        System.err.println(step + ", processes " + pids);
+        return new Usage(pids);
+    }
+
+    private Result end(Usage usage) {
+        return new Result(messages / usage.seconds(), 1e6 * usage.cpuSeconds() / messages);
     }
 
     private void measureNexusd() throws Exception {
         try (Site site = new Site()) {
             site.awaitMesh();
             try (Events events = new Events(site.servers.getFirst(), number -> TOPIC)) {
-                measure("NexusD", new Contender() {
+                List<Long> pids = site.servers.stream().map(server -> server.process().pid()).toList();
+                measure("NexusD", pids, new Contender() {
                     @Override
                     public void publish(int count) {
                         events.fill(count);
@@ -134,7 +163,7 @@ public final class DurableRace implements Callable<Integer> {
         Connection publisher = servers.getFirst().connect();
         try {
             WorkQueueStream.create(publisher, TOPIC, StorageType.File, REPLICAS);
-            measure("JetStream", new JetStreamContender(publisher.jetStream(), servers.getLast()));
+            measure("JetStream", servers.stream().map(NatsServer::pid).toList(), new JetStreamContender(publisher.jetStream(), servers.getLast()));
         } finally {
             publisher.close();
             servers.forEach(NatsServer::close);
