@@ -256,4 +256,37 @@ class PagedSessionsSimulationTest {
         assertThat(fleet)
                 .allSatisfy(device -> assertThat(trimmed(device.texts())).isEqualTo(numbers(0, each)));
     }
+
+    @Test
+    void shouldKeepWhatIsConfirmedDuringATakeoverThatOutlastsTheAgeOfTheLogs() {
+        sim = new Simulation(1, 3).set("mqtt.port", 1883).set("history.linger-ms", 5000);
+        sim.nodes().subList(0, 2).forEach(node -> node.set("data.dir", "data"));
+        sim.node(2).set("node.role", "sidecar");
+        sim.up();
+        int devices = 300;
+        for (int i = 0; i < devices; i++) {
+            MqttDevice device = sim.mqtt(0);
+            device.connect("device-" + i);
+            device.subscribe("t/" + i);
+            device.disconnect();
+        }
+        sim.run(ofSeconds(2));
+        sim.node(1).disk().setLatency(ofSeconds(2));
+
+        sim.node(0).kill();
+        sim.await("the takeover", () -> sim.node(1).metric("nexusd_mqtt_sessions") > 0);
+        for (int i = devices / 2; i < devices; i++) {
+            assertThat(sim.node(2).client().publish("t/" + i, "x").getSuccess()).isTrue();
+        }
+        sim.run(ofSeconds(15));
+        assertThat(sim.node(1).metric("nexusd_mqtt_sessions")).isLessThan(devices);
+        sim.node(1).disk().setLatency(ofMillis(1));
+        sim.await("all sessions", () -> sim.node(1).metric("nexusd_mqtt_sessions") == devices);
+
+        List<MqttDevice> fleet =
+                IntStream.range(0, devices / 2).mapToObj(i -> sim.mqtt(1)).toList();
+        IntStream.range(0, fleet.size()).forEach(i -> fleet.get(i).connect("device-" + (devices / 2 + i)));
+        sim.run(ofSeconds(5));
+        assertThat(fleet.stream().map(MqttDevice::texts)).containsOnly(List.of("x"));
+    }
 }

@@ -32,6 +32,7 @@ public final class Joining {
     private Prospect prospect = Prospect.ALONE;
     private long dialedNs;
     private OptionalLong incompleteNs = OptionalLong.empty();
+    private OptionalLong sessionsWaitedNs = OptionalLong.empty();
     private long joinedAt = Long.MAX_VALUE;
     private boolean hasUnmetNodes;
     private boolean hasDialed;
@@ -89,6 +90,16 @@ public final class Joining {
     /** Whether that was so within this time. */
     public boolean wasIncomplete(long withinNs) {
         return incompleteNs.isPresent() && peers.clock().nowNs() - incompleteNs.getAsLong() < withinNs;
+    }
+
+    /** Stored sessions run on no node, because their server has ended and its keeper has yet to continue them. */
+    public void onSessionsWait() {
+        sessionsWaitedNs = OptionalLong.of(peers.clock().nowNs());
+    }
+
+    /** Whether that was so within this time. */
+    public boolean haveSessionsWaited(long withinNs) {
+        return sessionsWaitedNs.isPresent() && peers.clock().nowNs() - sessionsWaitedNs.getAsLong() < withinNs;
     }
 
     /** Whether this node has ever had a member. */

@@ -510,7 +510,9 @@ public final class ReplayNode {
         origins.own().isLate =
                 isAlone || (origins.own().isLate && joining.hasJoined() && trimmedNs - aloneNs < limits.logAgeNs());
         boolean awaitsSessions = joining.wasIncomplete(limits.logAgeNs());
-        logs.trim(limits, id -> isAwaitedByMesh(id) || (awaitsSessions && id.equals(origins.own().id)));
+        // A log has the only copy of what was confirmed for a session that waits in a mirror.
+        boolean keepsAll = joining.haveSessionsWaited(limits.logAgeNs());
+        logs.trim(limits, id -> keepsAll || isAwaitedByMesh(id) || (awaitsSessions && id.equals(origins.own().id)));
     }
 
     /** Whether subscribers may not yet have had their time to read a log, because its origin joined late. */

@@ -20,6 +20,10 @@ import java.util.function.Supplier;
 
 /** Keeps the sessions of each server on a second disk: connects both sides to the bus and to the notes. Lives on the event loop of the router. */
 final class Mirroring {
+
+    /** The statement that sessions wait is repeated after this many seconds. It holds for as long as an origin log keeps a message. */
+    private static final int REPEAT_TICKS = 3;
+
     private final Bus bus;
     private final NoteExchange notes;
     private final NotePeers peers;
@@ -33,6 +37,7 @@ final class Mirroring {
 
     private boolean isLoaded;
     private long loadedCommits;
+    private long waitingTicks;
 
     Mirroring(Bus bus, Meters meters, NoteExchange notes, Disk disk, Supplier<String> directory, Mirrors mirrors) {
         this.bus = bus;
@@ -152,6 +157,12 @@ final class Mirroring {
         singleDisk.set(hasSessions && takesPart(peers.self()) && sender.lacksMirror() ? 1 : 0);
         sender.standby().reconsider();
         mirrors.tick();
+        waitingTicks = mirrors.hasWaitingSessions() ? waitingTicks + 1 : 0;
+        if (waitingTicks % REPEAT_TICKS == 1) {
+            // Thousands of sessions take longer to continue than the origin logs would keep their new messages.
+            peers.joining().onSessionsWait();
+            peers.waves().tell(Note.newBuilder().setSessionsWait(true).build());
+        }
     }
 
     long heldBytes() {

@@ -310,6 +310,13 @@ final class Mirrors {
         readBytes -= read.bytes;
     }
 
+    /** Whether a mirror has sessions that may run on no node. */
+    boolean hasWaitingSessions() {
+        return byHolder.values().stream()
+                .anyMatch(kept -> !kept.mirror.isEmpty()
+                        && (kept.state == State.ORPHANED || !peers.isMember(kept.mirror.holder())));
+    }
+
     /** To be called about once a second. */
     void tick() {
         long nowNs = peers.clock().nowNs();

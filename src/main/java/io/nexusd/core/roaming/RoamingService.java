@@ -387,6 +387,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             case SESSIONS_STORED -> journal.onVerdict(from, note.getSessionsStored());
             case MIRROR_CHANGES, MIRROR_STORED, MIRROR_OFFER -> mirroring.onNote(from, note);
             case PAGE_OFFERS, PAGE_ANSWER -> pages.onNote(from, note);
+            case SESSIONS_WAIT -> notes.peers().joining().onSessionsWait();
             case FULL_SESSIONS -> full.onNote(from, note.getFullSessions());
             default -> node.onNote(from, note);
         }

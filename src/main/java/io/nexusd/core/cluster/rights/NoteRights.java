@@ -83,6 +83,7 @@ final class NoteRights {
         rule(KindCase.MIRROR_OFFER, REFUSE, REFUSE);
         rule(KindCase.PAGE_OFFERS, REFUSE, SessionNotes::offersTo);
         rule(KindCase.PAGE_ANSWER, SessionNotes::pageAnswerFrom, IGNORE);
+        rule(KindCase.SESSIONS_WAIT, REFUSE, PASS);
         rule(KindCase.AWAIT_COMMIT, PASS, PASS);
         rule(KindCase.COMMITTED, PASS, PASS);
         rule(KindCase.FULL_SESSIONS, SessionNotes::fullFrom, SessionNotes::fullTo);
