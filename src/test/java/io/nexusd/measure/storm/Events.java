@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -137,11 +138,12 @@ final class Events implements AutoCloseable {
         return missing.cardinality();
     }
 
-    /** The number of confirmed messages among every n-th, from a first one on. */
-    synchronized int confirmedAmong(int first, int step) {
-        return (int) IntStream.iterate(first, number -> number < confirmed.length(), number -> number + step)
-                .filter(confirmed::get)
-                .count();
+    /** The confirmed messages that have not arrived among every n-th, from a first one on. */
+    synchronized List<Integer> missingAmong(int first, int step) {
+        return IntStream.iterate(first, number -> number < confirmed.length(), number -> number + step)
+                .filter(number -> confirmed.get(number) && !seen.get(number))
+                .boxed()
+                .toList();
     }
 
     synchronized boolean isNewAndConfirmed(byte[] payload) {

@@ -2,6 +2,8 @@ package io.nexusd.measure.storm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nexusd.measure.Waiting;
+import io.nexusd.testkit.Pause;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -12,9 +14,11 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,6 +30,10 @@ final class SleepingDevices {
     /** Longer than a session waits for a page. */
     private static final int TIMEOUT_MS = 90_000;
 
+    /** Applies when many devices have lacked messages, so that a failed run ends. */
+    private static final int SHORT_TIMEOUT_MS = 2000;
+
+    private static final int UNAVAILABLE = 3;
     private static final int CONNECT = 0x10;
     private static final int PUBACK = 0x40;
     private static final int SUBSCRIBE = 0x82;
@@ -56,10 +64,12 @@ final class SleepingDevices {
 
     /** Each device connects to one of the nodes, and takes its messages until it has the confirmed ones, or none comes. */
     void wake(List<Site.Node> nodes, Events events) {
+        AtomicInteger lacking = new AtomicInteger();
         forEach(device -> {
             try (Socket socket = connect(nodes.get(device % nodes.size()), device)) {
+                socket.setSoTimeout(lacking.get() < AT_ONCE ? TIMEOUT_MS : SHORT_TIMEOUT_MS);
                 DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-                for (int missing = events.confirmedAmong(device, count); missing > 0; ) {
+                for (int missing = events.missingAmong(device, count).size(); missing > 0; ) {
                     Packet packet = read(in);
                     if (packet.header() >> 4 == PUBLISH_TYPE) {
                         int idAt = Short.BYTES + packet.body().getShort(0);
@@ -72,7 +82,8 @@ final class SleepingDevices {
                 }
                 send(socket, DISCONNECT);
             } catch (SocketTimeoutException e) {
-                System.err.println("the device " + device + " lacks messages");
+                lacking.incrementAndGet();
+                System.err.println("the device " + device + " lacks the messages " + events.missingAmong(device, count));
             }
         });
     }
@@ -98,18 +109,32 @@ final class SleepingDevices {
         }
     }
 
+    /** Connects as a device does, which tries again while the server is unavailable. */
     private static Socket connect(Site.Node node, int device) throws IOException {
+        long beganNs = System.nanoTime();
+        Optional<Socket> accepted = tryToConnect(node, device);
+        while (accepted.isEmpty() && Waiting.millisSince(beganNs) < TIMEOUT_MS) {
+            Pause.seconds(1);
+            accepted = tryToConnect(node, device);
+        }
+        return accepted.orElseThrow(() -> new IOException(node + " stays unavailable for the device " + device));
+    }
+
+    private static Optional<Socket> tryToConnect(Site.Node node, int device) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.mqttPort);
         socket.setSoTimeout(TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         // Version 4, a persistent session, and no keep-alive.
         send(socket, CONNECT, text("MQTT"), new byte[] {4, 0, 0, 0}, text("device-" + device));
         int code = read(new DataInputStream(socket.getInputStream())).body().get(1);
-        if (code != 0) {
-            socket.close();
+        if (code == 0) {
+            return Optional.of(socket);
+        }
+        socket.close();
+        if (code != UNAVAILABLE) {
             throw new IOException("the device " + device + " is refused with the code " + code);
         }
-        return socket;
+        return Optional.empty();
     }
 
     private static byte[] text(String text) {
