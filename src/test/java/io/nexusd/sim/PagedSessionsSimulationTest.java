@@ -289,4 +289,25 @@ class PagedSessionsSimulationTest {
         sim.run(ofSeconds(5));
         assertThat(fleet.stream().map(MqttDevice::texts)).containsOnly(List.of("x"));
     }
+
+    @Test
+    void shouldCountAndExpireTheMessagesOfMoreSleepingDevicesThanEachTickVisits() {
+        sim = new Simulation(1, 1).set("mqtt.port", 1883).set("data.dir", "data").up();
+        int devices = 1100;
+        for (int i = 0; i < devices; i++) {
+            MqttDevice device = sim.mqtt(0);
+            device.connect("device-" + i);
+            device.subscribe("t");
+            device.disconnect();
+        }
+        sim.node(0).client().publish(GrpcClient.message("t", "x").setTtlMs(10_000));
+        sim.run(ofSeconds(2));
+
+        for (int tick = 0; tick < 8; tick++) {
+            sim.run(ofMillis(250));
+            assertThat(sim.node(0).metric("nexusd_messages_queued")).isEqualTo(devices);
+        }
+        sim.run(ofSeconds(10));
+        assertThat(sim.node(0).metric("nexusd_messages_queued")).isZero();
+    }
 }

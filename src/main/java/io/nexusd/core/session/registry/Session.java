@@ -39,6 +39,10 @@ public final class Session {
     private OptionalLong resumedNs = OptionalLong.empty();
     private boolean awaitsFlush;
     private boolean isIdle;
+
+    /** The counts of the last flush, if it has left messages that only wait for their subscriber to return; otherwise null. */
+    private Sweep.Asleep asleep;
+
     private Runnable onBusy = () -> {};
 
     /**
@@ -251,9 +255,17 @@ public final class Session {
         mailbox.watch(writer.progress(), nowNs);
         charge();
         isIdle = mailbox.queued() == 0 && !mailbox.isCatchingUp() && writer.isSettled();
+        asleep = !isIdle && sink() != null && sink().isAway() && mailbox.isQueueEmpty() && !mailbox.isBehind()
+                ? new Sweep.Asleep(mailbox.queued(), mailbox.inFlight())
+                : null;
         if (!isIdle() || mailbox.isBehind()) {
             onBusy.run();
         }
+    }
+
+    /** Null unless its messages only wait for their subscriber to return. */
+    Sweep.Asleep asleep() {
+        return state instanceof SessionState.Streaming ? asleep : null;
     }
 
     /** Whether the waiting messages of a stored session can be moved to the disk. */

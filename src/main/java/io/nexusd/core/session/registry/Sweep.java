@@ -12,13 +12,17 @@ final class Sweep {
     /** The default of app.max-subscriptions. A session takes about a microsecond. */
     static final int SESSIONS_PER_TICK = 10_000;
 
-    /** Among more sessions, only each fourth pass visits the idle ones. */
+    /** Among more sessions, only each fourth pass visits the idle ones, and those whose subscribers are away. */
     static final int FEW_SESSIONS = 1000;
 
     private static final int PASSES_PER_IDLE_VISIT = 4;
 
+    /** The messages of a session whose subscriber is away. A pass counts them without a visit. */
+    record Asleep(int queued, int inFlight) {}
+
     private final Queue<Session> unvisited;
     private final int passesWithoutIdle;
+    private final boolean skipsIdle;
     private int deepest;
     private double fullest;
     private long queued;
@@ -30,21 +34,26 @@ final class Sweep {
 
     private Sweep(Collection<Session> sessions, int passesWithoutIdle) {
         this.passesWithoutIdle = passesWithoutIdle;
+        // Passes of several ticks are too far apart to leave out a subscriber that is connected.
+        skipsIdle = passesWithoutIdle > 0 && sessions.size() <= SESSIONS_PER_TICK;
         unvisited = new ArrayDeque<>(sessions);
     }
 
     /** The pass after this one. */
     Sweep next(Collection<Session> sessions) {
-        // Passes of several ticks are too far apart to leave anything out.
-        boolean maySkipIdle = sessions.size() > FEW_SESSIONS && sessions.size() <= SESSIONS_PER_TICK;
-        return new Sweep(sessions, maySkipIdle ? (passesWithoutIdle + 1) % PASSES_PER_IDLE_VISIT : 0);
+        return new Sweep(sessions, sessions.size() > FEW_SESSIONS ? (passesWithoutIdle + 1) % PASSES_PER_IDLE_VISIT : 0);
     }
 
     /** Visits the next sessions. {@code onOver} must end a detached session whose time has passed. */
     void advance(long nowNs, BiConsumer<Session, Meters.Dropped> onOver) {
         for (int i = 0; i < SESSIONS_PER_TICK && !isComplete(); i++) {
             Session session = unvisited.remove();
-            if (passesWithoutIdle > 0 && session.isIdle()) {
+            if (skipsIdle && session.isIdle()) {
+                continue;
+            }
+            Asleep asleep = session.asleep();
+            if (passesWithoutIdle > 0 && asleep != null) {
+                count(asleep.queued(), asleep.inFlight());
                 continue;
             }
             if (session.state() instanceof SessionState.Detached detached && detached.isOver(nowNs)) {
@@ -53,11 +62,15 @@ final class Sweep {
             }
 
             session.tick(nowNs);
-            deepest = Math.max(deepest, session.mailbox().queued());
             fullest = Math.max(fullest, session.mailbox().fill());
-            queued += session.mailbox().queued();
-            inFlight += session.mailbox().inFlight();
+            count(session.mailbox().queued(), session.mailbox().inFlight());
         }
+    }
+
+    private void count(int ownQueued, int ownInFlight) {
+        deepest = Math.max(deepest, ownQueued);
+        queued += ownQueued;
+        inFlight += ownInFlight;
     }
 
     boolean isComplete() {

@@ -122,7 +122,9 @@ public final class SessionPages {
 
     /** The page to deliver next. Only if there {@linkplain #isEmpty is one}. */
     public BacklogPage next() {
-        return due().findFirst().orElseThrow();
+        // Each tick asks each session.
+        BacklogPage first = pages.firstEntry().getValue();
+        return first.getLate() ? due().findFirst().orElseThrow() : first;
     }
 
     /** Whether the messages of a page are on the disk of this node. */
