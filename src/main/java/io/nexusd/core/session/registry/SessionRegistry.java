@@ -51,6 +51,10 @@ import java.util.function.Supplier;
  */
 public final class SessionRegistry {
     private static final long TICK_MS = 250;
+
+    /** The part of a tick after which a {@link Sweep} leaves its further sessions to the next tick. */
+    private static final long SWEEP_NS = 25_000_000L;
+
     /** Idle sessions need only heartbeats and positions. */
     private static final long IDLE_TICK_MS = 1000;
 
@@ -462,11 +466,14 @@ public final class SessionRegistry {
         if (sweep.isComplete()) {
             sweep = sweep.next(byId.values());
         }
-        sweep.advance(System.nanoTime(), this::remove);
+        long beganNs = System.nanoTime();
+        sweep.advance(beganNs, () -> System.nanoTime() - beganNs < SWEEP_NS, this::remove);
         if (sweep.isComplete()) {
             sweep.report(gauges);
             ticks.every(wasBusy || memory.isTight() || byId.size() > Sweep.SESSIONS_PER_TICK ? TICK_MS : IDLE_TICK_MS);
             wasBusy = false;
+        } else {
+            ticks.every(TICK_MS);
         }
         if (unflushed.isEmpty()) {
             // Otherwise messages would count that are about to be written.

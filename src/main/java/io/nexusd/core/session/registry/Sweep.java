@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /** One pass of periodic work over sessions. It takes several ticks if there are many, so that they cannot occupy the event loop. */
 final class Sweep {
@@ -44,9 +45,17 @@ final class Sweep {
         return new Sweep(sessions, sessions.size() > FEW_SESSIONS ? (passesWithoutIdle + 1) % PASSES_PER_IDLE_VISIT : 0);
     }
 
-    /** Visits the next sessions. {@code onOver} must end a detached session whose time has passed. */
-    void advance(long nowNs, BiConsumer<Session, Meters.Dropped> onOver) {
+    /**
+     * Visits the next sessions.
+     *
+     * @param hasTime asked after every {@link #FEW_SESSIONS}; a process that gets little of its CPU would otherwise do nothing but these passes
+     * @param onOver must end a detached session whose time has passed
+     */
+    void advance(long nowNs, BooleanSupplier hasTime, BiConsumer<Session, Meters.Dropped> onOver) {
         for (int i = 0; i < SESSIONS_PER_TICK && !isComplete(); i++) {
+            if (i > 0 && i % FEW_SESSIONS == 0 && !hasTime.getAsBoolean()) {
+                return;
+            }
             Session session = unvisited.remove();
             if (skipsIdle && session.isIdle()) {
                 continue;

@@ -49,6 +49,18 @@ class SweepTest {
     }
 
     @Test
+    void shouldVisitSomeSessionsInATickThatHasNoTime() {
+        List<Session> sessions = pausedUntilZero(Sweep.FEW_SESSIONS + 1);
+        Sweep sweep = new Sweep(sessions);
+
+        sweep.advance(1, () -> false, (session, outcome) -> over.add(session));
+        assertThat(over).hasSize(Sweep.FEW_SESSIONS);
+
+        sweep.advance(1, () -> false, (session, outcome) -> over.add(session));
+        assertThat(over).isEqualTo(sessions);
+    }
+
+    @Test
     void shouldVisitIdleSessionsAmongManyInEachFourthPass() {
         assertThat(passesWithHeartbeat(Sweep.FEW_SESSIONS + 1)).containsExactly(4, 8);
     }
@@ -79,7 +91,7 @@ class SweepTest {
         for (int pass = 1; pass <= 8; pass++) {
             sink.notices.clear();
             sweep = sweep.next(sessions);
-            sweep.advance(TimeUnit.HOURS.toNanos(pass), (session, outcome) -> over.add(session));
+            sweep.advance(TimeUnit.HOURS.toNanos(pass), () -> true, (session, outcome) -> over.add(session));
             if (sink.notices.stream().anyMatch(Notice.Heartbeat.class::isInstance)) {
                 passes.add(pass);
             }
@@ -93,7 +105,7 @@ class SweepTest {
     }
 
     private void advance(Sweep sweep) {
-        sweep.advance(1, (session, outcome) -> over.add(session));
+        sweep.advance(1, () -> true, (session, outcome) -> over.add(session));
     }
 
     private List<Session> pausedUntilZero(int count) {
