@@ -185,6 +185,24 @@ class RemoteCommitSimulationTest {
     }
 
     @Test
+    void shouldKeepWhatIsConfirmedWhileAServerWithoutAMirrorIsAway() {
+        Simulation sim = mesh(2, 1);
+        leaveDurable(sim, 0);
+        sim.node(0).kill();
+        sim.node(1).loseDisk();
+        sim.up(1);
+        sim.run(ofSeconds(30));
+
+        timeOfPublish(sim, 2, "t");
+        sim.run(ofSeconds(180));
+        sim.up(0).awaitMesh();
+
+        GrpcSubscription index = sim.grpc(sim.node(0)).subscribe(durable());
+        sim.run(ofSeconds(5));
+        assertThat(index.payloads()).containsExactly("x");
+    }
+
+    @Test
     void shouldShowOperatorsNoMark() {
         Simulation sim = mesh(1, 1);
         leaveDurable(sim, 0);

@@ -92,7 +92,7 @@ public final class Joining {
         return incompleteNs.isPresent() && peers.clock().nowNs() - incompleteNs.getAsLong() < withinNs;
     }
 
-    /** Stored sessions run on no node, because their server has ended and its keeper has yet to continue them. */
+    /** Stored sessions may run on no node, because their server has ended and no other has continued them yet. */
     public void onSessionsWait() {
         sessionsWaitedNs = OptionalLong.of(peers.clock().nowNs());
     }

@@ -13,10 +13,13 @@ import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -25,6 +28,12 @@ import java.util.function.BiConsumer;
  * of the publishing calls bound the waits. Does no I/O. Not thread-safe.
  */
 final class RemoteCommits implements NoteExchange.Protocol {
+
+    /**
+     * For this time after a server with stored sessions has ended, the origin logs keep what is confirmed for these. The server may have no
+     * mirror, and then reads the logs itself when it has restarted.
+     */
+    private static final long RETURN_NS = 300_000_000_000L;
 
     private record Wait(long number, long untilNs, Promise<Optional<String>> problem) {}
 
@@ -38,6 +47,12 @@ final class RemoteCommits implements NoteExchange.Protocol {
     /** The names of the servers with disks that have left. Their filters are kept until another server can have their sessions. */
     private final Map<NodeId, String> departed = new HashMap<>();
 
+    /** The members that have announced stored sessions. A drain withdraws their filters, but may not pass all of them on. */
+    private final Set<NodeId> storing = new HashSet<>();
+
+    /** When the last such server has ended. */
+    private OptionalLong departedNs = OptionalLong.empty();
+
     /** Creates the waits of a node, which passes the filters of the stored sessions of each peer to its routes. */
     RemoteCommits(NotePeers peers, BiConsumer<NodeId, List<String>> setFilters) {
         this.peers = peers;
@@ -46,6 +61,9 @@ final class RemoteCommits implements NoteExchange.Protocol {
 
     /** A member has announced the filters of its stored sessions. One that drains withdraws them, although they stay on its disk. */
     void onFilters(NodeId peer, List<String> filters) {
+        if (!filters.isEmpty()) {
+            storing.add(peer);
+        }
         if (!peers.isDraining(peer) || hasServerFor(peer)) {
             setFilters.accept(peer, filters);
         }
@@ -132,10 +150,19 @@ final class RemoteCommits implements NoteExchange.Protocol {
     @Override
     public void onDown(Membership.PeerDown down) {
         overdue.remove(down.id());
+        boolean hadSessions = storing.remove(down.id());
         if (peers.rank(down.id()) == Rank.SERVER_WITH_DISK) {
+            departedNs = hadSessions ? OptionalLong.of(peers.clock().nowNs()) : departedNs;
             departed.put(down.id(), peers.name(down.id()));
         } else {
             setFilters.accept(down.id(), List.of());
+        }
+    }
+
+    @Override
+    public void tick() {
+        if (departedNs.isPresent() && peers.clock().nowNs() - departedNs.getAsLong() < RETURN_NS) {
+            peers.joining().onSessionsWait();
         }
     }
 
