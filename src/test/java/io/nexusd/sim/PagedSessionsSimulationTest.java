@@ -292,7 +292,10 @@ class PagedSessionsSimulationTest {
 
     @Test
     void shouldCountAndExpireTheMessagesOfMoreSleepingDevicesThanEachTickVisits() {
-        sim = new Simulation(1, 1).set("mqtt.port", 1883).set("data.dir", "data").up();
+        sim = new Simulation(1, 1)
+                .set("mqtt.port", 1883)
+                .set("data.dir", "data")
+                .up();
         int devices = 1100;
         for (int i = 0; i < devices; i++) {
             MqttDevice device = sim.mqtt(0);

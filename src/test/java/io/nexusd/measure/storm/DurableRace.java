@@ -129,7 +129,9 @@ public final class DurableRace implements Callable<Integer> {
         try (Site site = new Site()) {
             site.awaitMesh();
             try (Events events = new Events(site.servers.getFirst(), number -> TOPIC)) {
-                List<Long> pids = site.servers.stream().map(server -> server.process().pid()).toList();
+                List<Long> pids = site.servers.stream()
+                        .map(server -> server.process().pid())
+                        .toList();
                 measure("NexusD", pids, new Contender() {
                     @Override
                     public void publish(int count) {
@@ -163,7 +165,10 @@ public final class DurableRace implements Callable<Integer> {
         Connection publisher = servers.getFirst().connect();
         try {
             WorkQueueStream.create(publisher, TOPIC, StorageType.File, REPLICAS);
-            measure("JetStream", servers.stream().map(NatsServer::pid).toList(), new JetStreamContender(publisher.jetStream(), servers.getLast()));
+            measure(
+                    "JetStream",
+                    servers.stream().map(NatsServer::pid).toList(),
+                    new JetStreamContender(publisher.jetStream(), servers.getLast()));
         } finally {
             publisher.close();
             servers.forEach(NatsServer::close);

@@ -83,7 +83,8 @@ final class SleepingDevices {
                 send(socket, DISCONNECT);
             } catch (SocketTimeoutException e) {
                 lacking.incrementAndGet();
-                System.err.println("the device " + device + " lacks the messages " + events.missingAmong(device, count));
+                System.err.println(
+                        "the device " + device + " lacks the messages " + events.missingAmong(device, count));
             }
         });
     }

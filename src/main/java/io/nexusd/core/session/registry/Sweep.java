@@ -42,7 +42,8 @@ final class Sweep {
 
     /** The pass after this one. */
     Sweep next(Collection<Session> sessions) {
-        return new Sweep(sessions, sessions.size() > FEW_SESSIONS ? (passesWithoutIdle + 1) % PASSES_PER_IDLE_VISIT : 0);
+        return new Sweep(
+                sessions, sessions.size() > FEW_SESSIONS ? (passesWithoutIdle + 1) % PASSES_PER_IDLE_VISIT : 0);
     }
 
     /**
