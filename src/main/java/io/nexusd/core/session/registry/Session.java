@@ -28,6 +28,9 @@ import java.util.OptionalLong;
  * written to it. Without one, messages wait in the mailbox. Lives on the event loop of the sessions.
  */
 public final class Session {
+    /** The messages of a session whose subscriber is away. A periodic pass counts them without a visit. */
+    record Asleep(int queued, int inFlight) {}
+
     private final Subscriber subscriber;
     private final Mailbox mailbox;
     private final SinkWriter writer;
@@ -41,7 +44,7 @@ public final class Session {
     private boolean isIdle;
 
     /** The counts of the last flush, if it has left messages that only wait for their subscriber to return; otherwise null. */
-    private Sweep.Asleep asleep;
+    private Asleep asleep;
 
     private Runnable onBusy = () -> {};
 
@@ -256,7 +259,7 @@ public final class Session {
         charge();
         isIdle = mailbox.queued() == 0 && !mailbox.isCatchingUp() && writer.isSettled();
         asleep = !isIdle && sink() != null && sink().isAway() && mailbox.isQueueEmpty() && !mailbox.isBehind()
-                ? new Sweep.Asleep(mailbox.queued(), mailbox.inFlight())
+                ? new Asleep(mailbox.queued(), mailbox.inFlight())
                 : null;
         if (!isIdle() || mailbox.isBehind()) {
             onBusy.run();
@@ -264,7 +267,7 @@ public final class Session {
     }
 
     /** Null unless its messages only wait for their subscriber to return. */
-    Sweep.Asleep asleep() {
+    Asleep asleep() {
         return state instanceof SessionState.Streaming ? asleep : null;
     }
 

@@ -18,9 +18,6 @@ final class Sweep {
 
     private static final int PASSES_PER_IDLE_VISIT = 4;
 
-    /** The messages of a session whose subscriber is away. A pass counts them without a visit. */
-    record Asleep(int queued, int inFlight) {}
-
     private final Queue<Session> unvisited;
     private final int passesWithoutIdle;
     private final boolean skipsIdle;
@@ -61,7 +58,7 @@ final class Sweep {
             if (skipsIdle && session.isIdle()) {
                 continue;
             }
-            Asleep asleep = session.asleep();
+            Session.Asleep asleep = session.asleep();
             if (passesWithoutIdle > 0 && asleep != null) {
                 count(asleep.queued(), asleep.inFlight());
                 continue;
