@@ -28,6 +28,9 @@ import java.util.OptionalLong;
  * written to it. Without one, messages wait in the mailbox. Lives on the event loop of the sessions.
  */
 public final class Session {
+    /** The messages of a session whose subscriber is away. A periodic pass counts them without a visit. */
+    record Asleep(int queued, int inFlight) {}
+
     private final Subscriber subscriber;
     private final Mailbox mailbox;
     private final SinkWriter writer;
@@ -39,6 +42,10 @@ public final class Session {
     private OptionalLong resumedNs = OptionalLong.empty();
     private boolean awaitsFlush;
     private boolean isIdle;
+
+    /** The counts of the last flush, if it has left messages that only wait for their subscriber to return; otherwise null. */
+    private Asleep asleep;
+
     private Runnable onBusy = () -> {};
 
     /**
@@ -251,9 +258,17 @@ public final class Session {
         mailbox.watch(writer.progress(), nowNs);
         charge();
         isIdle = mailbox.queued() == 0 && !mailbox.isCatchingUp() && writer.isSettled();
+        asleep = !isIdle && sink() != null && sink().isAway() && mailbox.isQueueEmpty() && !mailbox.isBehind()
+                ? new Asleep(mailbox.queued(), mailbox.inFlight())
+                : null;
         if (!isIdle() || mailbox.isBehind()) {
             onBusy.run();
         }
+    }
+
+    /** Null unless its messages only wait for their subscriber to return. */
+    Asleep asleep() {
+        return state instanceof SessionState.Streaming ? asleep : null;
     }
 
     /** Whether the waiting messages of a stored session can be moved to the disk. */
