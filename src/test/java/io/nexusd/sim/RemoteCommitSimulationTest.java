@@ -2,6 +2,7 @@ package io.nexusd.sim;
 
 import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -194,7 +195,7 @@ class RemoteCommitSimulationTest {
         sim.run(ofSeconds(30));
 
         timeOfPublish(sim, 2, "t");
-        sim.run(ofSeconds(180));
+        sim.run(ofMinutes(3));
         sim.up(0).awaitMesh();
 
         GrpcSubscription index = sim.grpc(sim.node(0)).subscribe(durable());
