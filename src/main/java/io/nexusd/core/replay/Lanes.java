@@ -23,6 +23,9 @@ public final class Lanes {
     /** An entry of a map, with an id and its {@link Stored}. */
     private static final int ORIGIN_BYTES = 168;
 
+    /** A lane with its open read, apart from the messages. A fleet that continues after a fault has one for each session and origin. */
+    private static final int LANE_BYTES = 512;
+
     /** The longest interruption across which the order of messages is promised. */
     private static final long ORDER_NS = 30_000_000_000L;
 
@@ -57,7 +60,7 @@ public final class Lanes {
     private static final class Lane {
         private final String origin;
         private final long start;
-        private final Deque<Envelope> page = new ArrayDeque<>();
+        private final Deque<Envelope> page = new ArrayDeque<>(0);
         /** The live messages that came while the log was away. They take the place of its page if it is lost. */
         private final List<Envelope> premature = new ArrayList<>(0);
 
@@ -190,6 +193,11 @@ public final class Lanes {
             bytes += lane.pageBytes + lane.prematureBytes;
         }
         return bytes;
+    }
+
+    /** The memory of the open lanes themselves. */
+    public long overheadBytes() {
+        return (long) LANE_BYTES * lanes.size();
     }
 
     public boolean has(String origin) {

@@ -54,6 +54,17 @@ class LanesTest {
     }
 
     @Test
+    void shouldCountTheMemoryOfALaneUntilItCloses() {
+        answer(Found.lost(Loss.NODE_LOST, 0));
+        lanes.release(lanes.frontier());
+        assertThat(lanes.overheadBytes()).isPositive();
+
+        lanes.close();
+
+        assertThat(lanes.overheadBytes()).isZero();
+    }
+
+    @Test
     void shouldForgetThemWhenTheLogIsRead() {
         answer(Found.nothing(Progress.LIVE, 3));
         answer(Found.nothing(Progress.LIVE, 3));

@@ -47,6 +47,7 @@ final class SessionMemory {
                         + queue.arrayBytes()
                         + backlog.bytes()
                         + catchUp.bytes()
+                        + catchUp.overheadBytes()
                         + (acknowledged == null ? 0 : acknowledged.ownBytes());
         memory.charge(bytes - chargedBytes);
         chargedBytes = bytes;

@@ -708,6 +708,11 @@ public final class CatchUp {
                 : QueueMemory.weight(readyBytes, readyMessages) + lanes.bytes() + (replay == null ? 0 : replay.bytes());
     }
 
+    /** The memory for reading logs, which no message has. */
+    public long overheadBytes() {
+        return lanes.overheadBytes();
+    }
+
     /** The memory of the ids of anticipated messages. */
     public long anticipatedBytes() {
         return anticipated == null ? 0 : (long) ID_BYTES * anticipated.size();
