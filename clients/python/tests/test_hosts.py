@@ -234,6 +234,42 @@ class HostTest(unittest.TestCase):
         """)
         self.assertEqual([messages.receive(LIMIT_S).text() for _ in range(3)], ["first", "from the handler", "last"])
 
+    def test_gives_each_message_its_own_answer_while_signals_interrupt_and_publish(self) -> None:
+        output = self.run_program("""
+            import random, signal, sys, nexusd
+            client = nexusd.Client()
+            messages = client.subscribe(sys.argv[1])
+            ids = {}
+            def publish(text):
+                ids[text] = client.publish(sys.argv[1], text).message_id
+            def interrupt(*_):
+                if number % 2:
+                    raise KeyboardInterrupt
+                publish(f"inner {number}")
+            publish("first")
+            signal.signal(signal.SIGALRM, interrupt)
+            for number in range(400):
+                try:
+                    signal.setitimer(signal.ITIMER_REAL, random.uniform(1e-6, 1e-4))
+                    publish(f"outer {number}")
+                    while number % 2 or f"inner {number}" not in ids:
+                        pass
+                except KeyboardInterrupt:
+                    pass
+            publish("last")
+            received = []
+            while (message := messages.receive(60)).text() != "last":
+                received.append((message.text(), message.id))
+            print(len(dict(received)) == len(received), set(ids.items()) - set(received) == {("last", ids["last"])})
+        """)
+        self.assertEqual(output, "True True\n")
+
+    def test_knows_the_binding_of_the_installed_grpcio(self) -> None:
+        self.client.publish(self.topic, "")
+        sender = self.client._outbox.sender
+        assert sender is not None
+        self.assertIsNotNone(sender.operations, "the binding of this grpcio differs, so calls take the slow way")
+
     def test_has_written_a_report_when_its_call_returns(self) -> None:
         dead = self.client.subscribe(f"dead/{self.topic}")
         self.run_program("""

@@ -2,7 +2,7 @@
 
 import bisect
 import threading
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from ._errors import DeniedError, NexusdError, RefusedError, TemporaryRefusalError, UnconfirmedError, fresh
 from ._message import Receipt, receipt_of
@@ -31,10 +31,14 @@ class Batch:
         self.size = 0
         self.open_until = now + timeout_s * _OPEN_SHARE
         self.deadline = now + timeout_s
+        self.is_announced = False
+        """Whether the sender was told to write it. Whoever awaits a message writes its batch instead."""
         self.is_sent = False
         self.is_done = False
         self.confirmed = 0
         self.awaited: set[int] = set()
+        self.listeners: tuple[Callable[[], object], ...] = ()
+        """Called with the outcome, under the lock."""
         self._lock = lock
         self._done = Signal(lock)
         self._withdrawn: list[int] = []
@@ -56,6 +60,9 @@ class Batch:
         self._outcome = outcome
         self.is_done = True
         self._done.wake_all()
+        for listener in self.listeners:
+            listener()
+        self.listeners = ()
         if not isinstance(outcome, NexusdError):
             self.confirmed = sum([response.success for response in outcome])
             if self.confirmed == len(outcome):

@@ -84,6 +84,7 @@ class Deliveries(Inbox):
         self._withheld = 0
         self._unwritten_s = 0.0
         self._is_stopped = False
+        self._has_arrivals = False
         self._arrived = Signal(self.lock)
         self._finished = Signal(self.lock)
         self._over = Latch()
@@ -131,6 +132,7 @@ class Deliveries(Inbox):
             else:
                 self._items.extend([Received(raw, Delivery(self, raw, reports, now)) for raw in messages])
                 self._available.wake_one()
+                self._has_arrivals = True
                 self._arrived.wake_all()
                 self._tell_poller()
 
@@ -278,8 +280,8 @@ class Deliveries(Inbox):
             delivery.is_reported = True
             delivery.outcome = outcome
             if outcome == "acknowledged":
-                delivery.reports.acknowledge(raw.delivery_id, delivery.result)
                 self._remember(delivery)
+                delivery.reports.acknowledge(raw.delivery_id, delivery.result, is_last=not self._items)
             elif outcome == "postponed":
                 delay_ms = checks.milliseconds(retry_after_s)
                 self._return(delivery, pb.AckRequest(released=[raw.delivery_id], release_delay_ms=delay_ms))
@@ -362,10 +364,12 @@ class Deliveries(Inbox):
             self._state(slots)
 
     def _watch(self) -> None:
-        while self._arrived.block(lambda: self._items or self._is_stopped) and not self._is_stopped:
+        """Pauses also if the deliveries have started already, so that not each of them wakes this thread."""
+        while self._arrived.block(lambda: self._has_arrivals or self._is_stopped) and not self._is_stopped:
             time.sleep(_STALE_S / 4)
             with self.lock:
                 self._release_stale()
+                self._has_arrivals = bool(self._items)
 
     def _keep_leases(self) -> None:
         while not self._over.sleep(self.time_limit.check_s):

@@ -1,8 +1,8 @@
 """A call that the application's thread writes by itself.
 
-The public API of gRPC passes each request of a stream through two other threads, which takes about half a millisecond.
-Its binding writes one in about ten microseconds. Where the binding differs from what is expected here, no such call
-opens, and reports take the public way.
+The end of any other write is reported through the thread of its channel, and the writer has to wait for that thread.
+This call needs about ten microseconds for one. Where the binding differs from what is expected here, no such call
+opens, and reports take the usual way.
 """
 
 import os

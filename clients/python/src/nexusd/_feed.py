@@ -13,6 +13,7 @@ from ._connector import Connector
 from ._deliveries import Deliveries
 from ._errors import ClosedError, NexusdError, RefusedError
 from ._events import Dropped, Ended, Gap, Resumed
+from ._heartbeats import WatchedStream
 from ._inbox import Inbox
 from ._link import CALL_ERRORS, OK, Link, Status, Stream
 from ._position import Position
@@ -149,8 +150,10 @@ class Feed:
             self._current = (carrier, stream)
             if self._closing.is_set:
                 stream.cancel()
-            for encoded in stream:
+            for encoded in stream.read(self._take_live):
                 self._on_event(link, stream, pb.MessageEvent.FromString(encoded), len(encoded))
+                if self._deliveries is None:
+                    self._inbox.await_room()
         except CALL_ERRORS as error:
             status = Status.of(error)
             if status.code is StatusCode.CANCELLED and stream is self._cancelled:
@@ -164,18 +167,32 @@ class Feed:
                 self._deliveries.detach(status.is_draining)
         return status
 
-    def _open(self, link: Link) -> Stream:
+    def _open(self, link: Link) -> WatchedStream:
         if not self.id:
             return link.read("Subscribe", self._request.SerializeToString())
         request = self._position.resume_request(self.id, self._request)
         return link.read("ResumeSubscribe", request.SerializeToString())
 
-    def _on_event(self, link: Link, stream: Stream, event: pb.MessageEvent, size: int) -> None:
+    def _take_live(self, encoded: bytes) -> bool:
+        """The shortcut for live messages, while there is room for them."""
+        if self._deliveries is None and self._inbox.is_full:
+            return False
+        return self._on_messages(pb.MessageEvent.FromString(encoded), len(encoded))
+
+    def _on_messages(self, event: pb.MessageEvent, size: int) -> bool:
         match event.WhichOneof("event"):
             case "message_batch":
                 self._on_live(list(event.message_batch.messages), size)
             case "message":
                 self._on_live([event.message], size)
+            case _:
+                return False
+        return True
+
+    def _on_event(self, link: Link, stream: Stream, event: pb.MessageEvent, size: int) -> None:
+        match event.WhichOneof("event"):
+            case "message_batch" | "message":
+                self._on_messages(event, size)
             case "replay_message":
                 self._on_earlier(event.replay_message, size, is_retained=False)
             case "retained_message":

@@ -37,6 +37,20 @@ def gated(requests: Iterator[bytes]) -> Iterator[bytes]:
             _sending.discard(stream)
 
 
+def enter(writer: object) -> bool:
+    """Returns whether the caller may write. In any case it has to `leave`."""
+    _sending.add(writer)
+    return not _forking
+
+
+leave = _sending.discard
+
+
+def await_open() -> None:
+    while _forking:
+        sleep(_POLL_S)
+
+
 @functools.cache
 def install() -> None:
     """Call it when a channel exists, so that these hooks enclose those that gRPC has registered with its first."""

@@ -6,7 +6,9 @@ from typing import cast
 
 import grpc
 
+from ._binding import Operations
 from ._polling import poll
+from ._receiver import Receiver, Shortcut
 from ._waiting import Latch, start_thread
 
 HEARTBEATS = ("nexusd-heartbeats", "1")
@@ -26,7 +28,8 @@ def _node_of(call: grpc.Call) -> str:
 class WatchedStream:
     """The responses of a call without its heartbeats."""
 
-    def __init__(self, call: object) -> None:
+    def __init__(self, call: object, operations: Operations | None) -> None:
+        self.operations = operations
         self._call = cast(grpc.Call, call)
         # None before the first response, and empty for a daemon without heartbeats.
         self._node: str | None = None
@@ -35,6 +38,25 @@ class WatchedStream:
 
     def __iter__(self) -> Iterator[bytes]:
         return cast(Iterator[bytes], self._filtered(cast(Iterator[bytes], self._call)))
+
+    def read(self, shortcut: Shortcut) -> Iterator[bytes]:
+        """Yields the responses that the shortcut has not taken. It is not asked for each."""
+        if self.operations is None:
+            return iter(self)
+
+        def take(response: bytes) -> bool:
+            # Asking for the node may block.
+            if self._node is None:
+                return False
+            return self._is_heartbeat(response) or shortcut(response)
+
+        return cast(Iterator[bytes], self._filtered(iter(Receiver(self._call, self.operations, take))))
+
+    def _is_heartbeat(self, response: bytes) -> bool:
+        """Also notes the sign of life."""
+        is_heartbeat = len(response) == _HEARTBEAT_BYTES and response.startswith(_TAG)
+        self._silent_checks = -response[-1] if is_heartbeat else 0
+        return is_heartbeat
 
     def poll(self, wake: Callable[[], object]) -> Iterator[bytes | None]:
         """Yields None instead of waiting, and calls `wake` when it can continue."""
@@ -49,10 +71,9 @@ class WatchedStream:
                     continue
                 if self._node is None:
                     self._node = _node_of(self._call)
-                if len(response) == _HEARTBEAT_BYTES and response.startswith(_TAG):
-                    self._silent_checks = -response[-1]
+                if self._is_heartbeat(response):
                     continue
-                self._is_receiving, self._silent_checks = False, 0
+                self._is_receiving = False
                 yield response
                 self._is_receiving = True
         except grpc.RpcError as error:
@@ -86,8 +107,7 @@ class StreamWatch:
         self._streams: set[WatchedStream] = set()
         self._started, self._closed = Latch(), Latch()
 
-    def add(self, call: object) -> WatchedStream:
-        stream = WatchedStream(call)
+    def add(self, stream: WatchedStream) -> WatchedStream:
         self._streams.add(stream)
         if self._started.set():
             # An interpreter that is ending starts no thread.

@@ -31,13 +31,26 @@ class Inbox:
         self._available = Signal(self.lock)
         self._room = Signal(self.lock)
         self._added_bytes = 0
+        self.divert: Callable[[Message], object] | None = None
+        """Takes the messages as they arrive, in place of a reader. It must not block."""
         self.discarded = 0
         """The messages that the application did not get because the inbox was stopped."""
         self._end: NexusdError | None = None
 
     def add(self, messages: Sequence[pb.Message], size: int) -> None:
-        """Adds messages, and blocks while the inbox is full."""
-        self._append([Received(raw) for raw in messages], size)
+        """Does not block. The caller adds no more while the inbox `is_full`."""
+        if self.divert is None:
+            self._append([Received(raw) for raw in messages], size)
+        else:
+            for raw in messages:
+                self.divert(Received(raw))
+
+    @property
+    def is_full(self) -> bool:
+        return self._added_bytes >= _FULL_BYTES and self._end is None
+
+    def await_room(self) -> None:
+        self._room.block(lambda: not self.is_full)
 
     def add_event(self, event: Event) -> None:
         if self._on_event is not None:
@@ -100,7 +113,6 @@ class Inbox:
             self._items.extend(items)
             self._added_bytes += size + _ITEM_BYTES * len(items)
             self._available.wake_one()
-        self._room.block(lambda: self._added_bytes < _FULL_BYTES or self._end is not None)
 
     def _on_empty(self) -> None:
         with self.lock:

@@ -3,7 +3,6 @@
 import itertools
 import logging
 import random
-from collections.abc import Iterator
 from time import monotonic, sleep
 
 from grpc import StatusCode
@@ -11,7 +10,9 @@ from grpc import StatusCode
 from ._connector import Connector
 from ._errors import ClosedError, NexusdError, RefusedError
 from ._job_state import LAST_STAGES
-from ._link import CALL_ERRORS, OK, Link, Status, Stream
+from ._link import CALL_ERRORS, OK, Link, Status
+from ._sender import Sender
+from ._steps import StepRunner
 from ._waiting import Signal, new_lock, start_thread
 from .generated import sidecar_pb2 as pb
 
@@ -53,12 +54,13 @@ class JobWatches:
     def __init__(self, connector: Connector) -> None:
         self.lock = new_lock()
         self._connector = connector
-        self._changed = Signal(self.lock)
+        self._timer = StepRunner(_LINGER_S)
         self._watchers: dict[str, set[Watcher]] = {}
         # The ids that the stream has yet to add (True) or to remove (False).
         self._unsent: dict[str, bool] = {}
-        # Identifies the stream that takes them.
-        self._attempt: object = None
+        self._sender: Sender | None = None
+        self._idle_since = 0.0
+        self._is_timed = False
         self._is_running = self._is_answered = False
         self._delay_s = 0.0
 
@@ -90,12 +92,34 @@ class JobWatches:
             for watcher in itertools.chain.from_iterable(failed.values()):
                 watcher.failure = reason
                 watcher.changed.wake_all()
-            self._changed.wake_all()
+            self._note_idle()
 
     def _tell(self, job_id: str, is_added: bool) -> None:
-        if self._attempt is not None:
+        if (sender := self._sender) is not None:
             self._unsent[job_id] = is_added
-            self._changed.wake_all()
+            sender.write_now()
+            self._note_idle()
+
+    def _note_idle(self) -> None:
+        if not self._watchers and self._sender is not None:
+            self._idle_since = monotonic()
+            if not self._is_timed:
+                self._timer.submit(self._end_if_idle, _LINGER_S)
+                self._is_timed = True
+
+    def _end_if_idle(self) -> None:
+        """The daemon ends the call after its last request, since no job is left."""
+        with self.lock:
+            self._is_timed = False
+            if self._watchers or self._sender is None:
+                return
+            left_s = _LINGER_S if self._unsent else self._idle_since + _LINGER_S - monotonic()
+            if left_s > 0:
+                self._timer.submit(self._end_if_idle, left_s)
+                self._is_timed = True
+            else:
+                self._sender.end()
+                self._sender = None
 
     def _run(self) -> None:
         while True:
@@ -129,47 +153,44 @@ class JobWatches:
         self._delay_s = min(_MAX_DELAY_S, max(_FIRST_DELAY_S, 2 * self._delay_s))
 
     def _read(self, link: Link) -> Status:
-        stream: Stream | None = None
+        stream = None
         with self.lock:
-            attempt = self._attempt = object()
+            sender = self._sender = Sender(self.lock, self._fill)
             self._unsent = dict.fromkeys(self._watchers, True)
+            self._note_idle()
         try:
-            stream = link.exchange("WatchJobs", self._requests(attempt))
-            for number, encoded in enumerate(stream):
+            stream = link.exchange("WatchJobs", sender)
+            for number, encoded in enumerate(stream.read(self._on_states)):
                 if number == 0:
                     self._connector.confirm(link)
                     self._is_answered, self._delay_s = True, 0.0
-                self._on_states(pb.WatchJobsResponse.FromString(encoded))
+                self._on_states(encoded)
         except CALL_ERRORS as error:
             return Status.of(error)
         finally:
             with self.lock:
-                self._attempt = None
-                self._changed.wake_all()
+                self._sender = None
+                sender.abandon()
             if stream is not None:
                 stream.cancel()
         return OK
 
-    def _requests(self, attempt: object) -> Iterator[bytes]:
-        """Ends when the stream is idle. The daemon then ends the call, since no job is left."""
+    def _fill(self, sender: Sender) -> None:
+        if not (changes := self._unsent.copy()):
+            return
+        requests = []
+        # Removals come first, so that the daemon never counts more jobs than the client.
+        for batch in itertools.batched(sorted(changes, key=changes.__getitem__), _IDS_PER_REQUEST, strict=False):
+            added = [job_id for job_id in batch if changes[job_id]]
+            removed = [job_id for job_id in batch if not changes[job_id]]
+            requests.append([pb.WatchJobsRequest(add=added, remove=removed).SerializeToString()])
+        # Otherwise a signal handler has changed them meanwhile, and has written them.
+        if sender is self._sender and changes == self._unsent:
+            self._unsent = {}
+            sender.queue += requests
 
-        def has_work() -> bool:
-            return bool(self._unsent) or self._attempt is not attempt
-
-        while True:
-            self._changed.block(lambda: has_work() or not self._watchers)
-            self._changed.block(has_work, monotonic() + _LINGER_S)
-            with self.lock:
-                if self._attempt is not attempt or not (self._unsent or self._watchers):
-                    return
-                changes, self._unsent = self._unsent, {}
-            # Removals come first, so that the daemon never counts more jobs than the client.
-            for batch in itertools.batched(sorted(changes, key=changes.__getitem__), _IDS_PER_REQUEST, strict=False):
-                added = [job_id for job_id in batch if changes[job_id]]
-                removed = [job_id for job_id in batch if not changes[job_id]]
-                yield pb.WatchJobsRequest(add=added, remove=removed).SerializeToString()
-
-    def _on_states(self, response: pb.WatchJobsResponse) -> None:
+    def _on_states(self, encoded: bytes) -> bool:
+        response = pb.WatchJobsResponse.FromString(encoded)
         with self.lock:
             for job in response.jobs:
                 is_last = job.state in LAST_STAGES
@@ -177,5 +198,5 @@ class JobWatches:
                     if job != watcher.latest:
                         watcher.latest, watcher.is_unread = job, True
                         watcher.changed.wake_all()
-            if not self._watchers:
-                self._changed.wake_all()
+            self._note_idle()
+        return True

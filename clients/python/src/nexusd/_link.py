@@ -9,11 +9,13 @@ import grpc
 from grpc import StatusCode
 
 from . import _fork_gate, _host
+from ._binding import Operations, lock_of
 from ._credentials import Credentials, Metadata
 from ._direct import DirectCall
 from ._errors import DeniedError, NexusdError, RefusedError, UnavailableError
 from ._heartbeats import HEARTBEATS, StreamWatch, WatchedStream
 from ._renewal import Renewal
+from ._sender import Sender
 
 _SERVICE = "/nexusd.sidecar.SidecarService/"
 
@@ -150,6 +152,7 @@ class Link:
         self._channel = (
             grpc.insecure_channel(target, options) if tls is None else grpc.secure_channel(target, tls, options)
         )
+        self._channel_lock = lock_of(self._channel)
         self._streams = StreamWatch(self._channel)
         _host.add_link(self)
 
@@ -173,11 +176,13 @@ class Link:
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream(_SERVICE + method)
         return self._renewal.open(lambda named: self._watched(begin(request, metadata=(*named, HEARTBEATS))))
 
-    def exchange(self, method: str, requests: Iterator[bytes], metadata: Metadata | None = None) -> Stream:
-        """Begins a call whose requests a thread of gRPC takes from the iterator."""
+    def exchange(self, method: str, sender: Sender, metadata: Metadata | None = None) -> WatchedStream:
+        """Begins a call with a stream of requests. The caller abandons the sender when the call is over."""
         begin: grpc.StreamStreamMultiCallable[bytes, bytes] = self._channel.stream_stream(_SERVICE + method)
-        gated = _fork_gate.gated(requests)
-        return self._renewal.open(lambda named: self._watched(begin(gated, metadata=(*named, HEARTBEATS))), metadata)
+        gated = _fork_gate.gated(sender.requests())
+        stream = self._renewal.open(lambda named: self._watched(begin(gated, metadata=(*named, HEARTBEATS))), metadata)
+        sender.operations = stream.operations
+        return stream
 
     def direct(self, method: str) -> DirectCall:
         return DirectCall(self._channel, _SERVICE + method, self._credentials.of_call())
@@ -217,7 +222,7 @@ class Link:
         _host.links.discard(self)
 
     def _watched(self, call: object) -> WatchedStream:
-        return self._streams.add(_without_polling(call))
+        return self._streams.add(WatchedStream(_without_polling(call), Operations.of(call, self._channel_lock)))
 
     def _call(self, path: str, request: bytes, timeout_s: float) -> bytes:
         call: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(path)

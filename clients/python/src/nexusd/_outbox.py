@@ -10,6 +10,7 @@ from ._batch import MAX_BYTES, MAX_MESSAGES, Batch
 from ._errors import ClosedError, NexusdError, OutboxFullError, UnconfirmedError, fresh
 from ._message import Receipt
 from ._options import ClientOptions
+from ._sender import Sender
 from ._status import Statistics
 from ._waiting import Signal, Steps, Wait, new_lock
 from .generated import sidecar_pb2 as pb
@@ -30,6 +31,8 @@ class Outbox:
         self.lock = new_lock()
         self._statistics = statistics
         self.sendable = Signal(self.lock)
+        self.sender: Sender | None = None
+        """That of the stream which a daemon serves. Without one, `sendable` tells of waiting messages."""
         self.refusal: NexusdError | None = None
         self.timeout_s = timeout_s
         self.resends = bool(options.get("resend_unconfirmed"))
@@ -53,12 +56,12 @@ class Outbox:
         return self._messages
 
     def offer(self, element: bytes, is_awaited: bool = False) -> Place | None:
-        """Adds an encoded message if there is room, and `add` was called before."""
+        """Adds an encoded message if there is room, and `add` was called before. An awaited one needs `send`."""
         size = len(element)
         with self.lock:
             while True:
                 now = monotonic()
-                # There is no call from here to the return, so no signal handler runs in between.
+                # There is no call from here until the message is added, so no signal handler runs in between.
                 if self.refusal is not None:
                     raise fresh(self.refusal)
                 if self._messages >= self._max_messages or (self._bytes + size > self._max_bytes and self._messages):
@@ -76,6 +79,8 @@ class Outbox:
                             batch.awaited |= {index}
                         self._messages += 1
                         self._bytes += size
+                        if not (is_awaited or batch.is_announced):
+                            self._announce(batch)
                         return batch, index
                 elif self._on_first_use is not None:
                     return None
@@ -96,8 +101,9 @@ class Outbox:
         return place
 
     def publish(self, element: bytes) -> Steps[Receipt]:
-        batch, index = yield from self.add(element, is_awaited=True)
+        batch, index = self.offer(element, is_awaited=True) or (yield from self.add(element, is_awaited=True))
         try:
+            self.send()
             yield from batch.wait(math.inf)
         finally:
             batch.withdraw(index)
@@ -107,6 +113,8 @@ class Outbox:
         """Waits for the outcomes of the messages so far."""
         with self.lock:
             batches = [*self._sent, *self._waiting]
+            if self.sender is not None:
+                self.sender.write_soon()
         for batch in batches:
             yield from batch.wait(deadline)
 
@@ -117,28 +125,36 @@ class Outbox:
         if failure is not None:
             raise fresh(failure)
 
-    def may_send(self) -> bool:
-        """A large message travels alone, so that it fails alone if the daemon ends the stream because of it."""
-        if not self._waiting or not self._sent:
-            return bool(self._waiting)
-        return len(self._sent) < _WINDOW and max(self._sent[0].size, self._waiting[0].size) <= MAX_BYTES
+    def send(self) -> None:
+        """Writes what waits on this thread, if the stream is free."""
+        with self.lock:
+            if self.sender is not None:
+                self.sender.write_now()
 
     def is_large_sent(self) -> bool:
         return bool(self._sent) and self._sent[0].size > MAX_BYTES
 
-    def take(self) -> bytes:
-        """Returns the next batch, which counts as sent. The caller holds the lock."""
-        batch = self._waiting.popleft()
+    def fill(self, sender: Sender) -> None:
+        """Gives the sender the next batch, which counts as sent. The caller holds the lock."""
+        unanswered = len(self._sent)
+        # There is no call from here on, so no signal handler runs in between.
+        if sender is not self.sender or not self._waiting or unanswered >= _WINDOW:
+            return
+        batch = self._waiting[0]
+        # A large message travels alone, so that it fails alone if the daemon ends the stream because of it.
+        if self._sent and (self._sent[0].size > MAX_BYTES or batch.size > MAX_BYTES):
+            return
+        del self._waiting[0]
         batch.is_sent = True
-        self._sent.append(batch)
-        return b"".join(batch.elements)
+        self._sent += (batch,)
+        sender.queue += (batch.elements,)
 
     def answer(self, responses: Sequence[pb.PublishResponse]) -> None:
         with self.lock:
             if self._sent:
                 self._settle(self._sent.popleft(), responses)
                 if self._waiting:
-                    self.sendable.wake_all()
+                    self.send()
 
     def put_back(self, may_be_published: bool) -> None:
         """Has the sent batches sent again, before the others."""
@@ -196,7 +212,13 @@ class Outbox:
         batch = Batch(self.lock, now, self.timeout_s)
         if self.refusal is None:
             self._waiting.append(batch)
-            self.sendable.wake_all()
+            if self.sender is None:
+                self.sendable.wake_all()
+
+    def _announce(self, batch: Batch) -> None:
+        if (sender := self.sender) is not None:
+            sender.write_soon()
+        batch.is_announced = True
 
     def _settle(self, batch: Batch, outcome: Sequence[pb.PublishResponse] | NexusdError) -> None:
         if batch.is_done:

@@ -1,7 +1,6 @@
 """The stream on which the outbox is sent."""
 
 import contextlib
-from collections.abc import Iterator
 from time import monotonic
 
 from grpc import StatusCode
@@ -12,19 +11,12 @@ from ._errors import DeniedError, NexusdError, UnavailableError, UnconfirmedErro
 from ._link import CALL_ERRORS, OK, Link, Status
 from ._options import ClientOptions
 from ._outbox import Outbox
+from ._sender import Sender
 from ._waiting import Latch, start_thread
 from .generated import sidecar_pb2 as pb
 
 _TOKEN_CHECK_S = 1.0
 _RETRY_S = 0.5
-
-
-class _Call:
-    """The state of one stream, which two threads share under the lock of the outbox."""
-
-    def __init__(self) -> None:
-        self.is_served = False
-        self.is_over = False
 
 
 class Publisher:
@@ -34,7 +26,8 @@ class Publisher:
         self.outbox = Outbox(options, timeout_s, connector.statistics, self._start)
         self._connector = connector
         self._closed = Latch()
-        self._was_served = False
+        # Whether a daemon has answered on the present stream, and on any.
+        self._is_served = self._was_served = False
         self._denial: Status | None = None
 
     def close(self) -> None:
@@ -60,59 +53,66 @@ class Publisher:
         outbox = self.outbox
         while outbox.sendable.block(lambda: outbox.has_waiting or self._closed.is_set) and not self._closed.is_set:
             if link := self._connector.acquire(lambda: outbox.has_waiting):
-                call = _Call()
+                self._is_served = False
                 try:
-                    status = self._exchange(link, call)
-                    self._on_end(link, call, status)
+                    self._on_end(link, self._exchange(link))
                 finally:
                     link.release()
 
-    def _exchange(self, link: Link, call: _Call) -> Status:
+    def _exchange(self, link: Link) -> Status:
+        outbox = self.outbox
+        sender = None
         try:
             metadata = self._connector.credentials.of_call()
-            for response in link.exchange("PublishBatchStream", self._requests(call, metadata), metadata):
-                if call.is_served:
-                    responses = pb.PublishBatchResponse.FromString(response).responses
-                    # Each missed group has a slash, which spares most batches the search.
-                    if b"/" in response:
-                        self._connector.missed.note(responses)
-                    self.outbox.answer(responses)
+            sender = self._new_sender(metadata)
+            # Messages wait for the answer to an empty batch, so a stream that is refused leaves none of them in doubt.
+            sender.queue.append(())
+            for response in link.exchange("PublishBatchStream", sender, metadata).read(self._answer):
+                if self._is_served:
+                    self._answer(response)
                     continue
                 self._connector.confirm(link)
-                self._was_served = True
+                self._is_served = self._was_served = True
                 self._denial = None
-                with self.outbox.lock:
-                    call.is_served = True
-                    self.outbox.sendable.wake_all()
+                with outbox.lock:
+                    outbox.sender = sender
+                    outbox.send()
             return OK
         except CALL_ERRORS as error:
             return Status.of(error)
         finally:
-            with self.outbox.lock:
-                call.is_over = True
-                self.outbox.sendable.wake_all()
+            with outbox.lock:
+                outbox.sender = None
+                if sender is not None:
+                    sender.abandon()
 
-    def _requests(self, call: _Call, metadata: Metadata) -> Iterator[bytes]:
-        outbox = self.outbox
-        credentials = self._connector.credentials
-        # Messages wait for the answer to an empty batch, so a stream that is refused leaves none of them in doubt.
-        yield b""
-        checked = monotonic()
-        while outbox.sendable.block(lambda: call.is_over or (call.is_served and outbox.may_send())):
-            if credentials.can_change and monotonic() - checked > _TOKEN_CHECK_S:
+    def _answer(self, response: bytes) -> bool:
+        if self._is_served:
+            responses = pb.PublishBatchResponse.FromString(response).responses
+            # Each missed group has a slash, which spares most batches the search.
+            if b"/" in response:
+                self._connector.missed.note(responses)
+            self.outbox.answer(responses)
+        return self._is_served
+
+    def _new_sender(self, metadata: Metadata) -> Sender:
+        outbox, credentials = self.outbox, self._connector.credentials
+        checked, is_outdated = monotonic(), False
+
+        def fill(sender: Sender) -> None:
+            nonlocal checked, is_outdated
+            if not is_outdated and outbox.has_waiting and monotonic() - checked > _TOKEN_CHECK_S:
                 checked = monotonic()
                 # The stream ends in order before the daemon revokes its token, and cuts it off.
                 with contextlib.suppress(ValueError):
-                    if credentials.of_call() != metadata:
-                        return
-            with outbox.lock:
-                if call.is_over:
-                    return
-                batch = outbox.take() if outbox.may_send() else None
-            if batch is not None:
-                yield batch
+                    if is_outdated := credentials.of_call() != metadata:
+                        sender.end()
+            if not is_outdated:
+                outbox.fill(sender)
 
-    def _on_end(self, link: Link, call: _Call, status: Status) -> None:
+        return Sender(outbox.lock, fill if credentials.can_change else outbox.fill)
+
+    def _on_end(self, link: Link, status: Status) -> None:
         outbox = self.outbox
         if status.is_unprocessed:
             # The daemon has answered what it accepted.
@@ -127,7 +127,7 @@ class Publisher:
         if status.is_passing:
             self._denial = None
             self._connector.retire(link, status)
-        elif not call.is_served:
+        elif not self._is_served:
             self._on_refusal(status)
 
     def _on_refusal(self, status: Status) -> None:

@@ -1,7 +1,7 @@
 """The stream on which a worker reports about its deliveries."""
 
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from time import monotonic
 
 from ._burst import CALL_S, Burst
@@ -9,6 +9,7 @@ from ._direct import DirectCall
 from ._job_outputs import acknowledgements
 from ._link import CALL_ERRORS, OK, Link, Status
 from ._message import varint
+from ._sender import Sender
 from ._waiting import Signal, start_thread
 from .generated import sidecar_pb2 as pb
 
@@ -28,10 +29,11 @@ class Reports:
         self._lock = lock
         self._subscription_id = subscription_id
         self._on_written = on_written
-        self._changed = Signal(lock)
+        self._sender = Sender(lock, self._fill, self._on_sent)
+        self._head = pb.AckRequest(subscription_id=subscription_id).SerializeToString()
         self._answered = Signal(lock)
         self._written = Signal(lock)
-        self._writes = 0
+        self._fills = self._writes = 0
         self._acknowledged: list[int] = []
         # The acknowledged deliveries that have results.
         self._results: list[tuple[int, pb.JobOutput]] = []
@@ -40,12 +42,11 @@ class Reports:
         self._heads: dict[int, bytes] = {}
         self.burst: Burst | None = None
         self._requests: list[pb.AckRequest] = []
-        self._is_writing = False
         self._unanswered = 0
 
     @property
     def is_written(self) -> bool:
-        return self.is_closed or not (self._has_unsent() or self._is_writing)
+        return self.is_closed or not (self._has_unsent() or self._sender.is_busy)
 
     def _has_unsent(self) -> bool:
         return bool(self._acknowledged or self._requests or self._results)
@@ -56,13 +57,17 @@ class Reports:
         self.burst = Burst(link, self._subscription_id, self._repeat)
         start_thread("reports", lambda: self._run(link, on_broken))
 
-    def acknowledge(self, delivery_id: int, result: pb.JobOutput | None = None) -> None:
+    def acknowledge(self, delivery_id: int, result: pb.JobOutput | None = None, is_last: bool = False) -> None:
+        """`is_last` says that no further report is about to follow, with which it could be written."""
         if not self.is_closed:
             if result is None:
                 self._acknowledged.append(delivery_id)
             else:
                 self._results.append((delivery_id, result))
-            self._changed.wake_all()
+            if is_last:
+                self._sender.write_now()
+            else:
+                self._sender.write_soon()
 
     def acknowledge_later(self, delivery_id: int) -> None:
         """Notes an acknowledgement for `write_directly`."""
@@ -87,13 +92,13 @@ class Reports:
             if self._repeated and not self.is_closed:
                 self._acknowledged += self._repeated
                 self._repeated = []
-                self._changed.wake_all()
+                self._sender.write_soon()
 
     def send(self, request: pb.AckRequest) -> None:
         if not self.is_closed:
             self._repeat()
             self._requests.append(request)
-            self._changed.wake_all()
+            self._sender.write_soon()
 
     def close(self) -> None:
         """Ends the call after the reports so far."""
@@ -101,14 +106,15 @@ class Reports:
         if self.burst is not None:
             self.burst.close()
         self.is_closed = True
-        self._changed.wake_all()
+        self._sender.end()
         self._written.wake_all()
         self._on_written()
 
     def await_written(self) -> None:
         """Waits until the reports so far have left. The caller may then keep the interpreter's lock, or exit."""
         with self._lock:
-            needed = self._writes + self._is_writing + self._has_unsent()
+            needed = self._fills + self._has_unsent()
+            self._sender.write_now()
         for _ in range(_WRITE_WAITS):
             if self._written.block(lambda: self._writes >= needed or self.is_closed, monotonic() + _WRITE_WAIT_S):
                 return
@@ -122,42 +128,46 @@ class Reports:
     def _run(self, link: Link, on_broken: Callable[[Status], None]) -> None:
         status = OK
         try:
-            for _ in link.exchange("AcknowledgeStream", self._encoded()):
-                with self._lock:
-                    self._unanswered -= 1
-                    self._answered.wake_all()
+            for response in link.exchange("AcknowledgeStream", self._sender).read(self._on_answer):
+                self._on_answer(response)
         except CALL_ERRORS as error:
             status = Status.of(error)
         with self._lock:
             is_broken = not self.is_closed
             self.is_over = True
             self.close()
+            self._sender.abandon()
             self._answered.wake_all()
         link.release()
         if is_broken:
             on_broken(status)
 
-    def _encoded(self) -> Iterator[bytes]:
-        while self._changed.block(lambda: self._has_unsent() or self.is_closed):
-            with self._lock:
-                requests, self._requests = self._requests, []
-                if self._acknowledged:
-                    # With the next request, so that the daemon does not fill the places of a worker that is stopping.
-                    requests = requests or [pb.AckRequest()]
-                    requests[0].delivery_ids.extend(self._acknowledged)
-                    self._acknowledged = []
-                if self._results:
-                    requests.extend(acknowledgements(self._results))
-                    self._results = []
-                if self.is_over or not requests:
-                    return
-                self._unanswered += len(requests)
-                self._is_writing = True
-            for request in requests:
-                request.subscription_id = self._subscription_id
-                yield request.SerializeToString()
-            with self._lock:
-                self._is_writing = False
-                self._writes += 1
-                self._written.wake_all()
-                self._on_written()
+    def _on_answer(self, _: bytes) -> bool:
+        with self._lock:
+            self._unanswered -= 1
+            self._answered.wake_all()
+        return True
+
+    def _fill(self, sender: Sender) -> None:
+        if not self._has_unsent():
+            return
+        fills = self._fills
+        requests, acknowledged, results = self._requests[:], self._acknowledged[:], self._results[:]
+        # Joined encodings are one request.
+        encoded = [[self._head, each.SerializeToString()] for each in (*requests, *acknowledgements(results))]
+        if acknowledged:
+            # With the next request, so that the daemon does not fill the places of a worker that is stopping.
+            encoded = encoded or [[self._head]]
+            encoded[0].append(pb.AckRequest(delivery_ids=acknowledged).SerializeToString())
+        counts = len(requests), len(acknowledged), len(results), len(encoded)
+        # A signal handler may have taken them meanwhile. There is no call from here on, so none runs in between.
+        if fills == self._fills and encoded:
+            del self._requests[: counts[0]], self._acknowledged[: counts[1]], self._results[: counts[2]]
+            self._fills += 1
+            self._unanswered += counts[3]
+            sender.queue += encoded
+
+    def _on_sent(self) -> None:
+        self._writes = self._fills
+        self._written.wake_all()
+        self._on_written()

@@ -1,11 +1,13 @@
 """Requests and their replies."""
 
 import logging
+import threading
 import uuid
 from collections.abc import Callable
 from time import monotonic, time
 
 from . import _checks as checks
+from ._batch import Batch
 from ._connector import Connector
 from ._consumer import Consumer
 from ._errors import (
@@ -22,7 +24,7 @@ from ._errors import (
 from ._message import DEADLINE_DIGITS, REPLY_DEADLINE, Message, Payload, encode
 from ._options import REQUEST_RULES, PublishOptions, RequestOptions
 from ._outbox import Outbox
-from ._waiting import Latch, Steps, new_lock, run, start_thread
+from ._waiting import Signal, Steps, Wait, new_lock, run, start_thread
 
 log = logging.getLogger("nexusd")
 
@@ -34,13 +36,29 @@ _MAX_ERROR_BYTES = 1000
 
 
 class _Call:
-    def __init__(self) -> None:
+    """Ends with the reply, or with an answer of the daemon after which no reply can come."""
+
+    def __init__(self, lock: threading.RLock) -> None:
         self.outcome: Message | NexusdError | None = None
-        self.ended = Latch()
+        self.ended = Signal(lock)
+        self._lock = lock
 
     def end(self, outcome: Message | NexusdError) -> None:
-        self.outcome = outcome
-        self.ended.set()
+        with self._lock:
+            if self.outcome is None:
+                self.outcome = outcome
+                self.ended.wake_all()
+
+    def judge(self, topic: str, batch: Batch, index: int) -> None:
+        try:
+            receipt = batch.receipt(index)
+            if receipt.receivers + receipt.waiting == 0:
+                self.end(NoRespondersError(f"nobody receives requests on {topic!r}"))
+        except UnconfirmedError:
+            # The reply may still come.
+            pass
+        except NexusdError as error:
+            self.end(error)
 
 
 class Requests:
@@ -63,7 +81,7 @@ class Requests:
         checks.limit("timeout", timeout_s)
         checks.options(options, REQUEST_RULES)
         deadline = monotonic() + timeout_s
-        call_id, call = str(uuid.uuid4()), _Call()
+        call_id, call = str(uuid.uuid4()), _Call(self._outbox.lock)
         with self._lock:
             # Not before the first request: an unused client may be copied by a fork.
             self._topic = self._topic or f"{self._reply_topic}/{uuid.uuid4()}"
@@ -79,12 +97,11 @@ class Requests:
         element = encode(topic, payload, addressed, self._outbox.resends)
         try:
             replies = self._register(call_id, call, timeout_s)
-            if not (yield from replies.feed.begun.wait(deadline)):
+            if not (replies.feed.begun.is_set or (yield from replies.feed.begun.wait(deadline))):
                 raise self._unsent(timeout_s)
             if not replies.feed.id:
                 raise fresh(replies.feed.failure or ClosedError("the client is closed"))
             yield from self._publish(topic, element, call, deadline, timeout_s)
-            yield from call.ended.wait(deadline)
         finally:
             with self._lock:
                 self._calls.pop(call_id, None)
@@ -110,39 +127,49 @@ class Requests:
                 raise ClosedError("the client is closed")
             if self._replies is None:
                 replies = self._replies = self._subscribe(self._topic, timeout_s)
+                replies.inbox.divert = self._on_reply
                 start_thread("replies", lambda: self._listen(replies))
             self._calls[call_id] = call
             return self._replies
 
     def _publish(self, topic: str, element: bytes, call: _Call, deadline: float, timeout_s: float) -> Steps[None]:
-        batch, index = yield from self._outbox.add(element, is_awaited=True, deadline=deadline)
+        """Returns with the outcome, or at the deadline. The confirmation of the request wakes nobody."""
+        outbox = self._outbox
+        batch, index = outbox.offer(element, is_awaited=True) or (yield from outbox.add(element, True, deadline))
+
+        def judge() -> None:
+            call.judge(topic, batch, index)
+
         try:
-            is_answered = yield from batch.wait(deadline)
+            with outbox.lock:
+                if batch.is_done:
+                    judge()
+                else:
+                    batch.listeners += (judge,)
+                    outbox.send()
+            yield Wait(call.ended, lambda: call.outcome is not None, deadline)
         finally:
-            is_unsent = batch.withdraw(index)
-        if not is_answered and is_unsent:
+            with outbox.lock:
+                # A withdrawn message has no answer.
+                batch.listeners = tuple([other for other in batch.listeners if other is not judge])
+                is_unsent = batch.withdraw(index)
+        if call.outcome is None and is_unsent:
             raise self._unsent(timeout_s)
-        if is_answered and not isinstance(call.outcome, Message):
-            try:
-                receipt = batch.receipt(index)
-            except UnconfirmedError:
-                # The reply may still come.
-                return
-            if receipt.receivers + receipt.waiting == 0:
-                raise NoRespondersError(f"nobody receives requests on {topic!r}")
 
     def _unsent(self, timeout_s: float) -> UnavailableError:
         return UnavailableError(f"the request was not sent within {timeout_s:g} s; {self._connector.explain()}")
 
+    def _on_reply(self, reply: Message) -> None:
+        # Without a call, it is late, or the second reply of a topic with several responders.
+        if (call := self._calls.get(reply.correlation_id)) is not None:
+            error = reply._raw.headers.get(_REPLY_ERROR)
+            call.end(reply if error is None else ResponderFailedError(f"the responder has failed: {error}"))
+
     def _listen(self, replies: Consumer) -> None:
+        """Passes over the events of the subscription, and waits for its end."""
         try:
             while reply := run(replies.inbox.take()):
-                with self._lock:
-                    call = self._calls.pop(reply.correlation_id, None)
-                # Without a call, it is late, or the second reply of a topic with several responders.
-                if call is not None:
-                    error = reply.headers.get(_REPLY_ERROR)
-                    call.end(reply if error is None else ResponderFailedError(f"the responder has failed: {error}"))
+                self._on_reply(reply)
         except NexusdError as error:
             with self._lock:
                 self._replies = None

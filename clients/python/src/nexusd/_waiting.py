@@ -24,14 +24,18 @@ _LONGEST_WAIT_S = 3600.0
 # The wait after which the main thread checks whether it is a signal handler that holds up the client.
 _FIRST_WAIT_S = 0.05
 
-_locks: weakref.WeakSet[Any] = weakref.WeakSet()
+_locks: weakref.WeakKeyDictionary[Any, int] = weakref.WeakKeyDictionary()
 _sleepers: set[LockType] = set()
 
 
 def new_lock() -> threading.RLock:
     """Returns a lock that the application's thread may take."""
-    lock = threading.RLock()
-    _locks.add(lock)
+    return add_lock(threading.RLock(), rank=0)
+
+
+def add_lock(lock: threading.RLock, rank: int) -> threading.RLock:
+    """Notes a lock that the application's thread may take. Threads take locks in the order of their ranks."""
+    _locks[lock] = rank
     return lock
 
 
@@ -55,7 +59,7 @@ def _all_locks() -> list[Any]:
     while True:
         # Another thread may add one meanwhile.
         with contextlib.suppress(RuntimeError):
-            return list(_locks)
+            return [lock for lock, _ in sorted(_locks.items(), key=lambda item: item[1])]
 
 
 class Signal:
