@@ -340,8 +340,9 @@ public final class Node implements ProcessSignals.Running {
         List<Deployable> inOrder = new ArrayList<>();
         manager.ifPresent(found -> inOrder.add(new SystemdVerticle(bus, found)));
         inOrder.add(new AdminVerticle(bus, settings, security, config.isAdminPortDefault(), meters, registry));
+        StorageVerticle storage = new StorageVerticle(bus, settings, meters);
         if (settings.data().hasDirectory()) {
-            inOrder.add(new StorageVerticle(bus, settings, meters));
+            inOrder.add(storage);
         }
         if (SeparationVerticle.isNeeded(config)) {
             inOrder.add(new SeparationVerticle(bus, settings));
@@ -359,8 +360,8 @@ public final class Node implements ProcessSignals.Running {
         // Links get loops of their own only where there are processors for them. Periodic work would delay messages.
         SharedLoop messageLoop = new SharedLoop();
 
-        Map<Deployable, SharedLoop> loops =
-                new HashMap<>(Map.of(router, messageLoop, sidecar, messageLoop, reloads, messageLoop.other()));
+        Map<Deployable, SharedLoop> loops = new HashMap<>(
+                Map.of(storage, messageLoop, router, messageLoop, sidecar, messageLoop, reloads, messageLoop.other()));
         if (Runtime.getRuntime().availableProcessors() <= 2) {
             loops.putAll(Map.of(dialer, messageLoop, links, messageLoop, gossip, messageLoop.other()));
         }
