@@ -76,6 +76,7 @@ public final class Grants {
     private final Map<NodeId, Long> inquiries = new HashMap<>();
 
     private final ClaimWaits claims;
+    private final WaitingPulls waiting;
 
     /** Whether the last inquiry has yet to end. A node may fall silent during it. */
     private boolean isInquiring;
@@ -110,6 +111,7 @@ public final class Grants {
         this.effects = effects;
         this.post = post;
         claims = attempts.claims;
+        waiting = new WaitingPulls(peers.clock());
         store.segments().setWaits(this::awaitsAnswers, claims::awaits);
     }
 
@@ -140,8 +142,8 @@ public final class Grants {
         for (GroupQueue queue : store.changed()) {
             attempts.expire(queue);
             store.wake(queue);
-            if (!isTurnOfOthers(queue)) {
-                offer(queue, peers.self(), 0);
+            if (!isTurnOfOthers(queue) && beginOffer(queue, peers.self(), 0)) {
+                sendOffer(queue, peers.self());
             }
         }
     }
@@ -193,6 +195,10 @@ public final class Grants {
     /** Offers what is left to other nodes in turn, to at most one for each job. Returns whether something waits for a timeout. */
     public boolean offerElsewhere() {
         long nowNs = peers.clock().nowNs();
+        if (!waiting.isEmpty()) {
+            store.advanceKeys();
+            waiting.expire(this::grant);
+        }
         store.changed().removeIf(queue -> {
             // The workers of this node may have waited for the turn of a node that is silent.
             boolean isDueHere = offers(queue).asked.values().removeIf(askedNs -> nowNs - askedNs > OFFER_NS)
@@ -203,16 +209,21 @@ public final class Grants {
                     : List.copyOf(group.nodes().keySet());
             for (int i = 0, first = offers(queue).turn; i < nodes.size(); i++) {
                 int at = (first + i) % nodes.size();
-                if (peers.isMember(nodes.get(at))
-                        && offer(queue, nodes.get(at), offers(queue).asked.size())) {
-                    offers(queue).asked.put(nodes.get(at), nowNs);
+                NodeId node = nodes.get(at);
+                if (peers.isMember(node)
+                        && beginOffer(queue, node, offers(queue).asked.size())) {
                     offers(queue).turn = at + 1;
+                    waiting.take(node, queue.group).ifPresentOrElse(pull -> grant(node, pull), () -> {
+                        offers(queue).asked.put(node, nowNs);
+                        sendOffer(queue, node);
+                    });
                 }
             }
             return !isDueHere && offers(queue).asked.isEmpty() && !queue.isDueBy(nowNs + DUE_SOON_NS);
         });
         return isUncertain
                 || isThawing
+                || !waiting.isEmpty()
                 || (!claims.isEmpty() && !store.isEmpty())
                 || !store.changed().isEmpty();
     }
@@ -229,18 +240,19 @@ public final class Grants {
         }
     }
 
-    private boolean offer(GroupQueue queue, NodeId node, int promised) {
+    /** Returns whether a node is to learn of the jobs of a queue now. It then counts as having got the offer. */
+    private boolean beginOffer(GroupQueue queue, NodeId node, int promised) {
         GroupTable.Group group = groups.get(queue.group);
-        boolean isDue = group != null
+        return group != null
                 && group.workersOn(node) > 0
                 && isServed(node)
                 && queue.availableFor(node) > promised
                 && !isHeld(queue)
                 && offers(queue).offered.add(node);
-        if (isDue) {
-            post.send(node, Note.newBuilder().setOffer(queue.group).build());
-        }
-        return isDue;
+    }
+
+    private void sendOffer(GroupQueue queue, NodeId node) {
+        post.send(node, Note.newBuilder().setOffer(queue.group).build());
     }
 
     /** Whether a group is paused, or its next job would have a result for which there is no room. */
@@ -265,6 +277,16 @@ public final class Grants {
         if (pull.getJobs() <= 0) {
             return;
         }
+        if (pull.getMayWait() && queue != null && queue.availableFor(from) == 0) {
+            offers(queue).offered.remove(from);
+            waiting.add(from, pull);
+        } else {
+            grant(from, pull);
+        }
+    }
+
+    private void grant(NodeId from, Pull pull) {
+        GroupQueue queue = store.queue(pull.getGroup());
         boolean isServed = queue != null
                 && isServed(from)
                 && !isHeld(queue)
@@ -351,6 +373,7 @@ public final class Grants {
 
     /** Grants to a member or its reports may have been lost. */
     public void onReset(NodeId node) {
+        waiting.remove(node);
         inquiries.remove(node);
         store.queues().forEach(queue -> offerAgain(queue, node));
         if (!store.isEmpty()) {
@@ -369,6 +392,7 @@ public final class Grants {
 
     /** Takes back the leases of a removed member. Its handlers may have started any of them. */
     public void onDown(NodeId node) {
+        waiting.remove(node);
         inquiries.remove(node);
         store.queues().forEach(queue -> offerAgain(queue, node));
         store.leasedTo(node)

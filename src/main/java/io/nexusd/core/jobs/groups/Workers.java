@@ -10,11 +10,13 @@ import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Pull;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -27,6 +29,12 @@ public final class Workers {
     private static final long WORKER_BYTES = 16L * 1024 * 1024;
     /** After this time, the credit of an unanswered pull is used for other owners. */
     private static final long PULL_NS = 500_000_000L;
+
+    /**
+     * How long a pull may wait for a job, and the longest gap between jobs at which pulls do so. It is short, because the owner would grant a
+     * job to a node that has just died.
+     */
+    public static final long WAIT_NS = 10_000_000L;
 
     /** An MQTT client states no concurrency, so more jobs would wait for it while other members are free. */
     private static final int SHARED_WINDOW = 32;
@@ -106,6 +114,12 @@ public final class Workers {
     private final Map<Source, Pending> pulls = new HashMap<>();
     private final Map<Worker, Integer> reserved = new HashMap<>();
 
+    /** When other nodes have granted their last job, if that was within {@link #WAIT_NS}. */
+    private final Map<Source, Long> emptiedNs = new HashMap<>();
+
+    /** The sources among these that have done so twice in that time, and will probably have another job soon. */
+    private final Set<Source> frequent = new HashSet<>();
+
     public Workers(MeshClock clock, JobPost post) {
         this.clock = clock;
         this.post = post;
@@ -145,6 +159,11 @@ public final class Workers {
         release(pulls.remove(source));
         if (grant.getMore()) {
             offers.putIfAbsent(source, false);
+        } else if (grant.getJobs().getMessagesCount() > 0) {
+            Long earlierNs = emptiedNs.put(source, clock.nowNs());
+            if (earlierNs != null && clock.nowNs() - earlierNs < WAIT_NS) {
+                frequent.add(source);
+            }
         }
     }
 
@@ -159,6 +178,7 @@ public final class Workers {
 
     public void onDown(NodeId owner) {
         onReset(owner);
+        emptiedNs.keySet().removeIf(source -> source.owner().equals(owner));
         offers.keySet().removeIf(source -> source.owner().equals(owner));
     }
 
@@ -184,15 +204,40 @@ public final class Workers {
             Source source = offer.getKey();
             int jobs = pulls.containsKey(source) || isPaused.test(source.group()) ? 0 : reserve(source, nowNs);
             if (offer.setValue(false) || jobs > 0) {
-                Pull.Builder note =
-                        Pull.newBuilder().setGroup(source.group()).setJobs(jobs).setTerms(termsOf(source.group()));
-                post.send(source.owner(), Note.newBuilder().setPull(note).build());
+                send(source, jobs, false);
             }
             if (jobs > 0 || of(source.group()).isEmpty()) {
                 all.remove();
             }
         }
+        emptiedNs.values().removeIf(atNs -> nowNs - atNs >= WAIT_NS);
+        frequent.removeIf(
+                source -> !emptiedNs.containsKey(source) || isPaused.test(source.group()) || pullAhead(source, nowNs));
         return !reserved.isEmpty();
+    }
+
+    /** Pulls one job before its offer, for an idle worker that keeps credit for other owners. Returns whether it has. */
+    private boolean pullAhead(Source source, long nowNs) {
+        if (pulls.containsKey(source) || offers.containsKey(source)) {
+            return false;
+        }
+        for (Worker worker : of(source.group())) {
+            if (worker.leases == 0 && unreserved(worker) > 1) {
+                reserve(source, worker, 1, nowNs);
+                send(source, 1, true);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void send(Source source, int jobs, boolean mayWait) {
+        Pull.Builder note = Pull.newBuilder()
+                .setGroup(source.group())
+                .setJobs(jobs)
+                .setMayWait(mayWait)
+                .setTerms(termsOf(source.group()));
+        post.send(source.owner(), Note.newBuilder().setPull(note).build());
     }
 
     /** Terms that cover every worker of a group, since any may get a job. */
@@ -209,16 +254,24 @@ public final class Workers {
     private int reserve(Source source, long nowNs) {
         int jobs = 0;
         for (Worker worker : of(source.group())) {
-            int free = worker.free() - reserved.getOrDefault(worker, 0);
+            int free = unreserved(worker);
             if (free > 0) {
-                pulls.computeIfAbsent(source, key -> new Pending(new HashMap<>(), nowNs + PULL_NS))
-                        .reserved()
-                        .put(worker, free);
-                reserved.merge(worker, free, Integer::sum);
+                reserve(source, worker, free, nowNs);
                 jobs += free;
             }
         }
         return jobs;
+    }
+
+    private int unreserved(Worker worker) {
+        return worker.free() - reserved.getOrDefault(worker, 0);
+    }
+
+    private void reserve(Source source, Worker worker, int jobs, long nowNs) {
+        pulls.computeIfAbsent(source, key -> new Pending(new HashMap<>(), nowNs + PULL_NS))
+                .reserved()
+                .put(worker, jobs);
+        reserved.merge(worker, jobs, Integer::sum);
     }
 
     /** The least busy worker of a group that has credit, or null. The one that has failed with the job comes last. */
