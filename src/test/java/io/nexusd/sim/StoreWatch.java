@@ -42,7 +42,7 @@ final class StoreWatch {
         if (daemon.hasDisk) {
             SegmentTable table =
                     (SegmentTable) Stores.of(daemon.host, "SegmentTable").orElseThrow();
-            if ((boolean) field(field(field(table, "disk"), "disk"), "isBusy")) {
+            if ((boolean) field(field(field(table, "disk"), "disk"), "isBusy") || StoreInvariants.defersEnds(store)) {
                 return;
             }
             // A copy finds damage only when it reads the rows.

@@ -4,6 +4,7 @@ import static io.nexusd.core.jobs.JobFixture.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.cluster.TestPeers;
+import io.nexusd.core.jobs.store.StoreInvariants;
 import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Endpoint;
 import io.nexusd.model.NodeId;
@@ -218,11 +219,18 @@ final class JobMesh {
         }
     }
 
+    void awaitDeferredEnds() {
+        if (nodes.stream().anyMatch(each -> StoreInvariants.defersEnds(each.node.store()))) {
+            pass(POLL_MS);
+        }
+    }
+
     long open() {
         return nodes.stream().mapToLong(each -> each.node.open()).sum();
     }
     /** Checks the ledger, the indexes and the rows of each node. */
     void check() {
+        awaitDeferredEnds();
         nodes.forEach(MeshNode::check);
     }
 

@@ -222,6 +222,7 @@ final class MeshNode {
         }
         node.members().remove(worker);
         wake();
+        mesh.awaitDeferredEnds();
         return ended;
     }
 

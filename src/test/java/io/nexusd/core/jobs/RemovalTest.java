@@ -87,9 +87,20 @@ class RemovalTest {
                         "Answers.answerOpen");
         assertThat(callers(Replication.class, "end"))
                 .containsOnly("JobStore.end", "JobStore.endReserved", "JobStore.dropUnloaded", "Outcomes.tick");
-        assertThat(callers(SegmentTable.class, "end", "close", "finish", "release"))
-                .containsOnly("Replication.end", "OpenSegments.close", "Assignments.visit", "Assignments.follow");
+        assertThat(callers(Replication.class, "endReported")).containsOnly("JobStore.end");
+        assertThat(callers(SegmentTable.class, "end", "endInMemory", "close", "finish", "release"))
+                .containsOnly(
+                        "Replication.end",
+                        "DeferredEnds.add",
+                        "OpenSegments.close",
+                        "Assignments.visit",
+                        "Assignments.follow");
         assertThat(callers(Segment.class, "end", "forget"))
-                .containsOnly("SegmentTable.end", "SegmentTable.close", "SegmentTable.release", "SegmentReader.check");
+                .containsOnly(
+                        "SegmentTable.end",
+                        "SegmentTable.endInMemory",
+                        "SegmentTable.close",
+                        "SegmentTable.release",
+                        "SegmentReader.check");
     }
 }

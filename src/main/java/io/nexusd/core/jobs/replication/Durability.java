@@ -1,7 +1,6 @@
 package io.nexusd.core.jobs.replication;
 
 import io.nexusd.core.jobs.context.JobDisk;
-import io.nexusd.core.jobs.segment.SegmentTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +66,7 @@ public final class Durability {
         void commit() {
             isWritten = true;
             write.run();
-            table.flush();
+            flush.run();
             disk.whenCommitted(problem -> {
                 hasDiskAnswered = true;
                 failure = problem;
@@ -92,7 +91,7 @@ public final class Durability {
     }
 
     private final JobDisk disk;
-    private final SegmentTable table;
+    private final Runnable flush;
     private final Supplier<Stream<Progress>> open;
     private final Supplier<Stream<Progress>> changed;
     private final Supplier<Kept> expected;
@@ -108,19 +107,20 @@ public final class Durability {
     /**
      * Creates the waits of a node.
      *
+     * @param flush passes all changed heads to the disk
      * @param open all that has unanswered changes
      * @param changed at least those of them that have changed since the last call of either
      * @param expected where a new job would be kept
      */
     Durability(
             JobDisk disk,
-            SegmentTable table,
+            Runnable flush,
             Supplier<Stream<Progress>> open,
             Supplier<Stream<Progress>> changed,
             Supplier<Kept> expected) {
         this.changed = changed;
         this.disk = disk;
-        this.table = table;
+        this.flush = flush;
         this.open = open;
         this.expected = expected;
     }

@@ -64,6 +64,7 @@ public final class Replication {
     private final IdStore ids;
     private final Twins twins;
     private final Durability durability;
+    private final DeferredEnds deferredEnds;
     private final SegmentSender sender;
     private final SegmentReceiver receiver;
     private final Repairs repairs;
@@ -102,8 +103,9 @@ public final class Replication {
         ids = new IdStore(peers.clock(), disk, idTable, idSender::add, idSender::addAll);
         lentIds = new LentIds(peers.clock(), syncs, ids, rules);
         twins = new Twins(peers, links, ids);
+        deferredEnds = new DeferredEnds(peers.clock(), table, syncs);
         durability = new Durability(
-                disk, table, () -> progressOf(syncs.open), () -> progressOf(syncs.latelyChanged), this::expected);
+                disk, this::flush, () -> progressOf(syncs.open), () -> progressOf(syncs.latelyChanged), this::expected);
         sender = new SegmentSender(peers, table, disk, syncs, servers, idSender, durability);
         receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
         repairs = new Repairs(peers, disk, effects, reader, syncs, sender);
@@ -145,8 +147,14 @@ public final class Replication {
         }
     }
 
+    private void flush() {
+        deferredEnds.write();
+        table.flush();
+    }
+
     /** For a wait that begins now. */
     private Stream<Progress> progressOf(Collection<SegmentSync> some) {
+        deferredEnds.onWait();
         List<Progress> all = some.stream()
                 .filter(sync -> !sync.isRemoved)
                 .map(sync -> sync.progress)
@@ -325,6 +333,14 @@ public final class Replication {
             lentIds.onEnding(syncs.of(segment), slot);
             table.end(segment, slot);
             syncs.onChanged(syncs.of(segment));
+        }
+    }
+
+    /** The same for an end that another node keeps until this node has confirmed it. */
+    public void endReported(Segment segment, int slot) {
+        if (!segment.hasEnded(slot)) {
+            lentIds.onEnding(syncs.of(segment), slot);
+            deferredEnds.add(syncs.of(segment), slot);
         }
     }
 
@@ -532,6 +548,7 @@ public final class Replication {
         long nowNs = peers.clock().nowNs();
         boolean isDraining = peers.isDraining(peers.self()) && !syncs.all().isEmpty();
         boolean waits = isDraining || assignments.isBusy() || isAnyTargetUnfit() || awaitsLostPartner();
+        boolean defersEnds = deferredEnds.advance(isDraining);
         if (isDraining
                 && nowNs - polledNs
                         >= Math.max(REVIEW_NS, POLL_NS_PER_SEGMENT * syncs.all().size())) {
@@ -558,7 +575,12 @@ public final class Replication {
         durability.onAnswers();
         syncs.latelyChanged.clear();
         table.flush();
-        return waits || assignments.isBusy() || syncs.isReviewDue || durability.isWaiting() || isRecovering;
+        return waits
+                || defersEnds
+                || assignments.isBusy()
+                || syncs.isReviewDue
+                || durability.isWaiting()
+                || isRecovering;
     }
 
     private boolean isAnyTargetUnfit() {

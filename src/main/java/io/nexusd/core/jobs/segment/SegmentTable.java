@@ -133,7 +133,8 @@ public final class SegmentTable {
         segment.countedBytes = bytes;
     }
 
-    private void onChanged(Segment segment) {
+    /** Has the next {@link #flush} write the head of a segment. */
+    public void onChanged(Segment segment) {
         unflushed.add(segment);
     }
 
@@ -150,7 +151,6 @@ public final class SegmentTable {
     public int admit(Segment segment, JobCopy job) {
         int slot = segment.size();
         segment.add(new Item(slot, 0, job));
-        onChanged(segment);
         return slot;
     }
 
@@ -172,11 +172,12 @@ public final class SegmentTable {
         return true;
     }
 
-    /** Gives a body its row, unless it has one or has ended. */
+    /** Gives a body its row, unless it has one or has ended. The head goes with it, because an earlier commit of the head would delay the row. */
     public void write(Segment segment, int slot) {
         if (disk.isOn() && !segment.isOnDisk(slot)) {
             segment.unwritten.clear(slot);
             rows.putBody(segment, slot, segment.inMemory(slot));
+            onChanged(segment);
         }
     }
 
@@ -217,6 +218,11 @@ public final class SegmentTable {
         onChanged(segment);
     }
 
+    /** Ends a job, and leaves its rows until the next change of its segment. */
+    public void endInMemory(Segment segment, int slot) {
+        segment.end(slot);
+    }
+
     /** Ends the unused numbers. Only the admitting process knows which these are, because any other copy may lack jobs. */
     public void close(Segment segment) {
         for (int slot = segment.size(); slot < Segment.JOBS; slot++) {
@@ -228,7 +234,9 @@ public final class SegmentTable {
     /** Notes that workers may get a job. */
     public void offer(Segment segment, int slot) {
         segment.offer(slot);
-        onChanged(segment);
+        if (!disk.isOn() || segment.isOnDisk(slot)) {
+            onChanged(segment);
+        }
     }
 
     public void assign(Segment segment, Assignment next) {

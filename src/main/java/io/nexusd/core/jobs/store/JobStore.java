@@ -481,8 +481,13 @@ public final class JobStore {
 
     /** Ends a job. The caller accounts for it. */
     public void end(Job job) {
+        boolean isReported = job.isDone && job.state == State.LEASED && !job.node.equals(self);
         table.close(job, Transition.REMOVE);
-        replication.end(job.owned.segment, job.slot);
+        if (isReported) {
+            replication.endReported(job.owned.segment, job.slot);
+        } else {
+            replication.end(job.owned.segment, job.slot);
+        }
         takeTwins(job).forEach(this::endReserved);
         segments.forgetIfUnused(job.owned);
     }

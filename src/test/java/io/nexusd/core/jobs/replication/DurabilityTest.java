@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class DurabilityTest extends PartsFixture {
     private final Progress jobs = new Progress();
     private final Progress ids = new Progress();
-    private final Durability durability =
-            new Durability(disk, table, () -> Stream.of(jobs, ids), () -> Stream.of(jobs, ids), () -> Kept.IN_MEMORY);
+    private final Durability durability = new Durability(
+            disk, table::flush, () -> Stream.of(jobs, ids), () -> Stream.of(jobs, ids), () -> Kept.IN_MEMORY);
     private final List<Outcome> outcomes = new ArrayList<>();
     private int writes;
 
@@ -46,7 +46,7 @@ class DurabilityTest extends PartsFixture {
         AtomicInteger walks = new AtomicInteger();
         Durability shared = new Durability(
                 disk,
-                table,
+                table::flush,
                 () -> {
                     walks.incrementAndGet();
                     return open.stream();

@@ -167,6 +167,8 @@ class JobStoreTest extends JobFixture {
                             .map(job -> job.id.number())
                             .toList())
                     .isEqualTo(model.keySet().stream().filter(this::isDue).toList());
+            store.durability().awaitSuccess(() -> {});
+            settle();
             assertThat(stored(GROUP).stream()
                             .map(job -> List.of(job.id().number(), meaning(job.status())))
                             .toList())

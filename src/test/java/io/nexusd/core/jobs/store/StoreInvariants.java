@@ -98,6 +98,11 @@ public final class StoreInvariants {
         equal("jobs on the disk alone", store.spilled(), unloaded);
     }
 
+    /** Whether ends wait for the next commit. */
+    public static boolean defersEnds(JobStore store) {
+        return (int) Stores.field(Stores.field(Stores.field(store, "replication"), "deferredEnds"), "ends") > 0;
+    }
+
     /** Compares the segments with a disk that has all their changes, given its number of rows with a body. */
     public static void checkRows(SegmentTable table, long rows) {
         boolean areFlushed = ((Set<?>) Stores.field(table, "unflushed")).isEmpty();
