@@ -23,13 +23,14 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the jobs and replicas in a backup of format 1 or 2. */
+/** Reads the jobs and replicas in a backup of any format. */
 public final class BackupJobs implements JobBackup {
     /** In format 1, the key of spilled replicas has the volume of their owner, their table there, and their group. */
     private static final Pattern SPILLED_REPLICAS = Pattern.compile("\\S+ \\d+ (.+)", Pattern.DOTALL);
 
     private static final String SELECT = "SELECT " + Format.COLUMNS + ", rowid FROM entries WHERE ";
 
+    /** A row, or a member of a {@link Run}. Its id is made of the rowid and its index among the members. */
     private record Row(long id, Database.Entry entry) {}
 
     private interface Rows {
@@ -163,7 +164,10 @@ public final class BackupJobs implements JobBackup {
         try (ResultSet rows = select.executeQuery()) {
             while (rows.next()) {
                 try {
-                    consumer.accept(new Row(rows.getLong(7), Format.entry(rows)));
+                    long id = rows.getLong(7) * Run.MAX_MEMBERS;
+                    for (Database.Entry member : Run.unpack(Format.entry(rows))) {
+                        consumer.accept(new Row(id++, member));
+                    }
                 } catch (Format.ChecksumException e) {
                     damagedRows++;
                 }
@@ -175,13 +179,13 @@ public final class BackupJobs implements JobBackup {
     public Envelope message(long row) throws IOException {
         try {
             PreparedStatement select = statements.get(SELECT + "rowid = ?");
-            select.setLong(1, row);
+            select.setLong(1, row / Run.MAX_MEMBERS);
             try (ResultSet found = select.executeQuery()) {
                 if (!found.next()) {
                     throw new SQLException("it has changed meanwhile");
                 }
                 requireIntact();
-                return decode(Format.entry(found));
+                return decode(Run.unpack(Format.entry(found)).get((int) (row % Run.MAX_MEMBERS)));
             }
         } catch (SQLException e) {
             requireIntact();

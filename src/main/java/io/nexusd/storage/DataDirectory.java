@@ -158,7 +158,7 @@ final class DataDirectory {
             }
             Format.check(reader, false, damageLog::leaveOut);
         }
-        if (content.version() < Format.VERSION) {
+        if (content.version() == 1) {
             requireRoomForUpgrade();
         }
         List.of(LOCK, DATABASE, LOG_FILE, LOG_INDEX).forEach(name -> OwnerOnly.restrict(path.resolve(name)));

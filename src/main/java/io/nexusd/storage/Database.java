@@ -20,6 +20,10 @@ public interface Database {
     /** A row in its stored form. Without a message, that array is empty. */
     @SuppressWarnings("ArrayRecordComponent") // It is passed on, and never compared.
     record Entry(int table, String key, long number, byte[] state, byte[] message) {
+        public int bytes() {
+            return state.length + message.length;
+        }
+
         public Entry withoutMessage() {
             return new Entry(table, key, number, state, new byte[0]);
         }
@@ -61,11 +65,12 @@ public interface Database {
 
     /**
      * Deletes and then writes rows, and returns when that would survive a power loss. After a failure or a kill, all or none of it is done,
-     * except that a commit of several megabytes may have written rows with messages only. These are unreferenced or duplicates then.
+     * except that a commit of several megabytes may have written rows with messages only. These are unreferenced or duplicates then. Such a
+     * commit may also have left deleted bodies of jobs, whose ends it has written.
      */
     void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException;
 
-    /** Reads a page. A damaged row of jobs is left out. */
+    /** Reads a page of any table but those with the bodies of segments. A damaged row of jobs is left out. */
     List<Entry> read(Storage.Read wanted) throws StorageException;
 
     /** Reads rows of jobs. A damaged row is left out, because another node can supply it. */

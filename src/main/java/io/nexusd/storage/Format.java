@@ -16,11 +16,11 @@ import org.sqlite.SQLiteOpenMode;
 import org.sqlite.jdbc4.JDBC4Connection;
 
 /**
- * The schema of the database, and the check of a file. Formats 1 and 2 have the same schema, and keep jobs in different tables. Every later
- * release must open both.
+ * The schema of the database, and the check of a file. All formats have the same schema. Format 2 keeps jobs in other tables than format 1,
+ * and format 3 adds {@linkplain Run runs}. Every later release must open them all.
  */
 final class Format {
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     /** The columns from which {@link #entry} reads a row. */
     static final String COLUMNS = "tbl, key, number, state, message, checksum";
@@ -127,7 +127,7 @@ final class Format {
         return number(connection, "SELECT count(*) FROM sqlite_schema WHERE name = 'tallies'") > 0;
     }
 
-    /** Completes a new file, or gives a file of format 1 the present format, within a transaction. */
+    /** Completes a new file, or gives a file of an earlier format the present format, within a transaction. */
     static void extend(Connection connection) throws SQLException {
         try (Statement sql = connection.createStatement()) {
             if (isExtended(connection)) {

@@ -35,7 +35,7 @@ final class Inserts {
 
     void add(Database.Entry entry) throws SQLException {
         unwritten.add(entry);
-        bytes += entry.state().length + entry.message().length;
+        bytes += entry.bytes();
         if (unwritten.size() == MAX_ROWS || bytes >= MAX_BYTES) {
             flush();
         }

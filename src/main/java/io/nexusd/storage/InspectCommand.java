@@ -61,7 +61,7 @@ public final class InspectCommand {
                 ResultSet rows =
                         sql.executeQuery("SELECT " + Format.COLUMNS + " FROM entries ORDER BY tbl, key, number")) {
             while (rows.next()) {
-                inventory.add(Format.entry(rows));
+                Run.unpack(Format.entry(rows)).forEach(inventory::add);
             }
         }
         return """

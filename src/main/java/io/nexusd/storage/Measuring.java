@@ -15,7 +15,7 @@ final class Measuring {
     /** Counts a commit. While a share {@code isFull}, each commit may have made room. */
     boolean isDueAfter(List<Database.Entry> puts, boolean isFull) {
         for (Database.Entry row : puts) {
-            bytes += SqliteDatabase.ROW_BYTES + row.state().length + row.message().length;
+            bytes += SqliteDatabase.ROW_BYTES + row.bytes();
         }
         boolean isDue = isFull || bytes >= UNMEASURED_BYTES;
         bytes = isDue ? 0 : bytes;

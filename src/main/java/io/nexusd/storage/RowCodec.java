@@ -4,7 +4,6 @@ import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.model.Bytes;
-import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -15,30 +14,24 @@ final class RowCodec {
 
     private RowCodec() {}
 
-    /** Returns a view that encodes each row as it is read, because many rows may share one large message. */
     static List<Database.Entry> encode(List<Row> rows) {
         long nowNs = System.nanoTime();
         long nowMs = System.currentTimeMillis();
-        return new AbstractList<>() {
-            @Override
-            public Database.Entry get(int index) {
-                Row row = rows.get(index);
-                Bytes state = row.state();
-                return new Database.Entry(
-                        row.table().id(),
-                        row.key(),
-                        row.number(),
-                        Arrays.copyOfRange(state.array(), state.offset(), state.offset() + state.size()),
-                        row.message()
-                                .map(message -> StoredMessageCodec.encode(message, nowNs, nowMs))
-                                .orElse(NO_MESSAGE));
-            }
+        LazyRows encoded = new LazyRows();
+        rows.forEach(row -> encoded.append(() -> encode(row, nowNs, nowMs)));
+        return encoded;
+    }
 
-            @Override
-            public int size() {
-                return rows.size();
-            }
-        };
+    private static Database.Entry encode(Row row, long nowNs, long nowMs) {
+        Bytes state = row.state();
+        return new Database.Entry(
+                row.table().id(),
+                row.key(),
+                row.number(),
+                Arrays.copyOfRange(state.array(), state.offset(), state.offset() + state.size()),
+                row.message()
+                        .map(message -> StoredMessageCodec.encode(message, nowNs, nowMs))
+                        .orElse(NO_MESSAGE));
     }
 
     static List<Row> decode(Table table, List<Database.Entry> entries) {

@@ -36,7 +36,7 @@ final class SqliteDatabase implements Database {
 
     private static final int VACUUM_STEP_PAGES = 256;
     /** Messages of this size end a transaction, so that the log stays within the reserve of the disk. */
-    private static final int STEP_BYTES = 4 * 1024 * 1024;
+    static final int STEP_BYTES = 4 * 1024 * 1024;
     /** The time for which a large deletion holds up other work at once. */
     private static final long DELETION_NS = 200_000_000L;
 
@@ -210,7 +210,7 @@ final class SqliteDatabase implements Database {
                     try {
                         Entry entry = Format.entry(rows);
                         page.add(entry);
-                        bytes += ROW_BYTES + entry.state().length + entry.message().length;
+                        bytes += ROW_BYTES + entry.bytes();
                     } catch (Format.ChecksumException e) {
                         directory.damageLog().leaveOut(e);
                     }
@@ -242,7 +242,7 @@ final class SqliteDatabase implements Database {
                     while (bytes < wanted.maxBytes() && rows.next()) {
                         try {
                             Entry entry = Format.entry(rows);
-                            bytes += ROW_BYTES + entry.state().length + entry.message().length;
+                            bytes += ROW_BYTES + entry.bytes();
                             page.add(wanted.hasMessages() ? entry : entry.withoutMessage());
                         } catch (Format.ChecksumException e) {
                             directory.damageLog().leaveOut(e);

@@ -4,7 +4,7 @@ import io.nexusd.bus.Storage.Table;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether a volume has room to move the jobs of format 1 into the tables of format 2. Does no I/O. */
+/** Decides whether a volume has room to move the jobs of format 1 into the present tables. Does no I/O. */
 final class UpgradeRoom {
     /** The tables in which format 1 has jobs. */
     static final List<Table> TABLES = List.of(
@@ -35,7 +35,7 @@ final class UpgradeRoom {
         }
         return Optional.of(
                 "its volume has " + freeBytes + " bytes free, and the upgrade of its " + jobRows
-                        + " rows of jobs to format 2 needs " + neededBytes + " (" + reserveBytes + ", and "
+                        + " rows of jobs needs " + neededBytes + " (" + reserveBytes + ", and "
                         + GROWTH_BYTES
                         + " for each row); enlarge the volume, or run the former release until workers have finished more jobs");
     }

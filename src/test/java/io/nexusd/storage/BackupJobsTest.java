@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.model.Bytes;
@@ -103,6 +104,21 @@ class BackupJobsTest {
                         "delayed", new State(0, false, 5000),
                         "failed", new State(3, true, 0),
                         "leased", new State(4, false, 0)));
+    }
+
+    @Test
+    void shouldReadTheJobsOfARunThatHaveNotEnded() throws Exception {
+        for (int job = 0; job < 5; job++) {
+            add(Table.SEGMENT_JOBS, "p1 " + GROUP, 2L * job, NONE, "job " + job);
+        }
+        add(Table.SEGMENT_JOBS, "p1 " + GROUP, 7, status(revision(3).setFailedMs(1)), "");
+        store();
+        Database database = Database.open(dir, "shop");
+        database.commit(List.of(new Storage.Range(Table.SEGMENT_JOBS, "p1 " + GROUP, 0, 3)), List.of());
+        database.close();
+
+        assertThat(scan("w", 0))
+                .isEqualTo(Map.of("job 2", State.NEW, "job 3", new State(3, true, 0), "job 4", State.NEW));
     }
 
     @Test

@@ -139,10 +139,10 @@ class DataDirectoryTest {
     void shouldRefuseANewerFormat() throws Exception {
         try (Connection connection = Format.connect(file, false);
                 Statement sql = connection.createStatement()) {
-            sql.executeUpdate("PRAGMA user_version = 3");
+            sql.executeUpdate("PRAGMA user_version = 4");
         }
 
-        assertRefusedUnchanged("shop", "has format 3", "later release");
+        assertRefusedUnchanged("shop", "has format 4", "later release");
     }
 
     @ParameterizedTest

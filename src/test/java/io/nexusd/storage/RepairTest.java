@@ -60,7 +60,10 @@ class RepairTest {
         file = dir.resolve("nexusd.db");
         Database database = Database.open(dir, "shop");
         database.commit(List.of(), rows(Table.RETAINED, KEY, 3, 200));
-        database.commit(List.of(), rows(Table.SEGMENT_JOBS, KEY, JOBS, 200));
+        // Jobs that arrive one by one have a row each.
+        for (Database.Entry job : rows(Table.SEGMENT_JOBS, KEY, JOBS, 200)) {
+            database.commit(List.of(), List.of(job));
+        }
         database.close();
     }
 
@@ -107,9 +110,11 @@ class RepairTest {
     }
 
     private static List<Long> numbers(Database database, Table table, String key) throws StorageException {
-        return database.read(new Storage.Read(table, key, 0, true, Integer.MAX_VALUE)).stream()
-                .map(Database.Entry::number)
-                .toList();
+        Storage.Range all = new Storage.Range(table, key, 1, Long.MAX_VALUE);
+        return (Run.mayBeIn(table.id())
+                        ? database.select(new Storage.Select(List.of(all), Integer.MAX_VALUE, true))
+                        : database.read(new Storage.Read(table, key, 0, true, Integer.MAX_VALUE)))
+                .stream().map(Database.Entry::number).toList();
     }
 
     private static List<Long> jobs(Database database) throws StorageException {
@@ -263,9 +268,36 @@ class RepairTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLoseOnlyADamagedRunAndTakeItsJobsBack(boolean isPageZeroed) throws Exception {
+        List<Database.Entry> bodies = rows(Table.SEGMENT_JOBS, "run", 400, 200).stream()
+                .filter(SeriesChanges::isBody)
+                .toList();
+        add(bodies);
+        if (isPageZeroed) {
+            zeroPage(offset(Table.SEGMENT_JOBS, "run", 200));
+        } else {
+            write(offset(Table.SEGMENT_JOBS, "run", 200), new byte[] {'x'});
+        }
+
+        Database database = Database.open(dir, "shop");
+        List<Long> left = numbers(database, Table.SEGMENT_JOBS, "run");
+        assertThat(left).hasSize(bodies.size() - Run.MAX_MEMBERS).doesNotContain(200L);
+        database.commit(
+                List.of(),
+                bodies.stream().filter(body -> !left.contains(body.number())).toList());
+
+        assertThat(numbers(database, Table.SEGMENT_JOBS, "run")).hasSameSizeAs(bodies);
+        database.close();
+        assertSound(dir);
+    }
+
     @Test
     void shouldLoseOnlyTheLargeJobWhosePageIsZeroed() throws Exception {
-        add(rows(Table.SEGMENT_JOBS, "large", 5, 65_536));
+        for (Database.Entry job : rows(Table.SEGMENT_JOBS, "large", 5, 65_536)) {
+            add(List.of(job));
+        }
         try (Connection reader = Format.connect(file, true)) {
             zeroPage(PAGE_BYTES
                     * Format.number(
@@ -326,17 +358,17 @@ class RepairTest {
 
     @Test
     void shouldFinishAnInterruptedDeletionInTheRebuiltFile() throws Exception {
-        add(rows(Table.SEGMENT_JOBS, "many", 3000, 40));
+        add(rows(Table.JOB_IDS, "many", 3000, 40));
         try (Connection connection = Format.connect(file, false)) {
             new Deletions(connection, new Statements(connection))
-                    .begin(List.of(new Storage.Range(Table.SEGMENT_JOBS, "many", 0, 3000)), Map.of());
+                    .begin(List.of(new Storage.Range(Table.JOB_IDS, "many", 0, 3000)), Map.of());
         }
         zeroPage(offset(Table.SEGMENT_JOBS, KEY, 150));
 
         Database database = Database.open(dir, "shop");
 
         assertThat(database.repairs()).isOne();
-        assertThat(numbers(database, Table.SEGMENT_JOBS, "many")).isEmpty();
+        assertThat(numbers(database, Table.JOB_IDS, "many")).isEmpty();
         database.close();
     }
 

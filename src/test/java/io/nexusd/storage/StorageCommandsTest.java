@@ -169,11 +169,11 @@ class StorageCommandsTest {
         assertThat(jobs(data)).isEqualTo(10);
         assertThat(jobs(parent.resolve("new"))).isZero();
 
-        assertThat(inspect(data, 0)).contains("format: 2");
-        assertThat(inspect(parent.resolve("new"), 0)).contains("format: 2");
+        assertThat(inspect(data, 0)).contains("format: 3");
+        assertThat(inspect(parent.resolve("new"), 0)).contains("format: 3");
         text.reset();
         assertThat(restore(data, backup)).isZero();
-        assertThat(text.toString(UTF_8)).contains("format: 2");
+        assertThat(text.toString(UTF_8)).contains("format: 3");
     }
 
     @Test
