@@ -11,6 +11,7 @@ import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.core.jobs.replication.Durability.Kept;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.store.Admission;
+import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobStore;
@@ -21,8 +22,10 @@ import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -43,6 +46,11 @@ public final class Intake {
     /** A disk takes what the memory cannot. A short wait keeps a flood in memory for fast workers, and does not tie publishers to slow ones. */
     private static final long SPILL_WAIT_NS = 100_000_000L;
 
+    /** Workers that finish fewer jobs in that wait are slow. Their publishers then do not wait for {@link #SLOW_NS}. */
+    private static final int FAST_JOBS = 100;
+
+    private static final long SLOW_NS = 10_000_000_000L;
+
     /**
      * How safe the jobs of a batch are, or why their publish fails.
      *
@@ -50,7 +58,8 @@ public final class Intake {
      */
     public record Confirmation(Copies copies, Optional<String> failure, boolean areKept) {}
 
-    private record Slowed(Set<Group> groups, long untilNs, Runnable proceed) {}
+    /** A wait, with the number of the jobs that each of its groups had done before. */
+    private record Slowed(Map<Group, Long> done, long untilNs, Runnable proceed) {}
 
     private record Receipt(NodeId origin, BiConsumer<NodeId, Boolean> report) implements Job.Receipt {
         @Override
@@ -254,23 +263,41 @@ public final class Intake {
                 proceed.run();
             } else {
                 long waitNs = Math.min(rules.get().blockTimeoutNs(), room.spills() ? SPILL_WAIT_NS : Long.MAX_VALUE);
-                slowed.add(new Slowed(slowing, clock.nowNs() + waitNs, proceed));
+                Map<Group, Long> done = new HashMap<>();
+                slowing.forEach(group -> done.put(group, doneJobs(group)));
+                slowed.add(new Slowed(done, clock.nowNs() + waitNs, proceed));
             }
         }
+    }
+
+    private long doneJobs(Group group) {
+        GroupQueue queue = store.queue(group.key);
+        return queue == null ? 0 : queue.done();
     }
 
     private boolean isSlowing(Group group) {
         return group.workers() > 0
                 && room.isTight(group)
+                && !(room.spills() && store.queue(group.key).hasSlowWorkers(clock.nowNs()))
                 && (room.policy(group) == BacklogPolicy.BLOCK
                         || clock.nowNs() - store.queue(group.key).progressNs() < STALLED_NS);
+    }
+
+    private void onTimeout(Group group, long doneBefore) {
+        GroupQueue queue = store.queue(group.key);
+        if (queue != null && queue.done() - doneBefore < FAST_JOBS) {
+            queue.setSlowWorkersUntil(clock.nowNs() + SLOW_NS);
+        }
     }
 
     /** Releases the publishers that need not wait any longer; returns whether others do. */
     public boolean advance() {
         slowed.removeIf(wait -> {
+            if (room.spills() && wait.untilNs() - clock.nowNs() <= 0) {
+                wait.done().forEach(this::onTimeout);
+            }
             boolean isOver = wait.untilNs() - clock.nowNs() <= 0
-                    || wait.groups().stream().noneMatch(this::isSlowing);
+                    || wait.done().keySet().stream().noneMatch(this::isSlowing);
             if (isOver) {
                 wait.proceed().run();
             }

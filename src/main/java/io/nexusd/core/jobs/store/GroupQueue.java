@@ -43,6 +43,10 @@ public final class GroupQueue {
 
     long scheduledBytes;
     long done;
+
+    /** Until when publishers do not wait for its workers; null if they do. */
+    private Long slowUntilNs;
+
     long redelivered;
     long deadLetters;
     long progressNs;
@@ -183,6 +187,14 @@ public final class GroupQueue {
 
     public long deadLetters() {
         return deadLetters;
+    }
+
+    public boolean hasSlowWorkers(long nowNs) {
+        return slowUntilNs != null && slowUntilNs - nowNs > 0;
+    }
+
+    public void setSlowWorkersUntil(long untilNs) {
+        slowUntilNs = untilNs;
     }
 
     /** When a job was last done or given up. */

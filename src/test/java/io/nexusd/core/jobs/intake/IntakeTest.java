@@ -104,6 +104,18 @@ class IntakeTest extends JobFixture {
         assertThat(confirmations).hasSize(2);
     }
 
+    @Test
+    void shouldNotTieAPublisherToSlowWorkersIfTheDiskHasRoom() {
+        nearlyFill();
+        disk.isOn = true;
+        publish(job(), true);
+        assertAfter(100, () -> !intake.advance());
+
+        publish(job(), true);
+
+        assertThat(confirmations).hasSize(2);
+    }
+
     @ParameterizedTest
     @CsvSource({"REFUSE, true, 1000", "BLOCK, false, 5000"})
     void shouldStopWaitingForStalledWorkers(BacklogPolicy policy, boolean isSoleReceiver, long ms) {
