@@ -50,6 +50,9 @@ public final class KeyClaim {
     long nextInquiryNs;
     int inquiries;
 
+    /** How often this node has left the claim to a node with more of its jobs. */
+    int concessions;
+
     /** For how many ticks its ordered jobs have waited for missing ones. */
     int stalledTicks;
 
@@ -75,6 +78,7 @@ public final class KeyClaim {
             areIdsLent = false;
             awaited = List.of();
             inquiries = 0;
+            concessions = 0;
             nextInquiryNs = nowNs;
         }
         boolean isHigher = byTerm > 0 || (byTerm == 0 && stated.getRevision() > holder.getRevision());

@@ -49,6 +49,9 @@ public final class KeyHolders {
     private static final long RETRY_NS = 250_000_000L;
     private static final int CLAIM_BYTES = 700;
 
+    /** With the pauses between inquiries, a node waits about a second for a claimant with more jobs. */
+    private static final int MAX_CONCESSIONS = 7;
+
     /** Longer than a failover. */
     private static final int TICKS_BETWEEN_WARNINGS = 30;
 
@@ -61,6 +64,7 @@ public final class KeyHolders {
     private final Servers servers;
     private final IdStore ids;
     private final JobEffects effects;
+    private final Freezes freezes;
     private final Predicate<String> hasUnconfirmed;
     private final Format1Keys format1;
     private final Polls<KeyState> polls;
@@ -82,6 +86,7 @@ public final class KeyHolders {
         store = parts.store();
         disk = parts.disk();
         effects = parts.effects();
+        freezes = parts.freezes();
         replication = parts.replication();
         whereabouts = replication.whereabouts();
         servers = replication.servers();
@@ -126,7 +131,13 @@ public final class KeyHolders {
     }
 
     private void onKeysMoved(String group) {
-        attend(group).areIdsLent = false;
+        KeyClaim claim = attend(group);
+        claim.areIdsLent = false;
+        if (isOwn(claim) && !claim.isComplete && !freezes.isThawing()) {
+            // These may be the keys for which its inquiries have waited, with growing pauses.
+            claim.inquiries = 0;
+            claim.nextInquiryNs = peers.clock().nowNs();
+        }
     }
 
     private void onStray(IdTable.Entry entry) {
@@ -204,6 +215,9 @@ public final class KeyHolders {
                 .setHasOrderedJobs(hasOrderedJobs(claim))
                 .setHasLostJobs(groups.named(claim.group).stream().anyMatch(group -> whereabouts.hasLost(group.key)))
                 .setKnewHolder(true);
+        if (ordered.bodies() > 0 && !peers.isDraining(peers.self())) {
+            state.addOrderedBodies(ordered.bodies());
+        }
         if (ordered.lastNumber() > 0) {
             state.addLastNumbers(ordered.lastNumber());
         }
@@ -495,7 +509,8 @@ public final class KeyHolders {
         boolean haveOthersKeys = others.getHasKeys() || others.getHasOrderedJobs();
         if (!isOwn(claim)) {
             if (!awaitsDirectories(claim, haveOthersKeys, others.getStrandedList())
-                    && (hasKeys(claim) || !haveOthersKeys)) {
+                    && (hasKeys(claim) || !haveOthersKeys)
+                    && !concedes(claim, others)) {
                 appoint(claim, peers.self());
             }
             return;
@@ -516,6 +531,13 @@ public final class KeyHolders {
                 stateKeepers(List.of(claim));
             }
         }
+    }
+
+    /** Whether another node is to claim the group first. No ordered job starts before the holder has a copy of all. */
+    private boolean concedes(KeyClaim claim, KeyState others) {
+        long own = whereabouts.ordered(claim.group).bodies();
+        return others.getOrderedBodiesList().stream().anyMatch(bodies -> bodies > own)
+                && claim.concessions++ < MAX_CONCESSIONS;
     }
 
     /**

@@ -32,6 +32,7 @@ public final class Whereabouts {
         private boolean isUnread;
         private boolean awaitsJobs;
         private long lastNumber;
+        private long bodies;
 
         /** Whether this node owns some, is about to, or is handing some over. */
         public boolean areHere() {
@@ -50,6 +51,11 @@ public final class Whereabouts {
 
         public long lastNumber() {
             return lastNumber;
+        }
+
+        /** The number that this node has, as their owner or as a replica. */
+        public long bodies() {
+            return bodies;
         }
 
         /** The other nodes that own some. */
@@ -172,6 +178,7 @@ public final class Whereabouts {
                 ordered.awaitsJobs |= state.isOwner()
                         && state.lacksJobs()
                         && bucket.segments.stream().anyMatch(this::expectsJobs);
+                ordered.bodies += bucket.sum.jobs();
                 ordered.lastNumber = Math.max(ordered.lastNumber, bucket.lastOrder);
                 if (state.isOwner() && state.hasOpenJobs()) {
                     ordered.isOwned = true;

@@ -110,6 +110,19 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
+    void shouldLeaveTheClaimForASecondToANodeWithMoreOrderedJobs() {
+        holders.learn(heldBy("dead", 1).build());
+        store.ids().put(id(1, HOUR));
+        KeyState.Builder hasMore = KeyState.newBuilder().setHasOrderedJobs(true).addOrderedBodies(90_000);
+        inquire(hasMore);
+        for (int ms : List.of(10, 20, 40, 80, 160, 320, 640)) {
+            assertThat(holders.isOwn(claim)).isFalse();
+            assertAfter(ms, () -> inquire(hasMore));
+        }
+        assertThat(holders.isOwn(claim)).isTrue();
+    }
+
+    @Test
     void shouldClaimAboveAnEpochFromAFastClockAndWaitForAllKeys() {
         long epoch = clock.next() + ns(DAY);
         holders.learn(heldBy("dead", epoch).build());
