@@ -16,10 +16,14 @@ import java.util.function.Consumer;
 
 /** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
 final class Repairs {
-    /** New jobs wait behind the repairs on a link, so these get a larger window only in a drain. */
-    private static final long WINDOW_BYTES = 2L * 1024 * 1024;
+    /** New jobs wait behind the repairs on a link, so these get several windows only without such jobs, and in a drain. */
+    private static final long WINDOW_BYTES = 512 * 1024;
 
-    private static final int DRAIN_WINDOWS = 3;
+    private static final int IDLE_WINDOWS = 4;
+    private static final int DRAIN_WINDOWS = 12;
+
+    /** A node is idle when nothing has waited for a replica in this time. */
+    private static final long IDLE_NS = 500_000_000L;
 
     /** A node that is about to end offers its only copies again after this time. */
     private static final long RETRY_NS = 250_000_000L;
@@ -34,6 +38,8 @@ final class Repairs {
     /** Whether the jobs that are only on the disk wait for a server that is about to return with their copies. */
     private boolean isDeferred;
 
+    private long idleFromNs;
+
     Repairs(
             NotePeers peers,
             JobDisk disk,
@@ -47,10 +53,23 @@ final class Repairs {
         this.reader = reader;
         this.syncs = syncs;
         this.sender = sender;
+        idleFromNs = peers.clock().nowNs();
     }
 
     void setDeferred(boolean defers) {
         isDeferred = defers;
+    }
+
+    /** A publish or a job begins to wait for a replica. */
+    void onWait() {
+        idleFromNs = peers.clock().nowNs() + IDLE_NS;
+    }
+
+    private int windows() {
+        if (peers.isDraining(peers.self())) {
+            return DRAIN_WINDOWS;
+        }
+        return idleFromNs - peers.clock().nowNs() > 0 ? 1 : IDLE_WINDOWS;
     }
 
     /** Whether the jobs of this node would end with its drain. */
@@ -93,7 +112,7 @@ final class Repairs {
         List<SegmentSync> behind = new ArrayList<>(link.behind);
         behind.sort(Comparator.comparing(sync -> !sync.isAwaited));
         for (SegmentSync sync : behind) {
-            if (link.repairBytes >= (peers.isDraining(peers.self()) ? DRAIN_WINDOWS : 1) * WINDOW_BYTES) {
+            if (link.repairBytes >= windows() * WINDOW_BYTES) {
                 return;
             }
             if (sync.missing().isEmpty()) {

@@ -44,7 +44,7 @@ public final class Replication {
     private static final long REVIEW_NS = 15_000_000L;
 
     /** A draining node asks for the digest of a segment at most this often. */
-    private static final long POLL_NS_PER_SEGMENT = 500_000L;
+    private static final long POLL_NS_PER_SEGMENT = 3_000_000L;
 
     /** The servers with disks tell each other of finished segments after this many ticks. */
     private static final int TICKS_BETWEEN_ENDS = 5;
@@ -155,6 +155,7 @@ public final class Replication {
     /** For a wait that begins now. */
     private Stream<Progress> progressOf(Collection<SegmentSync> some) {
         deferredEnds.onWait();
+        repairs.onWait();
         List<Progress> all = some.stream()
                 .filter(sync -> !sync.isRemoved)
                 .map(sync -> sync.progress)

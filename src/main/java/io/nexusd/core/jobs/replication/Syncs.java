@@ -272,9 +272,7 @@ final class Syncs {
                         // Only a report under the present assignment counts, and this one is shared.
                         head.assignment().equals(segment.assignment()) ? segment.assignment() : Assignment.UNKNOWN,
                         digest.isRead() ? missing.cardinality() : 0,
-                        !digest.isRead()
-                                || digest.bodies().stream()
-                                        .anyMatch(slot -> !segment.has(slot) && !segment.hasEnded(slot)),
+                        !digest.isRead() || segment.lacksAnyOf(digest),
                         digest.isOnDisk(),
                         isAnswer && digest.isRead() && segment.isRead() && missing.isEmpty() && !isAhead,
                         stated.getLacksRoom()));

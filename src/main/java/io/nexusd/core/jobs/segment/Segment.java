@@ -304,11 +304,22 @@ public final class Segment {
     /** The jobs of which the node with a digest has neither the end, nor the body with the status of this copy. */
     public BitSet missingFrom(Digest other) {
         BitSet missing = bodies();
+        missing.andNot(other.bodies());
+        revisions.forEachNonZero(slot -> {
+            if (has(slot) && other.revision(slot) < revision(slot)) {
+                missing.set(slot);
+            }
+        });
         missing.andNot(other.head().ended());
-        for (int slot = missing.nextSetBit(0); slot >= 0; slot = missing.nextSetBit(slot + 1)) {
-            missing.set(slot, !other.bodies().get(slot) || other.revision(slot) < revision(slot));
-        }
         return missing;
+    }
+
+    /** Whether another copy has the body of an open job that this copy lacks. */
+    public boolean lacksAnyOf(Digest other) {
+        BitSet lacking = (BitSet) other.bodies().clone();
+        lacking.andNot(bodies);
+        lacking.andNot(ended);
+        return !lacking.isEmpty();
     }
 
     public String group() {

@@ -75,6 +75,16 @@ final class SlotNumbers {
         }
     }
 
+    void forEachNonZero(IntConsumer action) {
+        for (int at = 0; at < pages.length; at++) {
+            for (int slot = at * PAGE; pages[at] != null && slot < (at + 1) * PAGE; slot++) {
+                if (get(slot) != 0) {
+                    action.accept(slot);
+                }
+            }
+        }
+    }
+
     /** The numbers, without the zeros at the end. */
     long[] toArray() {
         int length = pages.length * PAGE;

@@ -415,7 +415,7 @@ class ReplicationTest extends ScriptedMeshFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 15", "40, 20"})
+    @CsvSource({"1, 15", "40, 120"})
     void shouldPollInADrainLessOftenTheMoreSegmentsItHas(int segments, long pauseMs) {
         Peer owner = met("owner");
         IntStream.range(0, segments).forEach(i -> replicate(owner, 1));
