@@ -14,6 +14,10 @@ final class TrafficTraining {
     private static final int ROUNDS = 8_000;
 
     private static final int ROUNDS_PER_JOB = 4;
+
+    /** One of this many jobs has an id, and one is tracked. */
+    private static final int JOBS_PER_KIND = 8;
+
     private static final int TOPICS = 500;
     private static final int PAYLOAD_BYTES = 300;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -47,6 +51,11 @@ final class TrafficTraining {
 
     private static void send(NexusdClient client, String side, int round) {
         String topic = round % ROUNDS_PER_JOB == 0 ? "/jobs" : "/events/" + round % TOPICS;
-        client.publish(Message.of(side + topic, new byte[round % PAYLOAD_BYTES]));
+        Message message = Message.of(side + topic, new byte[round % PAYLOAD_BYTES]);
+        switch (round % (ROUNDS_PER_JOB * JOBS_PER_KIND)) {
+            case 0 -> client.publish(message.dedupId("job-" + round));
+            case ROUNDS_PER_JOB -> client.submit(message).result(PATIENCE);
+            default -> client.publish(message);
+        }
     }
 }
