@@ -83,6 +83,8 @@ function explained(error: unknown): unknown {
   return isOld ? new NexusdError('UNIMPLEMENTED', 'the daemon is too old for tracked jobs (UNIMPLEMENTED); upgrade it', { cause: error }) : error;
 }
 
+const isAny = (): boolean => true;
+
 /** Keeps the latest state of a job for one reader. */
 class LatestState implements Watcher {
   job: sidecar.TrackedJob | undefined;
@@ -90,9 +92,13 @@ class LatestState implements Watcher {
   #failure: { readonly error: unknown } | undefined;
   #wake: () => void = () => {};
 
+  /** @param isWanted whether the reader gets a state. Others are only kept for the text of a timeout. */
+  constructor(private readonly isWanted: (job: sidecar.TrackedJob) => boolean) {}
+
   onState(job: sidecar.TrackedJob): void {
-    if (!isDeepStrictEqual(job, this.job)) {
-      this.job = job;
+    const previous = this.job;
+    this.job = job;
+    if (this.isWanted(job) && (job.state !== previous?.state || !isDeepStrictEqual(job, previous))) {
       this.#isUnread = true;
       this.#wake();
     }
@@ -111,7 +117,11 @@ class LatestState implements Watcher {
       await new Promise<void>((resolve) => (this.#wake = resolve));
     }
     this.#isUnread = false;
-    return this.job as sidecar.TrackedJob;
+    const job = this.job as sidecar.TrackedJob;
+    if (job.state === sidecar.JobStage.JOB_NOT_FOUND) {
+      throw notFound(job.id);
+    }
+    return job;
   }
 }
 
@@ -137,51 +147,58 @@ export class TrackedJobs {
 
   watch(id: string, options: WatchJobOptions): AsyncGenerator<JobState, void, undefined> {
     checkWatchOptions('the options of watchJob', options);
-    return this.#states(id, options.signal, undefined);
+    return this.#states(id, options.signal);
   }
 
   async result(id: string, options: JobResultOptions = {}): Promise<JobOutput> {
     checkResultOptions('the options of result', options);
-    let last: JobState | undefined;
     // A timeout of 0 asks for the present state only.
-    for await (last of this.#states(id, options.signal, options.timeoutMs || undefined)) {
-      if (options.timeoutMs === 0 && ['delayed', 'waiting', 'running'].includes(last.state)) {
-        throw new NexusdError('DEADLINE_EXCEEDED', noResult(last, 0));
+    const latest = new LatestState(options.timeoutMs === 0 ? isAny : isLast);
+    const end = this.#begin(id, latest, options.signal, options.timeoutMs || undefined);
+    try {
+      const job = await latest.next();
+      const state = stateOf(job);
+      if (state.result === undefined) {
+        throw isLast(job) ? new JobFailedError(state) : new NexusdError('DEADLINE_EXCEEDED', noResult(state, 0));
       }
+      return state.result;
+    } finally {
+      end();
     }
-    if (last?.result === undefined) {
-      throw new JobFailedError(last as JobState);
-    }
-    return last.result;
   }
 
   close(reason: Error): void {
     this.#watches.fail(reason);
   }
 
-  /** Without a limit for the whole watch, the timeout of the client applies to its first state. */
-  async *#states(given: string, signal: AbortSignal | undefined, limitMs: number | undefined): AsyncGenerator<JobState, void, undefined> {
-    this.checkOpen();
-    signal?.throwIfAborted();
-    const [id, latest] = [checked(given), new LatestState()];
-    this.#watches.add(id, latest);
-    const timer = after(limitMs ?? this.timeoutMs, () => this.#onTimeout(id, latest, limitMs));
-    const abort = (): void => latest.onFailure(signal?.reason);
-    signal?.addEventListener('abort', abort);
+  async *#states(id: string, signal: AbortSignal | undefined): AsyncGenerator<JobState, void, undefined> {
+    const latest = new LatestState(isAny);
+    const end = this.#begin(id, latest, signal, undefined);
     try {
       for (let isOver = false; !isOver; ) {
         const job = await latest.next();
-        if (job.state === sidecar.JobStage.JOB_NOT_FOUND) {
-          throw notFound(id);
-        }
         isOver = isLast(job);
         yield stateOf(job);
       }
     } finally {
+      end();
+    }
+  }
+
+  /** Returns the function that ends the watch. Without a limit for the whole watch, the timeout of the client applies to its first state. */
+  #begin(given: string, latest: LatestState, signal: AbortSignal | undefined, limitMs: number | undefined): () => void {
+    this.checkOpen();
+    signal?.throwIfAborted();
+    const id = checked(given);
+    this.#watches.add(id, latest);
+    const timer = after(limitMs ?? this.timeoutMs, () => this.#onTimeout(id, latest, limitMs));
+    const abort = (): void => latest.onFailure(signal?.reason);
+    signal?.addEventListener('abort', abort);
+    return () => {
       clearTimeout(timer);
       signal?.removeEventListener('abort', abort);
       this.#watches.remove(id, latest);
-    }
+    };
   }
 
   #onTimeout(id: string, latest: LatestState, limitMs: number | undefined): void {
