@@ -100,7 +100,7 @@ class AsyncClient:
         checks.function("the responder", responder)
 
         async def answer(request: Message) -> None:
-            if REPLY_TO in request.headers:
+            if REPLY_TO in request._raw.headers:
                 outcome: Payload | Exception | None
                 try:
                     result = responder(request)

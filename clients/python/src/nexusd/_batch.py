@@ -71,14 +71,20 @@ class Batch:
         return [answer for answer in answers if isinstance(answer, NexusdError)]
 
     def wait(self, deadline: float) -> Steps[bool]:
-        return (yield Wait(self._done, lambda: self.is_done, deadline))
+        return (yield self.outcome_by(deadline))
+
+    def outcome_by(self, deadline: float) -> Wait:
+        return Wait(self._done, lambda: self.is_done, deadline)
 
     def receipt(self, index: int) -> Receipt:
         """Returns or raises the outcome of a message."""
+        return receipt_of(self.accepted(index))
+
+    def accepted(self, index: int) -> pb.PublishResponse:
         answer = self._answer(index)
         if isinstance(answer, NexusdError):
             raise fresh(answer)
-        return receipt_of(answer)
+        return answer
 
     def _answer(self, index: int) -> pb.PublishResponse | NexusdError:
         if isinstance(self._outcome, NexusdError):

@@ -95,7 +95,7 @@ class Client:
         checks.plain_function("the responder", responder)
 
         def answer(request: Message) -> None:
-            if REPLY_TO in request.headers:
+            if REPLY_TO in request._raw.headers:
                 outcome: Payload | Exception | None
                 try:
                     outcome = responder(request)

@@ -315,9 +315,10 @@ class Deliveries(Inbox):
     def close_reports(self, deadline: float) -> None:
         self._over.set()
         for reports in self._open_reports:
-            reports.await_answers(deadline)
             with self.lock:
                 reports.close()
+        for reports in self._open_reports:
+            reports.await_end(deadline)
 
     def _is_ready(self) -> bool:
         return not self._awaits_write() if self._items else self._end is not None

@@ -182,7 +182,7 @@ class Feed:
     def _on_messages(self, event: pb.MessageEvent, size: int) -> bool:
         match event.WhichOneof("event"):
             case "message_batch":
-                self._on_live(list(event.message_batch.messages), size)
+                self._on_live(event.message_batch.messages[:], size)
             case "message":
                 self._on_live([event.message], size)
             case _:

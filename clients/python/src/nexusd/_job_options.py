@@ -20,7 +20,9 @@ _MARKERS = {name.replace("nexusd-", "nexusd-applied-"): name for name in _JOB_HE
 
 
 def _without_copied_options(given: Mapping[str, str] | None) -> dict[str, str]:
-    headers = dict(given or {})
+    if not given:
+        return {}
+    headers = dict(given)
     for marker in _MARKERS.keys() & headers.keys():
         if headers.pop(marker) == headers.get(_MARKERS[marker]):
             del headers[_MARKERS[marker]]

@@ -20,6 +20,9 @@ REPLY_DEADLINE = "reply-deadline"
 DEADLINE_DIGITS = 14
 _MAX_ERROR_BYTES = 1024
 
+# The options that are fields of a request under the same name.
+_PLAIN_OPTIONS = frozenset(("content_type", "correlation_id", "retain", "require_job"))
+
 Outcome = Literal["acknowledged", "rejected", "given_up", "postponed"]
 
 
@@ -65,21 +68,22 @@ _NODE_OUTCOMES = {
 }
 
 
+def _node_receipt(node: pb.NodeReceipt) -> NodeReceipt:
+    outcome = _NODE_OUTCOMES.get(node.outcome, "timed-out")
+    return NodeReceipt(node.node_id, node.node_name, outcome, node.subscribers, node.dropped)
+
+
 def receipt_of(answer: pb.PublishResponse) -> Receipt:
-    nodes = [
-        NodeReceipt(
-            node.node_id, node.node_name, _NODE_OUTCOMES.get(node.outcome, "timed-out"), node.subscribers, node.dropped
-        )
-        for node in answer.receipts
-    ]
+    # Iterating over an empty field of protobuf is slow.
+    nodes, missed = answer.receipts, answer.missed_groups
     return Receipt(
         answer.message_id,
         answer.subscriber_count,
         answer.subscribers_waiting,
         answer.subscribers_dropped,
-        tuple(nodes),
+        tuple(map(_node_receipt, nodes)) if nodes else (),
         answer.copies,
-        tuple(answer.missed_groups),
+        tuple(missed) if missed else (),
         answer.duplicate,
         answer.disks,
     )
@@ -176,7 +180,8 @@ class Message:
     @property
     def headers(self) -> Mapping[str, str]:
         # The map of protobuf would answer an unknown name with an empty text.
-        return dict(self._raw.headers)
+        headers = self._raw.headers
+        return {name: headers[name] for name in headers}
 
     @property
     def time(self) -> datetime:
@@ -322,8 +327,13 @@ def is_unreadable(message: Message, error: BaseException) -> bool:
     return getattr(error, "_nexusd_unreadable", None) == message.id
 
 
-def encode(topic: str, payload: Payload, options: PublishOptions, resends: bool = False) -> bytes:
-    """Checks a message, and returns it as an element of a PublishBatch. Joined elements are a batch."""
+def encode(
+    topic: str, payload: Payload, options: PublishOptions, resends: bool = False, is_checked: bool = False
+) -> bytes:
+    """Checks a message, and returns it as an element of a PublishBatch. Joined elements are a batch.
+
+    `is_checked` says that the options are known to be valid.
+    """
     if type(topic) is not str or not topic.isascii():
         checks.text("the topic", topic)
     if type(payload) is not bytes:
@@ -336,21 +346,22 @@ def encode(topic: str, payload: Payload, options: PublishOptions, resends: bool 
             if resends:
                 start = _RESEND_ID_HEAD + new_resend_id() + start
             return _FIRST_HEADS[len(start) + len(payload)] + start + payload
-    checks.options(options, PUBLISH_RULES)
-    body = pb.PublishRequest(
-        topic=topic,
-        resend_id=new_resend_id().decode() if resends else None,
-        payload=payload,
-        content_type=options.get("content_type"),
-        correlation_id=options.get("correlation_id"),
-        headers=headers_of(options),
-        retain=bool(options.get("retain")),
-        require_job=bool(options.get("require_job")),
-        ttl_ms=checks.milliseconds(options.get("ttl")),
-        wait_for=pb.WAIT_DELIVERED if options.get("await_delivery") else None,
-        wait_timeout_ms=checks.milliseconds(options.get("await_delivery")),
-    ).SerializeToString()
-    return _head(1, len(body)) + body
+    if not is_checked:
+        checks.options(options, PUBLISH_RULES)
+    request = pb.PublishRequest(topic=topic, payload=payload)
+    if resends:
+        request.resend_id = new_resend_id().decode()
+    for option, value in options.items():
+        if value and option in _PLAIN_OPTIONS:
+            setattr(request, option, value)
+    for header, text in headers_of(options).items():
+        request.headers[header] = text
+    if ttl_s := options.get("ttl"):
+        request.ttl_ms = checks.milliseconds(ttl_s)
+    if wait_s := options.get("await_delivery"):
+        request.wait_for, request.wait_timeout_ms = pb.WAIT_DELIVERED, checks.milliseconds(wait_s)
+    body = request.SerializeToString()
+    return (_FIRST_HEADS[len(body)] if len(body) < _SHORT_BYTES else _head(1, len(body))) + body
 
 
 def _head(field: int, size: int) -> bytes:

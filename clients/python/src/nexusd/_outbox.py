@@ -104,9 +104,10 @@ class Outbox:
         batch, index = self.offer(element, is_awaited=True) or (yield from self.add(element, is_awaited=True))
         try:
             self.send()
-            yield from batch.wait(math.inf)
+            yield batch.outcome_by(math.inf)
         finally:
-            batch.withdraw(index)
+            if not batch.is_done:
+                batch.withdraw(index)
         return batch.receipt(index)
 
     def answered(self, deadline: float) -> Steps[None]:
@@ -116,7 +117,7 @@ class Outbox:
             if self.sender is not None:
                 self.sender.write_soon()
         for batch in batches:
-            yield from batch.wait(deadline)
+            yield batch.outcome_by(deadline)
 
     def flush(self) -> Steps[None]:
         yield from self.answered(math.inf)

@@ -88,7 +88,7 @@ class Publisher:
 
     def _answer(self, response: bytes) -> bool:
         if self._is_served:
-            responses = pb.PublishBatchResponse.FromString(response).responses
+            responses = pb.PublishBatchResponse.FromString(response).responses[:]
             # Each missed group has a slash, which spares most batches the search.
             if b"/" in response:
                 self._connector.missed.note(responses)

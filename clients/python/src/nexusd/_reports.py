@@ -17,6 +17,8 @@ from .generated import sidecar_pb2 as pb
 _WRITE_WAITS = 10
 _WRITE_WAIT_S = 0.1
 _MAX_REPEATED = 1000
+# Reading a response costs as much as writing a report.
+_STOP_RESPONSES = pb.AckRequest(stop_responses=True).SerializeToString()
 _DELIVERY_ID_TAG = bytes([pb.AckRequest.DELIVERY_IDS_FIELD_NUMBER << 3])
 
 
@@ -31,18 +33,17 @@ class Reports:
         self._on_written = on_written
         self._sender = Sender(lock, self._fill, self._on_sent)
         self._head = pb.AckRequest(subscription_id=subscription_id).SerializeToString()
-        self._answered = Signal(lock)
+        self._ended = Signal(lock)
         self._written = Signal(lock)
         self._fills = self._writes = 0
         self._acknowledged: list[int] = []
         # The acknowledged deliveries that have results.
         self._results: list[tuple[int, pb.JobOutput]] = []
-        # Those of a burst. They get no answers there, so they are sent here too, and the daemon ignores one.
+        # Those of a burst. Nothing confirms them there, so they are sent here too, and the daemon ignores one.
         self._repeated: list[int] = []
         self._heads: dict[int, bytes] = {}
         self.burst: Burst | None = None
         self._requests: list[pb.AckRequest] = []
-        self._unanswered = 0
 
     @property
     def is_written(self) -> bool:
@@ -119,17 +120,15 @@ class Reports:
             if self._written.block(lambda: self._writes >= needed or self.is_closed, monotonic() + _WRITE_WAIT_S):
                 return
 
-    def await_answers(self, deadline: float) -> None:
-        def is_answered() -> bool:
-            return self.is_over or not (self._has_unsent() or self._unanswered)
-
-        self._answered.block(is_answered, deadline)
+    def await_end(self, deadline: float) -> None:
+        """The daemon ends a closed call when it has applied all reports."""
+        self._ended.block(lambda: self.is_over, deadline)
 
     def _run(self, link: Link, on_broken: Callable[[Status], None]) -> None:
         status = OK
         try:
-            for response in link.exchange("AcknowledgeStream", self._sender).read(self._on_answer):
-                self._on_answer(response)
+            for _ in link.exchange("AcknowledgeStream", self._sender).read(lambda _: True):
+                pass
         except CALL_ERRORS as error:
             status = Status.of(error)
         with self._lock:
@@ -137,16 +136,10 @@ class Reports:
             self.is_over = True
             self.close()
             self._sender.abandon()
-            self._answered.wake_all()
+            self._ended.wake_all()
         link.release()
         if is_broken:
             on_broken(status)
-
-    def _on_answer(self, _: bytes) -> bool:
-        with self._lock:
-            self._unanswered -= 1
-            self._answered.wake_all()
-        return True
 
     def _fill(self, sender: Sender) -> None:
         if not self._has_unsent():
@@ -159,12 +152,13 @@ class Reports:
             # With the next request, so that the daemon does not fill the places of a worker that is stopping.
             encoded = encoded or [[self._head]]
             encoded[0].append(pb.AckRequest(delivery_ids=acknowledged).SerializeToString())
-        counts = len(requests), len(acknowledged), len(results), len(encoded)
+        if encoded and not fills:
+            encoded[0].append(_STOP_RESPONSES)
+        counts = len(requests), len(acknowledged), len(results)
         # A signal handler may have taken them meanwhile. There is no call from here on, so none runs in between.
         if fills == self._fills and encoded:
             del self._requests[: counts[0]], self._acknowledged[: counts[1]], self._results[: counts[2]]
             self._fills += 1
-            self._unanswered += counts[3]
             sender.queue += encoded
 
     def _on_sent(self) -> None:

@@ -5,6 +5,7 @@ import threading
 import uuid
 from collections.abc import Callable
 from time import monotonic, time
+from typing import cast
 
 from . import _checks as checks
 from ._batch import Batch
@@ -51,8 +52,8 @@ class _Call:
 
     def judge(self, topic: str, batch: Batch, index: int) -> None:
         try:
-            receipt = batch.receipt(index)
-            if receipt.receivers + receipt.waiting == 0:
+            answer = batch.accepted(index)
+            if answer.subscriber_count + answer.subscribers_waiting == 0:
                 self.end(NoRespondersError(f"nobody receives requests on {topic!r}"))
         except UnconfirmedError:
             # The reply may still come.
@@ -88,13 +89,8 @@ class Requests:
         headers = {**(options.get("headers") or {}), REPLY_TO: self._topic}
         if (deadline_ms := (time() + timeout_s) * 1000) < 10**DEADLINE_DIGITS:
             headers[REPLY_DEADLINE] = str(int(deadline_ms))
-        addressed = PublishOptions(
-            content_type=options.get("content_type"),
-            ttl=options.get("ttl"),
-            headers=headers,
-            correlation_id=call_id,
-        )
-        element = encode(topic, payload, addressed, self._outbox.resends)
+        addressed = cast(PublishOptions, {**options, "headers": headers, "correlation_id": call_id})
+        element = encode(topic, payload, addressed, self._outbox.resends, is_checked=True)
         try:
             replies = self._register(call_id, call, timeout_s)
             if not (replies.feed.begun.is_set or (yield from replies.feed.begun.wait(deadline))):
@@ -182,14 +178,15 @@ class Requests:
 
 def send_reply(outbox: Outbox, request: Message, outcome: Payload | Exception | None) -> Steps[None]:
     """Publishes what a responder has returned, or the reason why there is no reply."""
-    topic = request.headers[REPLY_TO]
+    topic = request._raw.headers[REPLY_TO]
     if isinstance(outcome, Exception):
         log.error("the responder of %r has failed", request.topic, exc_info=outcome)
         reason = str(outcome) or type(outcome).__name__
     else:
         try:
             payload = b"" if outcome is None else outcome
-            yield from outbox.publish(encode(topic, payload, {"correlation_id": request.correlation_id}))
+            reply = encode(topic, payload, {"correlation_id": request.correlation_id}, is_checked=True)
+            yield from outbox.publish(reply)
             return
         except (TypeError, ValueError, NexusdError) as error:
             log.warning("the reply to a request on %r has failed: %s", request.topic, error)

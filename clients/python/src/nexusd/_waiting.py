@@ -151,9 +151,11 @@ def _wake(waiters: Iterable[LockType | asyncio.Future[None]]) -> None:
             # A signal handler has woken it already.
             continue
     for loop, futures in by_loop.items():
-        # The loop may be closed.
-        with contextlib.suppress(RuntimeError):
+        try:
             loop.call_soon_threadsafe(_resolve, futures)
+        except RuntimeError:
+            # The loop is closed.
+            continue
 
 
 def _resolve(futures: list[asyncio.Future[None]]) -> None:

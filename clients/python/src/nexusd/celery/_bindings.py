@@ -8,7 +8,7 @@ from dataclasses import asdict
 from .._client import Client
 from .._errors import UnavailableError
 from .._retained import Change, RetainedMap
-from ._topics import Binding, Topics
+from ._topics import Binding, Topics, own_binding
 
 log = logging.getLogger("nexusd")
 
@@ -26,7 +26,7 @@ class Bindings:
         self._by_topic: dict[str, Binding] = {}
 
     def has_queue(self, queue: str) -> bool:
-        return self._topics.binding(Binding.by_name(queue)) in self._current()
+        return own_binding(self._topics, queue) in self._current()
 
     def all(self) -> list[Binding]:
         current = self._current()

@@ -1,5 +1,6 @@
 """The topics, filters and groups that stand for queues, exchanges and results."""
 
+import functools
 import hashlib
 from dataclasses import dataclass
 from urllib.parse import quote
@@ -9,6 +10,7 @@ _MAX_NAME_CHARS = 100
 _DIGEST_CHARS = 32
 
 
+@functools.lru_cache(maxsize=256)
 def level(name: str) -> str:
     """Returns a name as one level of a topic. Different names stay different."""
     quoted = quote(name, safe="@:") or "%"
@@ -92,3 +94,9 @@ class Topics:
 
     def results(self) -> str:
         return f"{self.prefix}/results/#"
+
+
+@functools.lru_cache(maxsize=256)
+def own_binding(topics: Topics, queue: str) -> str:
+    """The topic of the binding of a queue by its name, which each task looks up."""
+    return topics.binding(Binding.by_name(queue))
