@@ -167,6 +167,11 @@ class Link:
     def call(self, method: str, request: bytes, timeout_s: float) -> bytes:
         return self._call(_SERVICE + method, request, timeout_s)
 
+    def begin(self, method: str, request: bytes, timeout_s: float) -> grpc.Future[bytes]:
+        """As `call`, without waiting."""
+        call: grpc.UnaryUnaryMultiCallable[bytes, bytes] = self._channel.unary_unary(_SERVICE + method)
+        return call.future(request, timeout=timeout_s, metadata=self._credentials.of_call())
+
     def watch(self) -> Stream:
         """Begins a call that lasts as long as the daemon serves this connection."""
         begin: grpc.UnaryStreamMultiCallable[bytes, bytes] = self._channel.unary_stream("/grpc.health.v1.Health/Watch")

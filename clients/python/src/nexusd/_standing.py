@@ -10,6 +10,7 @@ from grpc import StatusCode
 from ._connector import Connector
 from ._errors import ClosedError, NexusdError, UnavailableError, fresh
 from ._link import CALL_ERRORS, OK, Link, Status, Stream
+from ._quick_read import QuickRead
 from ._steps import StepRunner
 from ._waiting import Latch, Steps
 
@@ -27,6 +28,9 @@ _OWN_LINGER_S = 0.005
 
 # After an answer these may pass: a limit, or a renewed token.
 _LATER = (StatusCode.RESOURCE_EXHAUSTED, StatusCode.ABORTED, StatusCode.UNAUTHENTICATED)
+
+# Reads that may be made twice, and have small responses.
+_QUICK_READS = ("GetRetained", "GetJob")
 
 Receiver = Callable[[bytes, bool], object]
 """Gets a response, and whether it is the first one of its attempt."""
@@ -67,7 +71,7 @@ class StandingCall:
     def is_cancelled(self) -> bool:
         return self._closing.is_set or self.is_forked
 
-    def start(self, timeout_s: float, shared: StepRunner) -> Steps[None]:
+    def start(self, timeout_s: float, shared: StepRunner, spent_s: float) -> Steps[None]:
         """Waits for the first response. The call ends without one, also if the wait is interrupted."""
         self._timer = shared
         if self.method != "WatchRetained":
@@ -75,7 +79,7 @@ class StandingCall:
         self._wake()
         is_confirmed = False
         try:
-            if not (yield from self._settled.wait(monotonic() + timeout_s)):
+            if not (yield from self._settled.wait(monotonic() + timeout_s - spent_s)):
                 waits = "the daemon has not caught up with its mesh" if self._stream else self._connector.explain()
                 raise UnavailableError(f"no answer within {timeout_s} s: {self._problem or waits}")
             if not self._is_answered:
@@ -209,7 +213,7 @@ class StandingCalls:
             call.failure = reason
             call.is_forked = call.ended.is_set = True
 
-    def start(self, call: StandingCall) -> Steps[None]:
+    def start(self, call: StandingCall, spent_s: float = 0) -> Steps[None]:
         self._check_open()
         on_end = call.on_end
 
@@ -219,16 +223,24 @@ class StandingCalls:
 
         call.on_end = forget
         self._open.add(call)
-        yield from call.start(self._timeout_s, self._runner)
+        yield from call.start(self._timeout_s, self._runner, spent_s)
 
     def ask(
         self, method: str, request: bytes, error_of: Callable[[Status], NexusdError] = Status.error
     ) -> Steps[bytes]:
         """Makes a call with one response."""
+        start = monotonic()
+        if method in _QUICK_READS and self.connector.is_connected:
+            self._check_open()
+            outcome = yield from QuickRead(self.connector, method, request, self._timeout_s).outcome(self._runner)
+            if isinstance(outcome, Status):
+                raise error_of(outcome)
+            if outcome is not None:
+                return outcome
         responses: list[bytes] = []
         call = StandingCall(self.connector, method, request, lambda response, _: responses.append(response))
         call.is_single, call.error_of = True, error_of
-        yield from self.start(call)
+        yield from self.start(call, monotonic() - start)
         return responses[0]
 
     def cancel(self, method: str | None = None) -> None:
