@@ -14,6 +14,7 @@ import threading
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from google.protobuf import descriptor_pool
 from support import LIMIT_S, Relay, new_topic, until
@@ -263,6 +264,16 @@ class HostTest(unittest.TestCase):
             print(len(dict(received)) == len(received), set(ids.items()) - set(received) == {("last", ids["last"])})
         """)
         self.assertEqual(output, "True True\n")
+
+    def test_does_not_count_the_write_of_a_report_as_the_time_of_its_handler(self) -> None:
+        jobs = self.client.subscribe(self.topic, acknowledge=True)
+        self.client.publish(self.topic, "")
+        job = jobs.receive(LIMIT_S)
+        prefetch = jobs._consumer.inbox._prefetch  # type: ignore[attr-defined]
+        measured = []
+        with mock.patch.object(job._lease.reports, "write_now", lambda: measured.append(prefetch._samples)):  # type: ignore[union-attr]
+            job.ack()
+        self.assertEqual(measured, [1])
 
     def test_knows_the_binding_of_the_installed_grpcio(self) -> None:
         self.client.publish(self.topic, "")

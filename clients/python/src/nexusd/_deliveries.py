@@ -279,9 +279,10 @@ class Deliveries(Inbox):
                 return
             delivery.is_reported = True
             delivery.outcome = outcome
+            is_last = not self._items
             if outcome == "acknowledged":
+                delivery.reports.acknowledge(raw.delivery_id, delivery.result, is_last)
                 self._remember(delivery)
-                delivery.reports.acknowledge(raw.delivery_id, delivery.result, is_last=not self._items)
             elif outcome == "postponed":
                 delay_ms = checks.milliseconds(retry_after_s)
                 self._return(delivery, pb.AckRequest(released=[raw.delivery_id], release_delay_ms=delay_ms))
@@ -289,6 +290,9 @@ class Deliveries(Inbox):
                 self._return(delivery, _rejection(delivery, outcome == "given_up", retry_after_s, error))
             if not delivery.is_held:
                 self._on_finished(delivery)
+            # A write can take long on a busy machine. As part of the handler's time, it would keep the prefetch low.
+            if is_last:
+                delivery.reports.write_now()
 
     def _return(self, delivery: Delivery, request: pb.AckRequest) -> None:
         delivery.reports.send(request)

@@ -59,16 +59,17 @@ class Reports:
         start_thread("reports", lambda: self._run(link, on_broken))
 
     def acknowledge(self, delivery_id: int, result: pb.JobOutput | None = None, is_last: bool = False) -> None:
-        """`is_last` says that no further report is about to follow, with which it could be written."""
+        """`is_last` says that no further report is about to follow. The caller then calls `write_now`."""
         if not self.is_closed:
             if result is None:
                 self._acknowledged.append(delivery_id)
             else:
                 self._results.append((delivery_id, result))
-            if is_last:
-                self._sender.write_now()
-            else:
+            if not is_last:
                 self._sender.write_soon()
+
+    def write_now(self) -> None:
+        self._sender.write_now()
 
     def acknowledge_later(self, delivery_id: int) -> None:
         """Notes an acknowledgement for `write_directly`."""
