@@ -38,6 +38,26 @@ class JobCopiesSimulationTest {
         assertThat(publisher.confirmed()).map(one -> one.receipt().copies()).containsExactly(0, 2, 1);
     }
 
+    /** The first drain leaves the jobs with an owner that can send them nowhere, although the draining server reaches the third one. */
+    @ParameterizedTest(name = "published on node {0} with the header {1}")
+    @CsvSource({"0, plain", "1, plain", "1, nexusd-order-key"})
+    void shouldLeaveACopyAtAServerThatTheOwnerCannotDial(int origin, String header) {
+        Simulation sim = new Simulation(1, 3).declare("w", "j").up(0, 1);
+        Publisher publisher = sim.publisher(origin).with(job -> job.header(header, "k"));
+        publisher.publish("j", 6).awaitConfirmed();
+        sim.blockDials(sim.select(0), sim.select(2));
+        sim.node(2).start();
+        sim.run(ofSeconds(10));
+
+        sim.node(1).stop();
+        sim.node(0).stop();
+        Worker worker = sim.worker("w", "j", 2);
+        sim.run(ofSeconds(20));
+
+        assertThat(worker.done()).containsExactlyElementsOf(publisher.publications());
+        sim.check();
+    }
+
     @Test
     void shouldRefuseAndWithdrawAJobThatGetsNoSecondCopy() {
         Simulation sim = new Simulation(2, 2).set("jobs.min-copies", 2).up();

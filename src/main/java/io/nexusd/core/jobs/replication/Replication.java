@@ -68,6 +68,7 @@ public final class Replication {
     private final SegmentSender sender;
     private final SegmentReceiver receiver;
     private final Repairs repairs;
+    private final SpareCopies spares;
     private final OpenSegments admitting;
     private final Assignments assignments;
     private final Whereabouts whereabouts;
@@ -113,7 +114,8 @@ public final class Replication {
         ReplicaChoice choice = new ReplicaChoice(parts, repairs, rules);
         admitting = new OpenSegments(parts);
         assignments = new Assignments(parts, choice, admitting);
-        whereabouts = new Whereabouts(parts, choice, rules);
+        spares = new SpareCopies(parts, sender);
+        whereabouts = new Whereabouts(parts, choice, spares, rules);
         restored = new RestoredJobs(parts);
         reviewedNs = peers.clock().nowNs();
         polledNs = reviewedNs;
@@ -618,6 +620,7 @@ public final class Replication {
                 && whereabouts.unreplicatedBytes() > rules.get().backlogBytes());
         links.all().forEach(link -> link.isRepairDue = !link.behind.isEmpty());
         if (peers.isDraining(peers.self())) {
+            spares.advance();
             peers.setJobsToSend(whereabouts.unreplicatedBytes() > 0);
         }
     }

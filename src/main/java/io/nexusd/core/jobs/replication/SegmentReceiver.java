@@ -103,7 +103,8 @@ final class SegmentReceiver {
             }
             isAssigned &= part.getSlotsCount() == 0
                     || sync == null
-                    || (sync.segment.isRead() && sync.segment.assignment().names(peers.self()));
+                    || (sync.segment.isRead()
+                            && (merge.getSpare() || sync.segment.assignment().names(peers.self())));
         }
         List<List<IdTable.Entry>> entries = merge.getIdsList().stream()
                 .map(group -> IdTable.decode(group, 0, peers.clock().nowNs()))
