@@ -29,6 +29,7 @@ public final class Bounds {
             "jobs/dispatch/ReportedEnds.BATCH_BYTES",
             "jobs/dispatch/ReportedEnds.RECENT_BYTES",
             "jobs/intake/KeyFences.MAX_TEXTS",
+            "jobs/intake/LastSubmissions.MAX_INHERITED",
             "jobs/intake/Promises.MAX_PROMISES",
             "jobs/intake/Submitter.NOTE_BYTES",
             "jobs/operations/JobChanges.IDS_PER_NOTE",

@@ -105,7 +105,9 @@ public final class Attempts {
                 }
             }
             case DONE, GIVEN_UP -> {
-                if (job.isTracked) {
+                if (job.isTracked && outcome.data().isEmpty()) {
+                    onOtherAdmissionDone(job);
+                } else if (job.isTracked) {
                     store.complete(job, outcome.result() == Result.DONE, Ending.of(outcome));
                 } else {
                     store.complete(job, outcome.result() == Result.DONE);
@@ -125,6 +127,16 @@ public final class Attempts {
             }
         }
         return false;
+    }
+
+    /**
+     * The first owner of a repeated job says that it is done. That owner has the outcome, so the repeated job leaves none. Any other tracked job
+     * is a copy of the first admission, and ends only with its result or with the outcome.
+     */
+    private void onOtherAdmissionDone(Job job) {
+        if (job.mayBeDoneElsewhere()) {
+            store.complete(job, true);
+        }
     }
 
     /** Takes over what another node knows of a job that is not running, if that is more recent. */

@@ -5,24 +5,29 @@ import io.nexusd.core.jobs.replication.Twins;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedCollection;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * The jobs that each node has submitted last. Only its next note shows that the node has got the answer, so it may submit these jobs to another
- * server too. Does no I/O. Not thread-safe.
+ * server too. The same holds for the last jobs that an earlier owner has taken. Does no I/O. Not thread-safe.
  */
 final class LastSubmissions {
     /** A job that has ended, without its message. */
     private static final int JOB_BYTES = 160;
 
+    /** More than one note has. */
+    private static final int MAX_INHERITED = 2048;
+
     /** A node has one open note for each group and kind of jobs. */
     record Lane(NodeId origin, String name, boolean isKeyed) {}
 
-    private record Taken(Lane lane, List<Job> jobs, long untilNs) {}
+    private record Taken(Lane lane, SequencedCollection<Job> jobs, long untilNs) {}
 
     private final NotePeers peers;
     private final Twins twins;
@@ -41,6 +46,25 @@ final class LastSubmissions {
         }
     }
 
+    /** This node has taken a job over. Nothing tells which jobs were in the last note to the earlier owner, so it keeps as many as a note can have. */
+    void onInherited(Job job) {
+        NodeId origin = new NodeId(job.id.source());
+        if (peers.clock().sinceNs(job.id.number()) >= Submitter.TIMEOUT_NS || !peers.isMember(origin)) {
+            return;
+        }
+        // The key of a group differs from every name, so a new note does not replace these jobs.
+        Lane lane = new Lane(origin, job.id.group(), job.isKeyed());
+        SequencedCollection<Job> last =
+                byLane.containsKey(lane) ? byLane.get(lane).jobs() : new ArrayDeque<>();
+        if (last.size() == MAX_INHERITED) {
+            last.removeFirst();
+            jobs--;
+        }
+        last.addLast(job);
+        jobs++;
+        byLane.put(lane, new Taken(lane, last, peers.clock().nowNs() + Submitter.TIMEOUT_NS));
+    }
+
     /** A member is gone, or notes to it may have been lost. A node that drains waits for its answers. */
     void onReset(NodeId member) {
         for (Taken last : remove(taken -> taken.lane().origin().equals(member))) {
@@ -55,11 +79,11 @@ final class LastSubmissions {
         twins.add(fact, last.jobs().stream().filter(applies).map(job -> job.id).toList());
     }
 
-    /** The jobs that workers have done, and that their nodes may yet submit elsewhere. The end of a tracked job needs its result. */
+    /** The jobs that workers have done, and that their nodes may yet submit elsewhere. */
     Stream<JobId> done() {
         return byLane.values().stream()
                 .flatMap(taken -> taken.jobs().stream())
-                .filter(job -> job.isDone() && !job.isTracked)
+                .filter(Job::isDone)
                 .map(job -> job.id);
     }
 

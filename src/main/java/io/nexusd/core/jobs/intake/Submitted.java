@@ -101,6 +101,7 @@ public final class Submitted {
         last = new LastSubmissions(peers, parts.replication().twins());
         groups = parts.groups();
         store = parts.store();
+        store.onInherited(last::onInherited);
         ids = store.ids();
         this.admissions = admissions;
         this.intake = intake;

@@ -177,6 +177,11 @@ public final class Job {
         return mayHaveTwin && state == State.UNCERTAIN;
     }
 
+    /** Whether it has an order key or a deduplication id. */
+    public boolean isKeyed() {
+        return order != null || owned.segment.id(slot) != null;
+    }
+
     public boolean isOpen() {
         return state != State.CLOSED;
     }

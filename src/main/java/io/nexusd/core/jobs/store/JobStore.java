@@ -67,6 +67,7 @@ public final class JobStore {
     /** The further places of jobs that were admitted twice. They end with the job, since ending one of them earlier could end both. */
     private final Map<Job, List<Place>> twins = new HashMap<>();
 
+    private Consumer<Job> onInherited = job -> {};
     private long chargedBytes;
 
     public JobStore(NotePeers peers, GroupTable groups, JobEffects effects, Replication replication) {
@@ -83,6 +84,11 @@ public final class JobStore {
         outcomes = new Outcomes(peers, replication);
         purges = new Purges(this, replication.reader());
         table.onTrackedMoved = outcomes::onMoved;
+    }
+
+    /** Sets what gets each job that an earlier owner has had in memory, when it enters the store. */
+    public void onInherited(Consumer<Job> action) {
+        onInherited = action;
     }
 
     /** When the workers get a new job. */
@@ -207,6 +213,9 @@ public final class JobStore {
         }
         replication.cache(owned.segment, item);
         Job job = table.add(copy, owned, slot, mayRun || isInherited);
+        if (job.isInherited) {
+            onInherited.accept(job);
+        }
         // The next owner asks the workers only about the jobs that it knows to have been offered.
         boolean waits = !owned.segment.wasOffered(slot) && !copy.status().isFailed();
         offer(job);
