@@ -92,28 +92,33 @@ final class Causes {
         // Its publishers may have moved to this origin, so their order makes all messages wait for an heir of its log.
         daemons.stream()
                 .filter(daemon -> daemon.wasKilled() && daemon.stopNs < daemon.endNs)
-                .filter(daemon ->
-                        sim.ledger.sentTo(daemon).anyMatch(any -> Topic.matches(subscriber.filter, any.topic)))
+                .filter(daemon -> hasTopicsOf(daemon, subscriber))
                 .forEach(daemon -> waits.add(new Period(daemon.stopNs, daemon.endNs)));
         List<Period> hindered = timeline.periods(onPath(subscriber, message.origin), waits, Checker.SETTLE.toNanos());
-        List<Period> all = Stream.concat(hindered.stream(), searchesForLogs()).toList();
+        List<Period> all =
+                Stream.concat(hindered.stream(), searchesForLogs(subscriber)).toList();
         return untilNs -> all.stream()
                 .anyMatch(period -> period.overlaps(message.answeredNs, message.answeredNs + IN_TRANSIT_NS)
                         && period.contains(untilNs));
+    }
+
+    private boolean hasTopicsOf(Daemon origin, Receiver subscriber) {
+        return sim.ledger.sentTo(origin).anyMatch(any -> Topic.matches(subscriber.filter, any.topic));
     }
 
     /**
      * A node that thaws still names the origins that have ended without its notice. A publisher may have moved from one of them, so the other nodes
      * hold newer messages back while they look for its log.
      */
-    private Stream<Period> searchesForLogs() {
+    private Stream<Period> searchesForLogs(Receiver subscriber) {
         return timeline.spans().stream()
                 .filter(span -> span.kind == Kind.PAUSE
                         && reach.isPartition(span)
                         && daemons.stream()
                                 .anyMatch(origin -> origin.wasKilled()
                                         && origin.endNs > span.fromNs - Reach.FROZEN_NS - SECOND
-                                        && origin.endNs < span.toNs))
+                                        && origin.endNs < span.toNs
+                                        && hasTopicsOf(origin, subscriber)))
                 .map(span -> new Period(span.toNs, span.toNs + SEARCH_NS));
     }
 
