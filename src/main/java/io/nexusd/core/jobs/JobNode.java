@@ -37,6 +37,7 @@ import io.nexusd.core.jobs.operations.JobOperations;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.store.ClockSteps;
+import io.nexusd.core.jobs.store.Compaction;
 import io.nexusd.core.jobs.store.GroupQueue;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
@@ -101,6 +102,7 @@ public final class JobNode {
     private final Format1 format1;
     private final Resends resends;
     private final Paging paging;
+    private final Compaction compaction;
     private final ClockSteps clockSteps;
     private final Replication replication;
 
@@ -142,6 +144,7 @@ public final class JobNode {
         JobChanges changes = new JobChanges(parts, room, () -> this.rules);
         format1 = new Format1(parts, room, attempts, this::holders, () -> this.rules);
         operations = new JobOperations(parts, pauses, changes, this::away, format1::isMigrating);
+        compaction = new Compaction(parts, room, operations::holdsPlaces);
         clockSteps = new ClockSteps(parts);
 
         intake = new Intake(parts, room, () -> this.rules);
@@ -451,6 +454,7 @@ public final class JobNode {
     public boolean isHandedOver() {
         return submitter.isEmpty()
                 && replication.whereabouts().isHandedOver()
+                && !replication.awaitsSpareCopies()
                 && !holders.hasIdsToHandOver()
                 && !grants.awaitsAnswers()
                 && !(peers.isRetiring() && format1.isMigrating());
@@ -528,6 +532,7 @@ public final class JobNode {
         waits |= store.advanceLeases(peers.isDraining(peers.self()));
         waits |= intake.advance();
         clockSteps.advance();
+        compaction.advance();
         waits |= paging.advance();
         waits |= tracking.advance();
         waits |= replication.advance();
@@ -542,6 +547,7 @@ public final class JobNode {
         tracking.tick();
         replication.tick();
         paging.tick();
+        compaction.tick();
         clockSteps.tick();
         format1.tick();
         pauses.tick();

@@ -119,7 +119,7 @@ final class Rewriter {
 
     /** The methods whose calls the checker observes. */
     private static final Pattern OBSERVED = Pattern.compile(
-            "io/nexusd/core/jobs/(store/JobStore\\.(lease|complete|completeDetached|admitSuccessor)|segment/SegmentTable\\.admit|dispatch/Leases\\.(accept|acceptClaimed|report))");
+            "io/nexusd/core/jobs/(store/JobStore\\.(lease|complete|completeDetached|admitSuccessor|addAgain)|segment/SegmentTable\\.admit|dispatch/Leases\\.(accept|acceptClaimed|report))");
 
     private final ClassNode type = new ClassNode();
 

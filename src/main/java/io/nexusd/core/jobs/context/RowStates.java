@@ -41,7 +41,7 @@ public final class RowStates {
         Packed packed = Packed.of(message);
         return new JobCopy(
                 group.intern(),
-                new Packed(packed.source().intern(), packed.topic(), packed.records(), 0),
+                new Packed(packed.source().intern(), packed.topic().intern(), packed.records(), 0),
                 status,
                 message.sender().principal().intern());
     }

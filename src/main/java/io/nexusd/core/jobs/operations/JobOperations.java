@@ -95,6 +95,13 @@ public final class JobOperations {
         lookups = new TargetLookups(parts, isImporting, this::isSourceOfMove);
     }
 
+    /** Whether a command or a dry run refers to jobs by their places, so that it would miss a job that gets another place. */
+    public boolean holdsPlaces() {
+        return tasks.values().stream().anyMatch(part -> !part.task().isEnded())
+                || !selections.isEmpty()
+                || lookups.isSearching();
+    }
+
     private boolean isSourceOfMove(String group) {
         return tasks.values().stream().anyMatch(part -> part.task().movesFrom(group));
     }

@@ -61,6 +61,10 @@ final class Selections {
         }
     }
 
+    boolean isEmpty() {
+        return byOperation.isEmpty();
+    }
+
     long bytes() {
         long segments = 0;
         for (Selection selection : byOperation.values()) {

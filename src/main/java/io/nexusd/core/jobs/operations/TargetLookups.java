@@ -194,4 +194,9 @@ final class TargetLookups {
         }
         return false;
     }
+
+    /** Whether this node is searching its jobs for another node or for itself. */
+    boolean isSearching() {
+        return searches.values().stream().anyMatch(served -> !served.isAnswered());
+    }
 }

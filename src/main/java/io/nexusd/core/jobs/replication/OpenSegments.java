@@ -5,6 +5,7 @@ import io.nexusd.core.jobs.segment.Assignment;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.segment.SegmentId;
 import io.nexusd.core.jobs.segment.Series;
+import io.nexusd.model.JobStatus;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -32,7 +33,10 @@ final class OpenSegments {
     private static final List<Duration> DELAYS =
             List.of(Duration.ofSeconds(30), Duration.ofHours(1), Duration.ofDays(1));
 
-    /** A group, a kind of jobs, and the number of the {@link #DELAYS} that their delay reaches. */
+    /** Failed jobs stay longest. */
+    private static final int FAILED = DELAYS.size() + 1;
+
+    /** A group, a kind of jobs, and the number of the {@link #DELAYS} that their delay reaches, or {@link #FAILED}. */
     private record Lane(String group, Series.Kind kind, int delays) {}
 
     private static final class Open {
@@ -64,14 +68,8 @@ final class OpenSegments {
     }
 
     /** The segment for the next job of a group, with the given replica unless that is null. */
-    SegmentSync next(String group, Series.Kind kind, long delayMs, PeerLink partner) {
-        int delays = 0;
-        while ((kind == Series.Kind.PLAIN || kind == Series.Kind.OUTCOME)
-                && delays < DELAYS.size()
-                && delayMs >= DELAYS.get(delays).toMillis()) {
-            delays++;
-        }
-        Lane lane = new Lane(group, kind, delays);
+    SegmentSync next(String group, Series.Kind kind, JobStatus status, PeerLink partner) {
+        Lane lane = new Lane(group, kind, status.isFailed() ? FAILED : delays(kind, status));
         Open open = byLane.get(lane);
         if (open != null && !takesJob(open.sync, partner)) {
             close(open);
@@ -81,6 +79,22 @@ final class OpenSegments {
         open.usedNs = parts.peers().clock().nowNs();
         inUse.addLast(open);
         return open.sync;
+    }
+
+    private int delays(Series.Kind kind, JobStatus status) {
+        long delayMs = status.delayMs(parts.peers().clock().nowNs());
+        int delays = 0;
+        while ((kind == Series.Kind.PLAIN || kind == Series.Kind.OUTCOME)
+                && delays < DELAYS.size()
+                && delayMs >= DELAYS.get(delays).toMillis()) {
+            delays++;
+        }
+        return delays;
+    }
+
+    /** Whether a segment is open and has room. */
+    boolean takesJobs(Segment segment) {
+        return find(segment).filter(open -> takesJob(open.sync, null)).isPresent();
     }
 
     private static boolean takesJob(SegmentSync sync, PeerLink partner) {
@@ -124,7 +138,7 @@ final class OpenSegments {
     }
 
     private Optional<Open> find(Segment segment) {
-        for (int delays = 0; delays <= DELAYS.size(); delays++) {
+        for (int delays = 0; delays <= FAILED; delays++) {
             Open open = byLane.get(new Lane(segment.group(), segment.id.series().kind(), delays));
             if (open != null && open.sync.segment.equals(segment)) {
                 return Optional.of(open);

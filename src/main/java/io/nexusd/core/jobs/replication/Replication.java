@@ -115,7 +115,7 @@ public final class Replication {
         admitting = new OpenSegments(parts);
         assignments = new Assignments(parts, choice, admitting);
         spares = new SpareCopies(parts, sender);
-        whereabouts = new Whereabouts(parts, choice, spares, rules);
+        whereabouts = new Whereabouts(parts, choice, rules);
         restored = new RestoredJobs(parts);
         reviewedNs = peers.clock().nowNs();
         polledNs = reviewedNs;
@@ -235,8 +235,7 @@ public final class Replication {
         if (replica == null && predecessor != null) {
             replica = syncs.of(predecessor.segment()).target;
         }
-        SegmentSync sync = admitting.next(
-                job.group(), kind, job.status().delayMs(peers.clock().nowNs()), replica);
+        SegmentSync sync = admitting.next(job.group(), kind, job.status(), replica);
         sync.lentTo = null;
         int slot = table.admit(sync.segment, job);
         sync.unconfirmed.set(slot);
@@ -259,6 +258,54 @@ public final class Replication {
                         .noneMatch(report -> links.isServer(report.getKey())
                                 && peers.isReachable(report.getKey())
                                 && report.getValue().lacking() < segment.jobs());
+    }
+
+    /**
+     * Whether jobs may move to new segments: these would be on as many disks, and no other server can have taken the jobs over. Its ends would not
+     * reach the new places.
+     */
+    public boolean mayCompact() {
+        PeerLink partner = links.partner();
+        return disk.takesReplicas()
+                && !disk.isFailing()
+                && !disk.isSlow()
+                && !peers.isDraining(peers.self())
+                && !isRecovering
+                && !servers.isAnyAway()
+                && links.witnesses().stream().allMatch(PeerLink::answers)
+                && (partner == null ? isAlone() : partner.isFit() && partner.hasDiskRoom());
+    }
+
+    /** Whether no other server is to have a second copy. */
+    private boolean isAlone() {
+        return !links.isEnabled()
+                || (!servers.isAnyAway() && peers.members().stream().noneMatch(links::isServer));
+    }
+
+    /** Whether an owned segment is complete, stays with this node, and has a replica that answers and has all its jobs. */
+    public boolean isSettled(Segment segment) {
+        SegmentSync sync = syncs.of(segment);
+        return sync.isCleared
+                && sync.heir == null
+                && segment.missingJobs() == 0
+                && (sync.target == null ? isAlone() : sync.isComplete() && sync.target.isFit());
+    }
+
+    /** Whether this node may yet admit jobs into a segment. */
+    public boolean takesJobs(Segment segment) {
+        return admitting.takesJobs(segment);
+    }
+
+    public boolean wasAdmittedHere(Segment segment) {
+        return syncs.of(segment).isAdmittedHere;
+    }
+
+    /** Whether the replica has acknowledged an owned job on its disk, or the job needs no replica. */
+    public boolean isCopied(Place job) {
+        SegmentSync sync = syncs.of(job.segment());
+        return sync.target == null
+                ? isAlone()
+                : !sync.unconfirmed.get(job.slot()) && !sync.lacks(job.slot()) && sync.isTargetOnDisk;
     }
 
     /** Lets a mark that was just put go to the partner only with or after some jobs, and those of an earlier submission that it {@code continues}. */
@@ -538,6 +585,11 @@ public final class Replication {
                 links.best(link -> true).ifPresent(link -> link.areEndsDue = true);
             }
         }
+    }
+
+    /** Whether this draining node has yet to leave copies at a server that their owner does not reach. */
+    public boolean awaitsSpareCopies() {
+        return spares.isDue();
     }
 
     /** Ends the waits that are over. To be called before the jobs are offered, so that new ones are offered in the same turn. */

@@ -307,6 +307,13 @@ public final class Servers {
         return names(away(server -> server.row.getStranded() && isWithinHolderWait(server)));
     }
 
+    /** Whether a server with a disk has gone within the last day, and has neither returned nor retired. It may be running behind a partition. */
+    boolean isAnyAway() {
+        return away(server -> peers.clock().nowNs() - server.awaySinceNs < TimeUnit.DAYS.toNanos(1))
+                .findAny()
+                .isPresent();
+    }
+
     /** Whether a server that may have missing jobs can still be waited for. */
     boolean mayReturn() {
         return away(this::isWithinHolderWait).findAny().isPresent();

@@ -7,7 +7,9 @@ import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.SegmentPart;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -39,7 +41,7 @@ final class SpareCopies {
     }
 
     /** The server that has yet to get jobs of a segment; empty if they need no spare copy, or no server has room for it. */
-    Optional<PeerLink> receiverOf(SegmentSync sync) {
+    private Optional<PeerLink> receiverOf(SegmentSync sync) {
         NodeId owner = sync.segment.assignment().owner();
         SegmentSync.Report report = sync.reports.get(owner);
         boolean hasOtherReplica = sync.segment
@@ -47,7 +49,7 @@ final class SpareCopies {
                 .replica()
                 .filter(replica -> sync.isAcknowledgedBy(replica) && peers.canStandBy(replica))
                 .isPresent();
-        if (disk.isOn() || !links.isEnabled() || report == null || !report.lacksRoom() || hasOtherReplica) {
+        if (report == null || !report.lacksRoom() || hasOtherReplica) {
             return Optional.empty();
         }
         Spare spare = spares.get(sync);
@@ -69,9 +71,18 @@ final class SpareCopies {
         return jobs;
     }
 
+    /** The segments whose second copies end with this node. */
+    private Collection<SegmentSync> ending() {
+        return disk.isOn() || !links.isEnabled() ? List.of() : syncs.all();
+    }
+
+    boolean isDue() {
+        return ending().stream().anyMatch(sync -> receiverOf(sync).isPresent());
+    }
+
     /** Sends the next segment. To be called in each review during a drain. */
     void advance() {
-        for (SegmentSync sync : syncs.all()) {
+        for (SegmentSync sync : ending()) {
             if (isSending) {
                 return;
             }

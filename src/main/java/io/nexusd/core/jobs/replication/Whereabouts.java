@@ -75,11 +75,10 @@ public final class Whereabouts {
     private final PeerLinks links;
     private final Servers servers;
     private final ReplicaChoice choice;
-    private final SpareCopies spares;
     private final Supplier<JobRules> rules;
     private final SegmentTotals totals;
 
-    Whereabouts(ReplicationParts parts, ReplicaChoice choice, SpareCopies spares, Supplier<JobRules> rules) {
+    Whereabouts(ReplicationParts parts, ReplicaChoice choice, Supplier<JobRules> rules) {
         peers = parts.peers();
         disk = parts.disk();
         syncs = parts.syncs();
@@ -87,7 +86,6 @@ public final class Whereabouts {
         links = parts.links();
         servers = parts.servers();
         this.choice = choice;
-        this.spares = spares;
         this.rules = rules;
     }
 
@@ -385,9 +383,7 @@ public final class Whereabouts {
         // A replica in memory ends with this node, so it waits for a server that may yet appear.
         boolean isAwaited = (hasThirdServer && !report.lacksRoom())
                 || (!isStored && isReplica && !peers.placement().isSidecar(owner));
-        return hasOwnerAll
-                && !(needsSuccessor && isAwaited && !peers.isDraining(owner))
-                && spares.receiverOf(sync).isEmpty();
+        return hasOwnerAll && !(needsSuccessor && isAwaited && !peers.isDraining(owner));
     }
 
     /** Whether this node has copies for other owners. */

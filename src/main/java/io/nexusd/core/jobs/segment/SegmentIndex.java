@@ -75,6 +75,10 @@ public final class SegmentIndex {
         keyHashes.set(slot, 0);
     }
 
+    public boolean hasFailed() {
+        return !failed.isEmpty();
+    }
+
     public boolean isFailed(int slot) {
         return failed.get(slot);
     }

@@ -64,7 +64,7 @@ public final class JobStore {
     /** The reserved places that end with the next {@link #replace}. */
     private final List<Place> ending = new ArrayList<>();
 
-    /** The further places of jobs that were admitted twice. They end with the job, since ending one of them earlier could end both. */
+    /** The further places of jobs that were admitted twice or are being relocated. They end with the job, since ending one of them earlier could end both. */
     private final Map<Job, List<Place>> twins = new HashMap<>();
 
     private Consumer<Job> onInherited = job -> {};
@@ -211,8 +211,10 @@ public final class JobStore {
             twins.computeIfAbsent(known, first -> new ArrayList<>(1)).add(new Place(owned.segment, slot));
             return;
         }
-        replication.cache(owned.segment, item);
         Job job = table.add(copy, owned, slot, mayRun || isInherited);
+        // The segment shares the error text of the store, which is charged only once.
+        boolean sharesError = !job.status.error().isEmpty() && job.status.equals(copy.status());
+        replication.cache(owned.segment, sharesError ? new Item(slot, item.revision(), job.copy()) : item);
         if (job.isInherited) {
             onInherited.accept(job);
         }
@@ -259,6 +261,35 @@ public final class JobStore {
         }
         segments.onUnloaded(job.owned, job.slot, copy);
         takeTwins(job).forEach(segments::onUnreserved);
+    }
+
+    /** Gives a failed or delayed job a place in a new segment, without a row. Its former place ends with the job, or by {@link #endFormerPlace}. */
+    Job relocate(Job job) {
+        JobCopy copy = job.owned.segment.inMemory(job.slot);
+        List<Place> others = new ArrayList<>(takeTwins(job));
+        others.add(job.place());
+        job.owned.reserved.set(job.slot);
+        table.close(job, Transition.UNLOAD);
+        Job moved = addAgain(copy, job.place());
+        moved.receipt = job.receipt;
+        moved.lateHolder = job.lateHolder;
+        twins.put(moved, others);
+        return moved;
+    }
+
+    private Job addAgain(JobCopy copy, Place former) {
+        Place place = replication.admit(copy, former.segment().id.series().kind(), former);
+        Job job = table.add(copy, segments.of(place.segment()), place.slot(), false);
+        offer(job);
+        table.rest(job, Transition.LOAD);
+        segments.onLasting(job.owned);
+        return job;
+    }
+
+    /** The replica has a job at its new place. */
+    void endFormerPlace(Job job, Place former) {
+        twins.computeIfPresent(job, (same, others) -> others.remove(former) && others.isEmpty() ? null : others);
+        endReserved(former);
     }
 
     private List<Place> takeTwins(Job job) {
@@ -426,6 +457,9 @@ public final class JobStore {
             effects.failed(job.copy());
         }
         write(job, job.status);
+        if (status.phase() != JobStatus.Phase.READY && !status.hasLease()) {
+            segments.onLasting(job.owned);
+        }
     }
 
     private static int endedAttempts(JobStatus status) {
@@ -498,7 +532,7 @@ public final class JobStore {
             replication.end(job.owned.segment, job.slot);
         }
         takeTwins(job).forEach(this::endReserved);
-        segments.forgetIfUnused(job.owned);
+        segments.onShrunk(job.owned);
     }
 
     /** A tracked job keeps its place until the replica has its outcome. */

@@ -34,6 +34,9 @@ final class OwnedSegment {
     /** False once no further job may be granted. */
     boolean isOwned;
 
+    /** Whether it has had a job that has failed, or is delayed after an attempt. */
+    boolean hasLastingJobs;
+
     /** No delayed job on the disk is due before this second. */
     int firstDueSecond = Integer.MAX_VALUE;
 

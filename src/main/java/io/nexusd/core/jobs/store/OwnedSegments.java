@@ -37,6 +37,7 @@ public final class OwnedSegments implements Ownership {
     private BooleanSupplier awaitsAnswers = () -> false;
     private Predicate<String> awaitsClaims = group -> false;
     private Consumer<String> onKeyedJobs = name -> {};
+    private Consumer<OwnedSegment> onLastingJobs = owned -> {};
     private boolean needsInquiry;
 
     /** Whether an inquiry may yet show that a waiting job is running. */
@@ -60,6 +61,17 @@ public final class OwnedSegments implements Ownership {
     /** Sets what gets the name of the group of each segment with ordered jobs or ids that this node begins to own. */
     public void onKeyedJobs(Consumer<String> action) {
         onKeyedJobs = action;
+    }
+
+    /** Sets what gets a segment that may have failed or retried jobs, when it changes. */
+    void onLastingJobs(Consumer<OwnedSegment> action) {
+        onLastingJobs = action;
+    }
+
+    /** A job of a segment has failed, or is delayed after an attempt. */
+    void onLasting(OwnedSegment owned) {
+        owned.hasLastingJobs = true;
+        onLastingJobs.accept(owned);
     }
 
     /** Has the nodes with workers asked which jobs they have. */
@@ -170,6 +182,9 @@ public final class OwnedSegments implements Ownership {
             effects.dropped(Removal.MOVED, segment.group(), -change);
         }
         present.stream().forEach(slot -> loadFromMemory(owned, slot));
+        if (segment.index().hasFailed()) {
+            onLasting(owned);
+        }
         if (segment.isOrdered()) {
             store.keyQueues().onNumber(segment.index().lastOrder());
             if (owned.hasUnloaded()) {
@@ -216,7 +231,7 @@ public final class OwnedSegments implements Ownership {
                 store.unload(job);
             }
         }
-        forgetIfUnused(owned);
+        onShrunk(owned);
         return resting;
     }
 
@@ -260,7 +275,7 @@ public final class OwnedSegments implements Ownership {
             store.backlog().charge(owned, job.principal(), Job.bytes(job.message()));
         } else {
             countLeaving(owned.segment, 1);
-            forgetIfUnused(owned);
+            onShrunk(owned);
         }
     }
 
@@ -272,10 +287,14 @@ public final class OwnedSegments implements Ownership {
             effects.entered(1);
             store.backlog().add(owned, place.slot());
         }
-        forgetIfUnused(owned);
+        onShrunk(owned);
     }
 
-    void forgetIfUnused(OwnedSegment owned) {
+    /** To be called when a job has left a segment, or the segment has left this node. */
+    void onShrunk(OwnedSegment owned) {
+        if (owned.hasLastingJobs) {
+            onLastingJobs.accept(owned);
+        }
         if (!owned.isOwned && !owned.isInUse()) {
             bySegment.remove(owned.segment);
         }
