@@ -41,12 +41,11 @@ public final class Spread<K, C> {
         peers.sendToNeighbours(news);
     }
 
-    /** Relays a change with the next {@link #flush}, unless every member gets it from its owner. Returns whether it does. */
-    public boolean relay(K key, C change) {
-        if (peers.isSparse()) {
+    /** Relays a change with the next {@link #flush}, unless every member gets it from its owner. */
+    public void relay(K key, C change) {
+        if (isRelaying()) {
             unrelayed.merge(key, change, merge);
         }
-        return peers.isSparse();
     }
 
     /** The same for a change that came with a note, whose sender may rely on this node to relay it. */
@@ -64,6 +63,11 @@ public final class Spread<K, C> {
     /** Whether a member relies on this node for the state of third nodes. */
     public boolean relaysTo(NodeId member) {
         return peers.isSparse() && peers.wantsAll(member);
+    }
+
+    /** Whether this node passes on changes that have come without a note. */
+    public boolean isRelaying() {
+        return peers.isSparse();
     }
 
     /** Sends the changes that have waited since the last call. */

@@ -93,8 +93,15 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     private final RetainedScans scans;
     private final RetainedSync sync;
     private final RetainedRelay relay;
+    private final RetainedRequests requests;
     private final RetainedCommits commits;
     private final RetainedReplicas replicas;
+
+    /** The servers that are asked to commit the present burst of publishes, or were asked for the last one. */
+    private List<NodeId> keepers = List.of();
+
+    private boolean isInBurst;
+
     private final RetainedKeeper keeper;
     private final RetainedCatchUp catchUp;
     private final PresenceHosts hosts;
@@ -167,8 +174,9 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 store,
                 topic -> !subscriptionsOfTopic.apply(topic).isEmpty(),
                 this::onFetched);
-        commits = new RetainedCommits(peers);
-        replicas = new RetainedReplicas(peers);
+        requests = new RetainedRequests(peers);
+        commits = new RetainedCommits(peers, requests);
+        replicas = new RetainedReplicas(peers, requests);
         catchUp = new RetainedCatchUp(peers, sync);
         hosts = new PresenceHosts(peers.self().value());
         checks = new PresenceChecks(bus, peers.self(), store, this::take, sync::clearIgnored);
@@ -263,20 +271,19 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     /** Ends a burst of publishes. Completes when they are on the disk, at the keeper and at a replica, as far as this node has these. */
     public Future<Void> committed() {
-        Future<Void> kept = commits.committed();
-        Future<Void> copied = replicas.committed();
+        isInBurst = false;
+        Future<Void> kept = requests.endBurst();
         Future<Void> local = disk == null ? Future.succeededFuture() : disk.committed();
-        if (kept.succeeded() && copied.succeeded()) {
+        if (kept.succeeded()) {
             return local;
         }
         notes.wake();
-        return kept.compose(v -> local).compose(v -> copied);
+        return kept.compose(v -> local);
     }
 
     @Override
     public List<NodeId> keepers() {
-        return Stream.concat(commits.keeper().stream(), replicas.replica().stream())
-                .toList();
+        return keepers;
     }
 
     @Override
@@ -344,8 +351,13 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
         }
         Envelope newest = envelope.publishedAt(store.timestampFor(envelope.topic(), envelope.timestampMs()));
         offer(newest);
-        commits.onPublish(newest);
-        replicas.onPublish(newest, commits.keeper());
+        if (!isInBurst) {
+            isInBurst = true;
+            Optional<NodeId> first = commits.beginBurst();
+            keepers = Stream.concat(first.stream(), replicas.beginBurst(first).stream())
+                    .toList();
+        }
+        requests.add(newest);
         changed();
         return newest;
     }
@@ -453,11 +465,8 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
             case RETAINED -> relay.onNote(from, note.getRetained());
             case STORE_RETAINED -> keeper.onRequest(from, note.getStoreRetained());
             case RETAINED_STORED -> {
-                if (RetainedReplicas.isOwn(note.getRetainedStored())) {
-                    replicas.onAnswer(from, note.getRetainedStored());
-                } else {
-                    commits.onAnswer(from, note.getRetainedStored());
-                }
+                commits.onRoom(from, note.getRetainedStored());
+                requests.onAnswer(from, note.getRetainedStored());
             }
             default -> {}
         }
@@ -465,8 +474,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     @Override
     public void onReset(NodeId peer) {
-        commits.onReset(peer);
-        replicas.onReset(peer);
+        requests.onReset(peer);
         sync.onReset(peer);
     }
 
@@ -513,8 +521,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     @Override
     public boolean advance() {
         keeper.advance();
-        boolean awaitsReplica = replicas.advance();
-        return commits.advance() || awaitsReplica || keeper.isWaiting();
+        return requests.advance() || keeper.isWaiting();
     }
 
     /** Adds a subscription that gets the retained messages which are fetched from now on. */

@@ -70,9 +70,10 @@ final class RetainedRelay {
     /** The store has taken a message in place of an older one, or as the first of its topic. */
     void onStored(Envelope message) {
         String topic = message.topic();
-        if (!spread.relay(topic, change(message))) {
+        if (!spread.isRelaying()) {
             return;
         }
+        spread.relay(topic, change(message));
         // Direct copies are arriving, so a later version will probably come that way too.
         wanted.computeIfPresent(topic, (same, one) -> want(one.version(), one.from()));
         schedule();

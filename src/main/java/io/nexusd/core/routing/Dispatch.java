@@ -18,6 +18,7 @@ import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.PresentValues;
 import io.nexusd.model.Sender;
 import io.nexusd.telemetry.Spans;
@@ -229,7 +230,11 @@ final class Dispatch {
             if (envelope.retain()) {
                 peers.addAll(routes.neighbours(envelope.topic()));
                 // Before its greeting, a message would hide the earlier ones from the keeper. It fetches this one then.
-                retained.keepers().stream().filter(routes::hasPeer).forEach(peers::addKeeper);
+                for (NodeId keeper : retained.keepers()) {
+                    if (routes.hasPeer(keeper)) {
+                        peers.addKeeper(keeper);
+                    }
+                }
             }
             receivers = peers.receivers();
         }

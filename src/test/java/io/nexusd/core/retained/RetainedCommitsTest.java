@@ -12,12 +12,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RetainedCommitsTest extends JobFixture {
-    private final RetainedCommits commits = new RetainedCommits(peers);
+    private final RetainedRequests requests = new RetainedRequests(peers);
+    private final RetainedCommits commits = new RetainedCommits(peers, requests);
 
     private Future<Void> publish() {
-        commits.onPublish(message());
-        Future<Void> stored = commits.committed();
-        commits.advance();
+        commits.beginBurst();
+        requests.add(message());
+        Future<Void> stored = requests.endBurst();
+        requests.advance();
         return stored;
     }
 
@@ -32,13 +34,13 @@ class RetainedCommitsTest extends JobFixture {
         List<NodeId> keepers = List.of(withDisk("a"), withDisk("b"));
         Future<Void> stored = publish();
         for (NodeId keeper : keepers) {
-            commits.onAnswer(
+            requests.onAnswer(
                     keeper,
                     RetainedStored.newBuilder()
                             .setSerial(lastTo(keeper).getStoreRetained().getSerial())
                             .setRefusal("full")
                             .build());
-            commits.advance();
+            requests.advance();
         }
         assertThat(stored.cause()).hasMessage("the server b cannot store the retained message: full");
     }
@@ -47,11 +49,11 @@ class RetainedCommitsTest extends JobFixture {
     void shouldWaitTenSecondsForASilentKeeper() {
         NodeId keeper = withDisk("a");
         Future<Void> stored = publish();
-        commits.onReset(server("b"));
-        commits.advance();
+        requests.onReset(server("b"));
+        requests.advance();
         assertThat(sentTo(keeper)).hasSize(1);
         TestPeers.setLinked(peers, keeper, false);
-        assertBeyond(10 * SECOND, () -> !commits.advance());
+        assertBeyond(10 * SECOND, () -> !requests.advance());
         assertThat(stored.failed()).isTrue();
     }
 
