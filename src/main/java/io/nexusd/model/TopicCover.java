@@ -21,12 +21,17 @@ public final class TopicCover {
 
     /** Notes a topic, or a filter of another cover. Returns the filter that was added for it, or null if it was covered. */
     public String add(String topic, long number) {
-        boolean isExact = !topic.endsWith(ALL) && (exact.size() < limit || exact.containsKey(topic));
+        boolean isExact = keepsExactly(topic);
         String filter = isExact ? topic : coarse(topic);
         Map<String, Long> numbers = isExact ? exact : coarse;
         int before = numbers.size();
         numbers.merge(filter, number, Math::max);
         return numbers.size() > before ? filter : null;
+    }
+
+    /** Whether a topic would be noted without effect on the answers for others. */
+    public boolean keepsExactly(String topic) {
+        return !topic.endsWith(ALL) && (exact.size() < limit || exact.containsKey(topic));
     }
 
     private String coarse(String topic) {

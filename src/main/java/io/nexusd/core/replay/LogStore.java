@@ -142,7 +142,7 @@ final class LogStore {
         completed.removeIf(request -> request.untilNs() - clock.nowNs() <= 0);
         clocks.values().removeIf(ofOrigin -> ofOrigin.jumps(limits.logAgeNs()).isEmpty());
         if (!keepsAge.test(peers.self().value())) {
-            own.removeThrough(agedThrough(peers.self().value(), limits));
+            own.removeThrough(agedThrough(peers.self().value(), limits), clock.ago(limits.positionAgeNs()));
         }
         inherited.forEach((origin, log) -> {
             if (!keepsAge.test(origin)) {

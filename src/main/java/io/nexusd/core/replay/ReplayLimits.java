@@ -23,8 +23,13 @@ public record ReplayLimits(long logBytes, long inheritedBytes, long lingerNs) {
         return logAgeNs() + DETECTION_NS;
     }
 
+    /** How far the floor is behind when a subscriber returns in time. Its client may have got the position a while before it left. */
+    long positionAgeNs() {
+        return 2 * floorLagNs();
+    }
+
     /** How long an origin that has ended is remembered. */
     long memoryNs() {
-        return Math.max(MIN_MEMORY_NS, 2 * floorLagNs());
+        return Math.max(MIN_MEMORY_NS, positionAgeNs());
     }
 }

@@ -22,6 +22,9 @@ final class UnheardOrigins {
 
     private long checkedOffsetNs;
 
+    /** Whether the floors of this node have passed its start. They stand still while it looks for its mesh, however long its start takes. */
+    private boolean hasRaisedFloors;
+
     UnheardOrigins(NotePeers peers, Origins origins, Supplier<ReplayLimits> limits) {
         this.peers = peers;
         this.limits = limits;
@@ -57,7 +60,12 @@ final class UnheardOrigins {
 
     /** To be called about once a second. */
     void tick() {
-        if (own.firstAt > 0 && peers.joining().isMissingItsMesh() && isOverdue(clock.sinceNs(own.firstAt))) {
+        hasRaisedFloors |= clock.nowNs() - startedNs > limits.get().floorLagNs()
+                && !peers.joining().isMissingItsMesh()
+                && peers.joining().isSettled(false);
+        if (own.firstAt > 0
+                && peers.joining().isMissingItsMesh()
+                && clock.sinceNs(own.firstAt) > limits.get().floorLagNs()) {
             // The nodes that it finds may be too new to tell.
             own.unheardUntil = clock.next();
         }
@@ -88,8 +96,7 @@ final class UnheardOrigins {
 
     /** Whether floors have passed a message of this age, of which this node should have heard before. */
     private boolean isOverdue(long ageNs) {
-        long floorLagNs = limits.get().floorLagNs();
-        return ageNs > floorLagNs && (clock.nowNs() - startedNs > floorLagNs || hasJoinedLongAgo());
+        return ageNs > limits.get().floorLagNs() && (hasRaisedFloors || hasJoinedLongAgo());
     }
 
     private boolean hasJoinedLongAgo() {

@@ -106,6 +106,15 @@ public final class OriginLog {
 
     /** Removes the oldest messages while they are not above this number, and some of the topics that have had none since. */
     public void removeThrough(long number) {
+        removeThrough(number, number);
+    }
+
+    /**
+     * The same, but the log can still tell for each topic whether it has lost messages above a lower number.
+     *
+     * @param oldestFloor the number after which a subscription that has missed nothing may read
+     */
+    public void removeThrough(long number, long oldestFloor) {
         for (Batch batch = batches.oldest(); batch != null; batch = batches.oldest()) {
             long first = Records.number(batch.array, batch.start);
             if (first > number) {
@@ -117,7 +126,7 @@ public final class OriginLog {
                 remove(batch, 1, batch.start + Records.length(batch.array, batch.start), first);
             }
         }
-        topics.sweep(number);
+        topics.sweep(number, oldestFloor);
         // Under steady traffic the next block needs one, and new arrays would fill the old generation with garbage.
         if (lastNumber == lastNumberAtRemoval) {
             records.dropSpareArrays();

@@ -137,9 +137,16 @@ final class Topics {
         return idle > byName.size() / CHECKED_FOR_NEW;
     }
 
-    /** Removes some idle topics without receivers on this node whose last message is not above this number. */
-    void sweep(long throughNumber) {
-        removeIdle(CHECKED_IN_SWEEP, topic -> topic.received == 0 && topic.evictedThrough <= throughNumber);
+    /**
+     * Removes some idle topics without receivers on this node whose last message is not above a number.
+     *
+     * @param coarseThrough the number for a topic whose loss would then count for similar topics too
+     */
+    void sweep(long throughNumber, long coarseThrough) {
+        removeIdle(
+                CHECKED_IN_SWEEP,
+                topic -> topic.received == 0
+                        && topic.evictedThrough <= (evicted.keepsExactly(topic.name) ? throughNumber : coarseThrough));
     }
 
     private void removeIdle(int checked, Predicate<StoredTopic> isUnused) {
