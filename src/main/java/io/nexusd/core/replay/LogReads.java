@@ -29,6 +29,12 @@ final class LogReads {
     /** The unanswered fetches from one origin. They bound what its holder queues for this node. */
     private static final int WINDOW = 16;
 
+    /** The window for an origin that has published nothing, whose answers are empty. Each session of a fleet asks each origin. */
+    private static final int EMPTY_WINDOW = 512;
+
+    /** Many reads that wait for a holder are looked at again after this time, and not with each further read. */
+    private static final long RESCAN_NS = 100_000_000L;
+
     static final long JOINING_NS = 3 * NotePeers.PATIENCE_NS;
 
     private static final class Pending {
@@ -47,6 +53,7 @@ final class LogReads {
         private final Deque<Pending> waiting = new ArrayDeque<>();
         private final Map<Long, Pending> asked = new LinkedHashMap<>();
         private long progressNs;
+        private long scannedNs;
     }
 
     private final NotePeers peers;
@@ -68,7 +75,8 @@ final class LogReads {
     void read(Read read, Consumer<Found> reply) {
         Reads reads = byOrigin.computeIfAbsent(read.origin(), id -> new Reads());
         reads.waiting.add(new Pending(read, reply));
-        if (!advance(read.origin(), reads)) {
+        // With open fetches, their answers and timeouts are looked at once in this turn, by the next advance.
+        if (reads.asked.size() < WINDOW && !advance(read.origin(), reads)) {
             byOrigin.remove(read.origin());
         }
     }
@@ -112,7 +120,12 @@ final class LogReads {
         Optional<NodeId> holder = origin == null
                 ? Optional.empty()
                 : origin.holders.stream().filter(peers::isReachable).min(Comparator.comparing(peers::isDraining));
-        for (int left = reads.waiting.size(); left > 0 && reads.asked.size() < WINDOW; left--) {
+        if (holder.isEmpty() && reads.waiting.size() > WINDOW && clock.nowNs() - reads.scannedNs < RESCAN_NS) {
+            return true;
+        }
+        reads.scannedNs = clock.nowNs();
+        int window = origin != null && origin.topics.isEmpty() ? EMPTY_WINDOW : WINDOW;
+        for (int left = reads.waiting.size(); left > 0 && reads.asked.size() < window; left--) {
             Pending pending = reads.waiting.remove();
             Optional<Found> known = withoutFetch(origin, pending.read, holder.isPresent());
             if (known.isPresent()) {
