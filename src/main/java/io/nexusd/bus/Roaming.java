@@ -104,6 +104,10 @@ public final class Roaming {
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Query<Void, Void> STORED = Query.patient("roaming.stored");
 
+    /** Whether no stored session has yet to read messages from the log of this origin. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Query<NodeId, Boolean> CAUGHT_UP = Query.patient("roaming.caught-up");
+
     /** This node has no disk, and stores its sessions at a node of a higher rank from now on. Sent again when the room there changes. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Address<Storage.Room> KEEPER_ROOM = new Address<>("roaming.keeper-room");

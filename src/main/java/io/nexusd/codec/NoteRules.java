@@ -73,6 +73,11 @@ public final class NoteRules {
             case FULL_SESSIONS ->
                 note.getFullSessions().getFullList().forEach(full -> filters(List.of(full.getFilter())));
             case SEEK -> nodes(note.getSeek().getSilentHoldersList());
+            case AWAIT_SESSIONS -> {
+                if (!note.getAwaitSessions().getEnded().isEmpty()) {
+                    node(note.getAwaitSessions().getEnded());
+                }
+            }
             case CONTACTS -> nodes(note.getContacts().getNodesList());
             case UNREACHABLE -> unreachable(note.getUnreachable());
             case STATUS -> note.getStatus().getFactsList().forEach(NoteRules::fact);

@@ -12,8 +12,10 @@ import io.netty.handler.codec.mqtt.MqttVersion;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A publish that a stored session wants is confirmed when the disks of that session have it, whichever node took it. */
@@ -170,37 +172,86 @@ class RemoteCommitSimulationTest {
         timeOfPublish(sim, 1, "t");
     }
 
-    @Test
-    void shouldWaitOnceForAFrozenServerThatHasAMirror() {
-        Simulation sim = mesh(2, 1);
+    @ParameterizedTest(name = "{0} of node {1}")
+    @CsvSource({"kill,0", "vanish,0", "pause,0", "drain,0", "kill,3", "vanish,3", "drain,3"})
+    void shouldKeepWhatIsConfirmedDuringATakeoverWhenThePublishersNodeIsKilled(String how, int home) {
+        Simulation sim = mesh(2, 2);
+        leaveDurable(sim, home);
+        timeOfPublish(sim, 2, "t");
+        sim.select(0, 1).forEach(server -> server.disk().setLatency(ofMillis(200)));
+        switch (how) {
+            case "kill" -> sim.node(home).kill();
+            case "vanish" -> sim.node(home).vanish();
+            case "pause" -> sim.node(home).pause();
+            default -> {
+                sim.node(home).drain();
+                sim.run(ofMillis(100));
+            }
+        }
+
+        timeOfPublish(sim, 2, "t");
+        sim.node(2).vanish();
+
+        GrpcSubscription index = sim.grpc(sim.node(1)).subscribe(durable());
+        sim.run(ofSeconds(60));
+        assertThat(index.payloads()).containsExactly("x", "x");
+    }
+
+    @ParameterizedTest(name = "through node {0}")
+    @ValueSource(ints = {2, 3})
+    void shouldFailNoPublishInARollout(int node) {
+        Simulation sim = mesh(3, 1);
         leaveDurable(sim, 0);
-        sim.node(0).pause();
+        GrpcClient.Flood flood = sim.grpc(sim.node(node)).flood("t", 3000, 1000);
 
-        assertThat(timeOfPublish(sim, 2, "t")).isGreaterThan(ofSeconds(1));
-        assertThat(timeOfPublish(sim, 2, "t")).isLessThan(ofMillis(100));
+        for (int server : List.of(0, 1, 0)) {
+            sim.node(server).stop();
+            sim.up(server).awaitMesh();
+        }
 
-        sim.heal();
-        sim.node(0).disk().setLatency(ofMillis(200));
-        sim.run(ofSeconds(10));
-        assertThat(timeOfPublish(sim, 2, "t")).isGreaterThanOrEqualTo(ofMillis(200));
+        sim.await("all answers", flood::hasEnded);
+        assertThat(flood.accepted()).isEqualTo(3000);
+        assertThat(sim.grpc(sim.node(1))
+                        .subscribe(durable())
+                        .awaitMessages(3000)
+                        .payloads())
+                .hasSize(3000);
     }
 
     @Test
-    void shouldKeepWhatIsConfirmedWhileAServerWithoutAMirrorIsAway() {
+    void shouldWaitOnceForAServerWithoutAMirrorAndKeepTheMessagesInTheLog() {
         Simulation sim = mesh(2, 1);
         leaveDurable(sim, 0);
         sim.node(0).kill();
         sim.node(1).loseDisk();
         sim.up(1);
-        sim.run(ofSeconds(30));
+        sim.run(ofSeconds(10));
 
-        timeOfPublish(sim, 2, "t");
+        assertUnconfirmed(sim.node(2).client(), "0");
+        Duration begun = sim.now();
+        assertUnconfirmed(sim.node(2).client(), "1");
+        assertThat(sim.now().minus(begun)).isLessThan(ofMillis(100));
         sim.run(ofMinutes(3));
         sim.up(0).awaitMesh();
+        sim.run(ofSeconds(5));
 
+        timeOfPublish(sim, 2, "t");
         GrpcSubscription index = sim.grpc(sim.node(0)).subscribe(durable());
         sim.run(ofSeconds(5));
-        assertThat(index.payloads()).containsExactly("x");
+        assertThat(index.payloads()).containsExactly("0", "1", "x");
+    }
+
+    @Test
+    void shouldConfirmAgainWhenSuchAServerStaysAway() {
+        Simulation sim = mesh(2, 1);
+        leaveDurable(sim, 0);
+        sim.node(0).kill();
+        sim.node(1).loseDisk();
+        sim.up(1);
+
+        sim.run(ofMinutes(6));
+
+        timeOfPublish(sim, 2, "t");
     }
 
     @Test

@@ -212,8 +212,12 @@ public final class Lanes {
 
     /** Whether a log may have messages that are not released yet. */
     public boolean hasUnread() {
-        return !lanes.isEmpty()
-                && lanes.values().stream().anyMatch(lane -> lane.state != State.CAUGHT_UP || !lane.page.isEmpty());
+        return !lanes.isEmpty() && lanes.keySet().stream().anyMatch(this::hasUnread);
+    }
+
+    public boolean hasUnread(String origin) {
+        Lane lane = lanes.get(origin);
+        return lane != null && (lane.state != State.CAUGHT_UP || !lane.page.isEmpty());
     }
 
     /** Whether live messages have to wait. */

@@ -290,6 +290,7 @@ final class KeptSessions {
         }
         if (replica.continued.containsAll(keys)) {
             replica.isOrphaned = true;
+            frontend.onTakingOver(holder);
 
             // The replica stays until the sessions have rows of their own.
             frontend.whenStored(() -> {
@@ -339,6 +340,11 @@ final class KeptSessions {
             awaitingDisk.forEach(holder -> peers.send(holder, Note.newBuilder().setSessionsStored(vacancy)));
             awaitingDisk.clear();
         }
+    }
+
+    /** Whether sessions of a holder are stored here, and have no commit of their own. */
+    boolean hasOf(NodeId holder) {
+        return replicas.containsKey(holder);
     }
 
     /** The number of nodes whose sessions this one stores. */

@@ -187,6 +187,7 @@ final class Mirrors {
         kept.state = next;
         kept.sinceNs = peers.clock().nowNs();
         if (next == State.ORPHANED) {
+            frontend.onTakingOver(kept.mirror.holder());
             freeze(kept);
         }
         if (next == State.ORPHANED && !kept.mirror.isEmpty()) {
@@ -308,6 +309,12 @@ final class Mirrors {
     private void end(Read read) {
         reads--;
         readBytes -= read.bytes;
+    }
+
+    /** Whether sessions of a holder are to continue here, and have no commit of their own yet. */
+    boolean hasWaitingSessions(NodeId holder) {
+        Kept kept = byHolder.get(holder);
+        return kept != null && kept.state != State.OUTDATED && !kept.mirror.isEmpty();
     }
 
     /** Whether a mirror has sessions that may run on no node. */

@@ -106,6 +106,9 @@ public final class RoamingNode {
         /** Continues the session of such a node. Unlike the other methods, it may call {@link RoamingNode#onRecovered}. */
         default void takeOver(NodeId holder, Title wanted) {}
 
+        /** This node continues all sessions of another one. */
+        default void onTakingOver(NodeId holder) {}
+
         /** Whether a session that this node takes over is being read from the disk. */
         default boolean isReading(String key) {
             return false;

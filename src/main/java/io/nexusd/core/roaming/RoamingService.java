@@ -14,18 +14,22 @@ import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
+import io.nexusd.proto.notes.Wire.AwaitSessions;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.RollCall;
+import io.nexusd.proto.notes.Wire.SessionsContinued;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,6 +45,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     // Other nodes quote these in the error of a publish, and cut a longer text.
     private static final String NO_SERVER = "the sidecar reaches no server; start a server";
     private static final String NO_ROOM = "no server has room for its sessions; check the servers";
+
+    private static final int REMEMBERED_TAKEOVERS = 1024;
 
     private final Bus bus;
     private final Disk disk;
@@ -58,6 +64,11 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private final Mirrors mirrors;
     private final Mirroring mirroring;
     private final FullFilters full;
+    private final Set<NodeId> takenOver = BoundedMap.newSet(REMEMBERED_TAKEOVERS);
+
+    /** Whether this node drains, and has given up a session that continues elsewhere. */
+    private boolean haveSessionsLeft;
+
     private boolean isStarted;
     private boolean isDeclined;
     private boolean keeperLacksPlace;
@@ -145,6 +156,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         bus.answer(Roaming.CENSUS, this::count);
         bus.answer(Roaming.DURABLES, selection -> count(selection).map(ClientCensus::durables));
         bus.on(Roaming.RELEASED, released -> {
+            haveSessionsLeft |= released.parcel().isPresent()
+                    && notes.peers().isDraining(notes.peers().self());
             node.onReleased(released);
             notes.wake();
         });
@@ -157,6 +170,41 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     /** Why a publish is refused; empty unless a full session of the mesh wants it. */
     public Optional<String> refusal(Envelope message) {
         return full.refusal(message);
+    }
+
+    /** Completes when the sessions have committed all earlier deliveries on a disk. */
+    public Future<Void> committed() {
+        return bus.request(Roaming.STORED)
+                .compose(v -> whyInMemory().map(Future::<Void>failedFuture).orElseGet(Future::succeededFuture));
+    }
+
+    /** Whether this node drains, and a commit no longer covers all sessions that it has announced. */
+    public boolean haveSessionsLeft() {
+        return haveSessionsLeft;
+    }
+
+    /** Answers the node of a publisher, whose messages wait for sessions that have changed their node. */
+    public Future<SessionsContinued> continued(NodeId origin, AwaitSessions question) {
+        Optional<NodeId> ended =
+                Optional.of(question.getEnded()).filter(id -> !id.isEmpty()).map(NodeId::new);
+        SessionsContinued.Builder answer = SessionsContinued.newBuilder()
+                .setSerial(question.getSerial())
+                .setTookOver(ended.filter(takenOver::contains).isPresent());
+        boolean areOnTheirWay = (haveSessionsLeft && node.undelivered() > 0)
+                || ended.filter(holder -> mirrors.hasWaitingSessions(holder) || kept.hasOf(holder))
+                        .isPresent();
+        if (areOnTheirWay || !isStarted) {
+            return Future.succeededFuture(answer.build());
+        }
+        return bus.request(Roaming.CAUGHT_UP, origin)
+                .compose(haveRead -> haveRead ? committed().map(true) : Future.succeededFuture(false))
+                .otherwise(false)
+                .map(isDone -> answer.setDone(isDone).build());
+    }
+
+    @Override
+    public void onTakingOver(NodeId holder) {
+        takenOver.add(holder);
     }
 
     /** Why the last commit of the sessions of a sidecar is only in its memory; empty if a server has it. */

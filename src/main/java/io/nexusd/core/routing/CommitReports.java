@@ -4,15 +4,14 @@ import io.nexusd.bus.Membership;
 import io.nexusd.bus.Routing.Incoming;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.roaming.RoamingService;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.notes.Wire.Committed;
 import io.nexusd.proto.notes.Wire.Note;
-import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * Tells other nodes when the stored sessions of this node have committed their messages; the other side of {@link RemoteCommits}. A receipt of
@@ -28,13 +27,12 @@ final class CommitReports implements NoteExchange.Protocol {
     }
 
     private final NotePeers peers;
-    private final Supplier<Future<Void>> commit;
+    private final RoamingService sessions;
     private final Map<String, Origin> origins = new HashMap<>();
 
-    /** Creates the reports of a node, for which {@code commit} completes when all earlier deliveries are stored. */
-    CommitReports(NotePeers peers, Supplier<Future<Void>> commit) {
+    CommitReports(NotePeers peers, RoamingService sessions) {
         this.peers = peers;
-        this.commit = commit;
+        this.sessions = sessions;
     }
 
     /** Messages of one peer were passed to the sessions. Those for groups alone may be older, or from other origins. */
@@ -63,6 +61,9 @@ final class CommitReports implements NoteExchange.Protocol {
             origin.firstAsked = Math.min(origin.firstAsked, note.getAwaitCommit());
             origin.lastAsked = Math.max(origin.lastAsked, note.getAwaitCommit());
             report(from, origin);
+        } else if (note.hasAwaitSessions() && peers.isMember(from)) {
+            sessions.continued(from, note.getAwaitSessions())
+                    .onSuccess(answer -> peers.send(from, Note.newBuilder().setSessionsContinued(answer)));
         }
     }
 
@@ -73,13 +74,15 @@ final class CommitReports implements NoteExchange.Protocol {
         long number = origin.delivered;
         origin.firstAsked = origin.lastAsked > number ? number + 1 : Long.MAX_VALUE;
         origin.isCommitting = true;
-        commit.get().onComplete(result -> {
+        sessions.committed().onComplete(result -> {
             String problem = result.failed() ? String.valueOf(result.cause().getMessage()) : "";
             peers.send(
                     peer,
                     Note.newBuilder()
-                            .setCommitted(
-                                    Committed.newBuilder().setNumber(number).setProblem(problem)));
+                            .setCommitted(Committed.newBuilder()
+                                    .setNumber(number)
+                                    .setProblem(problem)
+                                    .setSessionsLeft(sessions.haveSessionsLeft())));
             origin.isCommitting = false;
             report(peer, origin);
         });

@@ -4,9 +4,13 @@ import io.nexusd.bus.Membership;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Rank;
+import io.nexusd.model.RemovalReason;
+import io.nexusd.proto.notes.Wire.AwaitSessions;
 import io.nexusd.proto.notes.Wire.Committed;
 import io.nexusd.proto.notes.Wire.Note;
+import io.nexusd.proto.notes.Wire.SessionsContinued;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -18,55 +22,67 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
- * Lets a publish wait until the stored sessions of other nodes have committed it. A node that is out of reach, or does not answer in time, is
- * not awaited: another server continues its sessions from the origin log. If there is no such server, the publish is unconfirmed. The windows
- * of the publishing calls bound the waits. Does no I/O. Not thread-safe.
+ * Lets a publish wait until the stored sessions of other nodes have committed it. If their node drains or ends, the publish waits for the
+ * {@link Takeover}. It is unconfirmed if that takes too long, or if no server is in reach. The windows of the publishing calls bound the waits.
+ * Does no I/O. Not thread-safe.
  */
 final class RemoteCommits implements NoteExchange.Protocol {
-
-    /**
-     * For this time after a server with stored sessions has ended, the origin logs keep what is confirmed for these. The server may have no
-     * mirror, and then reads the logs itself when it has restarted.
-     */
+    /** The filters of a node that has ended are kept for this time, unless its sessions continue earlier or are known to wait. */
     private static final long RETURN_NS = 300_000_000_000L;
 
-    private record Wait(long number, long untilNs, Promise<Optional<String>> problem) {}
+    private static final String NO_SERVER = "no server of that session answers; start a server";
+    private static final String NO_TAKEOVER =
+            "no other server has continued that session yet; try again, or start that node";
+
+    private record Wait(long number, long sinceNs, Promise<Optional<String>> problem) {}
 
     private final NotePeers peers;
     private final BiConsumer<NodeId, List<String>> setFilters;
+    private final Function<AwaitSessions, Future<SessionsContinued>> askSelf;
+    private final Runnable wake;
     private final Map<NodeId, Deque<Wait>> waits = new LinkedHashMap<>();
 
     /** The question that each node has not answered in time. Publishers wait for it once, and again when it has answered. */
     private final Map<NodeId, Long> overdue = new HashMap<>();
 
-    /** The names of the servers with disks that have left. Their filters are kept until another server can have their sessions. */
-    private final Map<NodeId, String> departed = new HashMap<>();
-
-    /** The members that have announced stored sessions. A drain withdraws their filters, but may not pass all of them on. */
+    /** The members that have stored sessions. */
     private final Set<NodeId> storing = new HashSet<>();
 
-    /** When the last such server has ended. */
-    private OptionalLong departedNs = OptionalLong.empty();
+    private final Map<NodeId, Takeover> takeovers = new LinkedHashMap<>();
+
+    /** When the nodes of takeovers were removed. */
+    private final Map<NodeId, Long> endedNs = new HashMap<>();
+
+    private long lastSerial;
 
     /** Creates the waits of a node, which passes the filters of the stored sessions of each peer to its routes. */
-    RemoteCommits(NotePeers peers, BiConsumer<NodeId, List<String>> setFilters) {
+    RemoteCommits(
+            NotePeers peers,
+            BiConsumer<NodeId, List<String>> setFilters,
+            Function<AwaitSessions, Future<SessionsContinued>> askSelf,
+            Runnable wake) {
+        this.wake = wake;
         this.peers = peers;
         this.setFilters = setFilters;
+        this.askSelf = askSelf;
     }
 
-    /** A member has announced the filters of its stored sessions. One that drains withdraws them, although they stay on its disk. */
+    /** A member has announced the filters of its stored sessions. One that drains withdraws them before the sessions continue elsewhere. */
     void onFilters(NodeId peer, List<String> filters) {
-        if (!filters.isEmpty()) {
+        if (peers.isDraining(peer) && storing.contains(peer)) {
+            return;
+        }
+        if (filters.isEmpty()) {
+            storing.remove(peer);
+        } else {
             storing.add(peer);
         }
-        if (!peers.isDraining(peer) || hasServerFor(peer)) {
-            setFilters.accept(peer, filters);
-        }
+        setFilters.accept(peer, filters);
     }
 
     /**
@@ -76,13 +92,28 @@ final class RemoteCommits implements NoteExchange.Protocol {
      * @return why they are unconfirmed; empty if they are confirmed
      */
     Future<Optional<String>> await(NodeId peer, long number) {
-        if (number == 0 || overdue.containsKey(peer) || !mayAnswer(peer)) {
+        if (number == 0 || !peers.isMember(peer)) {
+            return awaitTakeover(peer);
+        }
+        if (overdue.containsKey(peer) || !(mayAnswer(peer) || hasServerFor(peer))) {
             return Future.succeededFuture(withoutAnswer(peer));
         }
-        Wait wait = new Wait(number, peers.clock().nowNs() + NotePeers.PATIENCE_NS, Promise.promise());
+        Wait wait = new Wait(number, peers.clock().nowNs(), Promise.promise());
         waits.computeIfAbsent(peer, first -> new ArrayDeque<>()).add(wait);
         ask(peer, number);
         return wait.problem().future();
+    }
+
+    private Future<Optional<String>> awaitTakeover(NodeId peer) {
+        if (!hasServerFor(peer)) {
+            return Future.succeededFuture(withoutAnswer(peer));
+        }
+        wake.run();
+        return takeover(peer).await().map(isStored -> isStored ? Optional.empty() : withoutAnswer(peer));
+    }
+
+    private Takeover takeover(NodeId peer) {
+        return takeovers.computeIfAbsent(peer, first -> new Takeover(peers, peer, () -> ++lastSerial, this::ask));
     }
 
     private boolean mayAnswer(NodeId peer) {
@@ -93,24 +124,38 @@ final class RemoteCommits implements NoteExchange.Protocol {
         peers.send(peer, Note.newBuilder().setAwaitCommit(number));
     }
 
-    /** Whether a server is in reach that has the sessions of a node, or can be their keeper. */
+    private void ask(NodeId node, AwaitSessions question) {
+        if (node.equals(peers.self())) {
+            askSelf.apply(question).onSuccess(answer -> {
+                onContinued(node, answer);
+                wake.run();
+            });
+        } else {
+            peers.send(node, Note.newBuilder().setAwaitSessions(question));
+        }
+    }
+
+    private void onContinued(NodeId from, SessionsContinued answer) {
+        takeovers.values().forEach(takeover -> takeover.onAnswer(from, answer));
+    }
+
+    /** Whether another server is in reach that has the sessions of a node, or can be their keeper. */
     private boolean hasServerFor(NodeId peer) {
-        Rank rank = departed.containsKey(peer) ? Rank.SERVER_WITH_DISK : peers.rank(peer);
+        Rank rank = peers.isMember(peer)
+                ? peers.rank(peer)
+                : takeovers.get(peer).hasDisk() ? Rank.SERVER_WITH_DISK : Rank.SIDECAR;
         Rank needed = rank == Rank.SIDECAR && peers.isRanked() ? Rank.SERVER : rank;
         return !peers.rank(peers.self()).isBelow(needed)
-                || peers.standby(id ->
-                                !overdue.containsKey(id) && !peers.rank(id).isBelow(needed))
+                || peers.standby(id -> !id.equals(peer) && !peers.rank(id).isBelow(needed))
                         .isPresent();
     }
 
     private Optional<String> withoutAnswer(NodeId peer) {
-        return hasServerFor(peer)
-                ? Optional.empty()
-                : Optional.of(unconfirmed(peer, "no server of that session answers; start a server"));
+        return Optional.of(unconfirmed(peer, hasServerFor(peer) ? NO_TAKEOVER : NO_SERVER));
     }
 
     private String unconfirmed(NodeId peer, String cause) {
-        String name = departed.containsKey(peer) ? departed.get(peer) : peers.name(peer);
+        String name = takeovers.containsKey(peer) ? takeovers.get(peer).name() : peers.name(peer);
         return unconfirmed("the node '" + name + "'", cause);
     }
 
@@ -121,20 +166,36 @@ final class RemoteCommits implements NoteExchange.Protocol {
 
     @Override
     public void onNote(NodeId from, Note note) {
-        if (!note.hasCommitted()) {
-            return;
+        if (note.hasSessionsContinued()) {
+            onContinued(from, note.getSessionsContinued());
+        } else if (note.hasCommitted()) {
+            onCommitted(from, note.getCommitted());
         }
-        Committed committed = note.getCommitted();
+    }
+
+    private void onCommitted(NodeId from, Committed committed) {
         overdue.computeIfPresent(from, (peer, number) -> number <= committed.getNumber() ? null : number);
         Optional<String> problem = Optional.of(committed.getProblem())
                 .filter(text -> !text.isEmpty())
                 .map(text -> unconfirmed(from, "that node reports: " + SafeText.of(text)));
         Deque<Wait> open = waits.getOrDefault(from, new ArrayDeque<>(0));
         while (!open.isEmpty() && open.element().number() <= committed.getNumber()) {
-            open.remove().problem().complete(problem);
+            if (committed.getSessionsLeft()) {
+                awaitTakeover(from).onComplete(open.remove().problem());
+            } else {
+                open.remove().problem().complete(problem);
+            }
         }
         if (open.isEmpty()) {
             waits.remove(from, open);
+        }
+    }
+
+    @Override
+    public void onUp(NodeIdentity peer) {
+        if (endedNs.remove(peer.id()) != null) {
+            storing.add(peer.id());
+            takeovers.get(peer.id()).setEnded(false, false);
         }
     }
 
@@ -149,50 +210,87 @@ final class RemoteCommits implements NoteExchange.Protocol {
 
     @Override
     public void onDown(Membership.PeerDown down) {
-        overdue.remove(down.id());
-        boolean hadSessions = storing.remove(down.id());
-        if (peers.rank(down.id()) == Rank.SERVER_WITH_DISK) {
-            departedNs = hadSessions ? OptionalLong.of(peers.clock().nowNs()) : departedNs;
-            departed.put(down.id(), peers.name(down.id()));
-        } else {
-            setFilters.accept(down.id(), List.of());
+        NodeId peer = down.id();
+        overdue.remove(peer);
+        boolean hasSessions = storing.remove(peer);
+        if (!hasSessions && !waits.containsKey(peer) && !takeovers.containsKey(peer)) {
+            return;
+        }
+        boolean hasFailed = down.reason() == RemovalReason.DEAD || down.reason() == RemovalReason.REPLACED;
+        endedNs.put(peer, peers.clock().nowNs());
+        takeover(peer).setEnded(true, !hasSessions || (!hasFailed && hasServerFor(peer)));
+        Optional.ofNullable(waits.remove(peer))
+                .ifPresent(open -> open.forEach(wait -> awaitTakeover(peer).onComplete(wait.problem())));
+        // A server forgets its takeovers when it restarts. Other nodes than neighbours ask only for a publish, since
+        // questions open links.
+        if (!peers.isOnDemand(peer)) {
+            takeover(peer).begin();
         }
     }
 
     @Override
     public void tick() {
-        if (departedNs.isPresent() && peers.clock().nowNs() - departedNs.getAsLong() < RETURN_NS) {
-            peers.joining().onSessionsWait();
+        for (NodeId peer : List.copyOf(endedNs.keySet())) {
+            boolean hasDisk = takeovers.get(peer).hasDisk();
+            if (peers.clock().nowNs() - endedNs.get(peer) < RETURN_NS) {
+                if (hasDisk) {
+                    // A server without a mirror reads the origin logs itself when it has restarted.
+                    peers.joining().onSessionsWait();
+                }
+            } else if (!hasDisk || (hasServerFor(peer) && !takeovers.get(peer).isUnderWay())) {
+                forget(peer);
+            }
         }
+    }
+
+    private void forget(NodeId peer) {
+        takeovers.get(peer).giveUp();
+        takeovers.remove(peer);
+        endedNs.remove(peer);
+        setFilters.accept(peer, List.of());
     }
 
     /** The tick ends overdue waits, so that the usual short ones need no timer. */
     @Override
     public boolean advance() {
         for (NodeId peer : waits.isEmpty() ? List.<NodeId>of() : List.copyOf(waits.keySet())) {
-            Wait first = waits.get(peer).element();
-            boolean isOverdue = first.untilNs() - peers.clock().nowNs() <= 0;
-            if (isOverdue && peers.isMember(peer)) {
+            endIfOverdue(peer);
+        }
+        boolean isWaiting = false;
+        for (NodeId peer : takeovers.isEmpty() ? List.<NodeId>of() : List.copyOf(takeovers.keySet())) {
+            Takeover takeover = takeovers.get(peer);
+            if (hasServerFor(peer)) {
+                isWaiting |= takeover.advance();
+            } else {
+                takeover.giveUp();
+            }
+            if (takeover.isOver()) {
+                forget(peer);
+            }
+        }
+        return isWaiting;
+    }
+
+    private void endIfOverdue(NodeId peer) {
+        Wait first = waits.get(peer).element();
+        long waitedNs = peers.clock().nowNs() - first.sinceNs();
+        if (waitedNs < NotePeers.PATIENCE_NS && mayAnswer(peer)) {
+            return;
+        }
+        if (waitedNs >= Takeover.WAIT_NS || !hasServerFor(peer)) {
+            if (waitedNs >= NotePeers.PATIENCE_NS) {
                 overdue.put(peer, first.number());
             }
-            if (isOverdue || !mayAnswer(peer)) {
-                Optional<String> problem = withoutAnswer(peer);
-                waits.remove(peer).forEach(wait -> wait.problem().complete(problem));
-            }
+            Optional<String> problem = withoutAnswer(peer);
+            waits.remove(peer).forEach(wait -> wait.problem().complete(problem));
         }
-        for (NodeId peer : departed.isEmpty() ? List.<NodeId>of() : List.copyOf(departed.keySet())) {
-            if (peers.isMember(peer) || hasServerFor(peer)) {
-                departed.remove(peer);
-                if (!peers.isMember(peer)) {
-                    setFilters.accept(peer, List.of());
-                }
-            }
-        }
-        return false;
     }
 
     /** The number of nodes for which publishes wait. */
     int size() {
-        return waits.size();
+        return waits.size()
+                + (int) takeovers.values().stream()
+                        .filter(takeover -> takeover.size() > 0)
+                        .count();
     }
 }

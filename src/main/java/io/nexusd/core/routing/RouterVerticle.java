@@ -7,7 +7,6 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retirement;
-import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.NodeReceipt;
@@ -166,13 +165,9 @@ public final class RouterVerticle extends VerticleBase {
         roaming = new RoamingService(
                 bus, meters, notes, disk, jobs.node().replication().servers()::directory);
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
-        commits = new RemoteCommits(notes.peers(), routes::setStoredFilters);
-        commitReports = new CommitReports(
-                notes.peers(),
-                () -> bus.request(Roaming.STORED)
-                        .compose(v -> roaming.whyInMemory()
-                                .map(Future::<Void>failedFuture)
-                                .orElseGet(Future::succeededFuture)));
+        commits = new RemoteCommits(
+                notes.peers(), routes::setStoredFilters, question -> roaming.continued(self, question), notes::wake);
+        commitReports = new CommitReports(notes.peers(), roaming);
         notes.listen(List.of(
                 jobs,
                 replay,

@@ -86,6 +86,8 @@ final class NoteRights {
         rule(KindCase.SESSIONS_WAIT, REFUSE, PASS);
         rule(KindCase.AWAIT_COMMIT, PASS, PASS);
         rule(KindCase.COMMITTED, PASS, PASS);
+        rule(KindCase.AWAIT_SESSIONS, PASS, PASS);
+        rule(KindCase.SESSIONS_CONTINUED, PASS, PASS);
         rule(KindCase.FULL_SESSIONS, SessionNotes::fullFrom, SessionNotes::fullTo);
         rule(KindCase.CALL, SessionNotes::call, SessionNotes::call);
         rule(KindCase.CALL_OUTCOME, SessionNotes::callOutcome, SessionNotes::callOutcome);

@@ -278,6 +278,10 @@ public final class Mailbox {
         return catchUp.isIncomplete();
     }
 
+    boolean mayLack(String origin) {
+        return catchUp.mayLack(origin);
+    }
+
     // Live messages and their producers
 
     boolean offerIfRoom(QueuedMessage message) {
@@ -453,7 +457,7 @@ public final class Mailbox {
     }
 
     void advance(long nowNs) {
-        catchUp.advance(nowNs);
+        catchUp.advance(nowNs, isLossless());
         if (pager != null) {
             pager.prepare();
         }

@@ -266,6 +266,13 @@ public final class Session {
         }
     }
 
+    /** Whether the log of an origin may have messages that the session has yet to take in. */
+    boolean mayLack(String origin) {
+        return state instanceof SessionState.Attaching
+                || state instanceof SessionState.Resuming
+                || mailbox.mayLack(origin);
+    }
+
     /** Null unless its messages only wait for their subscriber to return. */
     Asleep asleep() {
         return state instanceof SessionState.Streaming ? asleep : null;

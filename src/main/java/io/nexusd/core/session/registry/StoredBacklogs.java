@@ -69,6 +69,11 @@ public final class StoredBacklogs {
         }
     }
 
+    /** Whether each stored session has its route, and all earlier messages from the log of an origin. */
+    public boolean haveRead(String origin) {
+        return owners.keySet().stream().noneMatch(session -> session.mayLack(origin));
+    }
+
     /** A stored session has got messages. Returns whether it is near enough to a refusal that its publishers should rather wait. */
     boolean onGrown(Session session) {
         BacklogRoom room = store.room();

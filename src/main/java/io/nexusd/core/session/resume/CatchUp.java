@@ -343,12 +343,16 @@ public final class CatchUp {
         return state.isReplay() || !ready.isEmpty() || lanes.isActive();
     }
 
-    /** Requests pages and merges what has arrived. To be called while there is a sink. */
-    public void advance(long nowNs) {
+    /**
+     * Requests pages and merges what has arrived. To be called while there is a sink.
+     *
+     * @param readsAhead whether the logs are read without waiting for the subscriber, because the session stores what they yield
+     */
+    public void advance(long nowNs, boolean readsAhead) {
         if (state.lacksSurvey() || isStopped || (state == State.LIVE && lanes.isEmpty())) {
             return;
         }
-        if (ready.isEmpty() && holdsLive()) {
+        if (ready.isEmpty() ? holdsLive() : readsAhead && lanes.isActive()) {
             merge(nowNs);
         }
         lanes.request(nowNs);
@@ -460,7 +464,7 @@ public final class CatchUp {
             }
             if (ready.isEmpty()) {
                 applyEnds();
-                advance(nowNs);
+                advance(nowNs, false);
             }
         }
         return events;
@@ -683,6 +687,11 @@ public final class CatchUp {
     /** Whether logs may have messages that precede those in the queue. */
     public boolean isIncomplete() {
         return state.lacksSurvey() || lanes.hasUnread();
+    }
+
+    /** Whether the log of an origin may have messages that are not merged yet. */
+    public boolean mayLack(String origin) {
+        return state.lacksSurvey() || lanes.hasUnread(origin);
     }
 
     /** The position after everything that was written. */

@@ -5,6 +5,7 @@ import io.nexusd.bus.Inspection;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Recovery;
+import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Routing;
 import io.nexusd.core.session.Acknowledgement;
 import io.nexusd.core.session.AcknowledgementRules;
@@ -125,6 +126,9 @@ public final class Sessions {
     public void start() {
         StoredDeliveries stored = new StoredDeliveries(registry, store);
         bus.answer(Routing.DELIVER, deliver -> store.isEmpty() ? registry.deliver(deliver) : stored.deliver(deliver));
+        bus.answer(
+                Roaming.CAUGHT_UP,
+                origin -> Future.succeededFuture(registry.backlogs().haveRead(origin.value())));
         names.listen();
         bus.on(Lifecycle.SEALED, names::seal);
         bus.on(Jobs.LEASED, registry::onLeased);
