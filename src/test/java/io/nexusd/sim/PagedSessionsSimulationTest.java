@@ -183,7 +183,8 @@ class PagedSessionsSimulationTest {
 
         List.of(sim.node(0), keeper).forEach(SimNode::vanish);
         sim.run(ofSeconds(40));
-        publish(other, 1);
+        // The session of the device is on no running server.
+        sim.node(other).client().publishUnconfirmed("t", List.of(published++ + PADDING));
         sim.await("the later message", ofMinutes(2), () -> index.payloads().contains(MANY + PADDING));
         assertThat(index.received().size()).isLessThan(MANY);
         sim.node(0).start();
@@ -258,7 +259,7 @@ class PagedSessionsSimulationTest {
     }
 
     @Test
-    void shouldKeepWhatIsConfirmedDuringATakeoverThatOutlastsTheAgeOfTheLogs() {
+    void shouldKeepWhatIsPublishedDuringATakeoverThatOutlastsTheAgeOfTheLogs() {
         sim = new Simulation(1, 3).set("mqtt.port", 1883).set("history.linger-ms", 5000);
         sim.nodes().subList(0, 2).forEach(node -> node.set("data.dir", "data"));
         sim.node(2).set("node.role", "sidecar");
@@ -276,7 +277,7 @@ class PagedSessionsSimulationTest {
         sim.node(0).kill();
         sim.await("the takeover", () -> sim.node(1).metric("nexusd_mqtt_sessions") > 0);
         for (int i = devices / 2; i < devices; i++) {
-            assertThat(sim.node(2).client().publish("t/" + i, "x").getSuccess()).isTrue();
+            sim.node(2).client().publishUnconfirmed("t/" + i, List.of("x"));
         }
         sim.run(ofSeconds(15));
         assertThat(sim.node(1).metric("nexusd_mqtt_sessions")).isLessThan(devices);

@@ -1,5 +1,6 @@
 package io.nexusd.core.roaming;
 
+import java.util.function.Predicate;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Storage;
@@ -132,6 +133,10 @@ final class Mirror {
 
     boolean has(String key) {
         return owners.containsKey(key);
+    }
+
+    boolean hasAny(Predicate<String> condition) {
+        return owners.keySet().stream().anyMatch(condition);
     }
 
     List<String> sessions() {

@@ -1,5 +1,6 @@
 package io.nexusd.core.roaming;
 
+import io.nexusd.model.SessionEpochs;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -311,10 +312,12 @@ final class Mirrors {
         readBytes -= read.bytes;
     }
 
-    /** Whether sessions of a holder are to continue here, and have no commit of their own yet. */
+    /** Whether sessions of a holder are to continue here, and have no commit of their own yet. A name without room goes on from its replica. */
     boolean hasWaitingSessions(NodeId holder) {
         Kept kept = byHolder.get(holder);
-        return kept != null && kept.state != State.OUTDATED && !kept.mirror.isEmpty();
+        return kept != null
+                && kept.state != State.OUTDATED
+                && kept.mirror.hasAny(key -> !(kept.postponed.containsKey(key) && SessionEpochs.isName(SessionEpochs.of(key, "", 0))));
     }
 
     /** Whether a mirror has sessions that may run on no node. */

@@ -32,7 +32,7 @@ import java.util.function.Function;
  * Does no I/O. Not thread-safe.
  */
 final class RemoteCommits implements NoteExchange.Protocol {
-    /** The filters of a node that has ended are kept for this time, unless its sessions continue earlier or are known to wait. */
+    /** The filters of a node that has ended are kept for this time, unless its sessions continue earlier. One lost server must not stop its topics for good. */
     private static final long RETURN_NS = 300_000_000_000L;
 
     private static final String NO_SERVER = "no server of that session answers; start a server";
@@ -237,7 +237,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
                     // A server without a mirror reads the origin logs itself when it has restarted.
                     peers.joining().onSessionsWait();
                 }
-            } else if (!hasDisk || (hasServerFor(peer) && !takeovers.get(peer).isUnderWay())) {
+            } else if (!hasDisk || hasServerFor(peer)) {
                 forget(peer);
             }
         }

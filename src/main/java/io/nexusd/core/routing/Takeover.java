@@ -87,11 +87,6 @@ final class Takeover {
         return isOver;
     }
 
-    /** Whether a server has begun to continue the sessions, and the round has not ended. */
-    boolean isUnderWay() {
-        return step != Step.IDLE && hasSuccessor;
-    }
-
     /** The number of bursts that wait. */
     int size() {
         return covered.size() + later.size();
