@@ -15,6 +15,10 @@ public final class SessionEpochs {
 
     /** Whether it is that of the name of a subscription, and not of an MQTT client id. */
     public static boolean isName(Title epoch) {
-        return epoch.getKey().startsWith(NAME_PREFIX);
+        return isName(epoch.getKey());
+    }
+
+    public static boolean isName(String key) {
+        return key.startsWith(NAME_PREFIX);
     }
 }

@@ -208,6 +208,34 @@ class PagedSessionsSimulationTest {
         assertNoRows();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"move", "restart", "lost disk"})
+    void shouldWriteTheSmallMessagesOfOneSessionInFewRows(String event) {
+        sim = new Simulation(1, 2)
+                .set("data.dir", "data")
+                .set("memory.limit-bytes", MEMORY_BYTES)
+                .up();
+        GrpcClient client = sim.grpc(sim.node(0));
+        client.subscribe(durable());
+        client.kill();
+        int count = 6000;
+        GrpcClient.Flood flood = sim.grpc(sim.node(0)).flood("t", count, 10_000);
+        sim.await("all confirmations", () -> flood.accepted() == count);
+        sim.run(ofSeconds(2));
+        assertThat(sim.node(0).disk().rows(Table.SESSIONS)).isLessThan(count / 10);
+
+        if (event.equals("restart")) {
+            sim.nodes().forEach(SimNode::vanish);
+            sim.up();
+        } else if (event.equals("lost disk")) {
+            sim.node(0).loseDisk();
+        }
+
+        GrpcSubscription index =
+                sim.grpc(sim.node(event.equals("restart") ? 0 : 1)).subscribe(durable());
+        assertThat(index.awaitMessages(count).payloads()).isEqualTo(numbers(0, count));
+    }
+
     @Test
     void shouldFreeTheDiskOfMessagesThatHaveExpired() {
         start(1, 0);

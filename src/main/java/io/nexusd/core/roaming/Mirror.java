@@ -1,6 +1,5 @@
 package io.nexusd.core.roaming;
 
-import java.util.function.Predicate;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.bus.Storage;
@@ -32,6 +31,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -239,7 +239,7 @@ final class Mirror {
     }
 
     Future<List<Row>> read(StoredPage page) {
-        return disk.select(Pages.bodies(page, TABLE, diskKey(SessionRowCodec.BODIES_KEY)));
+        return Pages.read(disk, page, TABLE, diskKey(SessionRowCodec.BODIES_KEY));
     }
 
     /** Deletes a page. Its messages stay until {@link #erase}. */

@@ -4,6 +4,7 @@ import io.nexusd.bus.Storage.Changes;
 import io.nexusd.bus.Storage.Range;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Holder;
@@ -103,7 +104,7 @@ final class MirrorReceiver {
     }
 
     private static boolean isMessage(Row row) {
-        return row.message().isPresent();
+        return row.message().isPresent() || row.key().equals(SessionRowCodec.BODIES_KEY);
     }
 
     private void take(Feed feed, SessionChanges note, Changes changes) {

@@ -1,10 +1,10 @@
 package io.nexusd.core.roaming;
 
-import io.nexusd.model.SessionEpochs;
 import io.nexusd.bus.Roaming.Parcel;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.SessionEpochs;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
@@ -317,7 +317,7 @@ final class Mirrors {
         Kept kept = byHolder.get(holder);
         return kept != null
                 && kept.state != State.OUTDATED
-                && kept.mirror.hasAny(key -> !(kept.postponed.containsKey(key) && SessionEpochs.isName(SessionEpochs.of(key, "", 0))));
+                && kept.mirror.hasAny(key -> !(kept.postponed.containsKey(key) && SessionEpochs.isName(key)));
     }
 
     /** Whether a mirror has sessions that may run on no node. */

@@ -47,7 +47,7 @@ final class PageExchange {
             @Override
             public Future<List<Row>> read(StoredPage page) {
                 return bus.request(Roaming.STORED)
-                        .compose(v -> disk.select(Pages.bodies(page, Table.SESSIONS, SessionRowCodec.BODIES_KEY)));
+                        .compose(v -> Pages.read(disk, page, Table.SESSIONS, SessionRowCodec.BODIES_KEY));
             }
 
             @Override

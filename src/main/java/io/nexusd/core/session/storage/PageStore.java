@@ -5,9 +5,11 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.SessionRowCodec;
+import io.nexusd.codec.StoredMessageCodec;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.notes.Wire.BacklogPage;
 import io.nexusd.proto.notes.Wire.StoredPage;
@@ -22,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The pages on the disk of this node. A page is a row that lists the rows of its messages, and pages of several sessions share those. A page
+ * The pages on the disk of this node. A page is a row that lists the rows of its messages, and pages of several sessions share those. Small messages that only one session has share a row. A page
  * whose session has moved away is <em>left</em>: it stays until the node of that session has taken it. Lives on the event loop of the sessions.
  */
 final class PageStore {
@@ -35,11 +37,21 @@ final class PageStore {
     /** The part of the memory limit that the descriptions of all pages may take. */
     private static final int INDEX_DIVISOR = 4;
 
-    private record Identity(String messageId, String topic, String origin, long number) {}
+    /** This many messages, of at most this size each, share a row. */
+    private static final int MIN_RUN = 2;
+
+    private static final int MAX_BYTES_IN_RUN = 8 * 1024;
+
+    private record Identity(String messageId, String topic, String origin, long number) {
+        static Identity of(Envelope message) {
+            return new Identity(message.messageId(), message.topic(), message.source(), message.number());
+        }
+    }
 
     private final Disk disk;
     private final Bus bus;
     private final WriteBehind writes;
+    private final StoredMessages waiting;
     private final Map<Long, StoredPage> byId = new HashMap<>();
     private final BodyCounts counts = new BodyCounts();
 
@@ -76,7 +88,8 @@ final class PageStore {
     private boolean hasWritten;
 
     /** Creates a store without room. It stays so on a node that has no disk of its own. */
-    PageStore(Disk disk, Bus bus, WriteBehind writes) {
+    PageStore(Disk disk, Bus bus, WriteBehind writes, StoredMessages waiting) {
+        this.waiting = waiting;
         this.disk = disk;
         this.bus = bus;
         this.writes = writes;
@@ -86,7 +99,7 @@ final class PageStore {
     void onLoaded(StoredPage stored) {
         BacklogPage page = stored.getPage();
         index(stored);
-        hold(stored.getBodiesList(), page.getBytes() / Math.max(1, page.getMessages()));
+        hold(stored.getBodiesList(), page.getBytes());
         leaving.add(page.getId());
     }
 
@@ -127,11 +140,19 @@ final class PageStore {
         return byId.get(id);
     }
 
-    /** Stores a page that has the messages of a replaced page, which may be null, and then further ones. */
-    void put(Title title, BacklogPage page, StoredPage replaced, List<QueuedMessage> messages) {
+    /**
+     * Stores a page that has the messages of a replaced page, which may be null, and then further ones.
+     *
+     * @param haveArrived whether they come from another node, which may send them for further sessions too
+     */
+    void put(Title title, BacklogPage page, StoredPage replaced, List<QueuedMessage> messages, boolean haveArrived) {
         List<Long> added = new ArrayList<>();
-        messages.forEach(message -> addNumber(added, numberOf(message)));
-        hold(added, messages.stream().mapToLong(Pages::bytes).sum() / messages.size());
+        if (!haveArrived && messages.size() >= MIN_RUN && messages.stream().allMatch(this::fitsRun)) {
+            addNumber(added, putRun(messages));
+        } else {
+            messages.forEach(message -> addNumber(added, numberOf(message)));
+        }
+        hold(added, messages.stream().mapToLong(Pages::bytes).sum());
         StoredPage.Builder stored = StoredPage.newBuilder().setTitle(title).setPage(page);
         if (replaced != null) {
             stored.addAllBodies(replaced.getBodiesList());
@@ -149,9 +170,27 @@ final class PageStore {
         }
     }
 
+    /** Whether a message is small, and no other session has it in memory or has just written it. */
+    private boolean fitsRun(QueuedMessage message) {
+        return message.bytes() <= MAX_BYTES_IN_RUN
+                && message.kind() != QueuedMessage.Kind.RETAINED
+                && !waiting.isHeld(message.envelope())
+                && (recent.isEmpty() || !recent.containsKey(Identity.of(message.envelope())));
+    }
+
+    /** Writes messages into one row. A row costs the disks and the keeper much more than a small message does. */
+    private long putRun(List<QueuedMessage> messages) {
+        Bytes run = StoredMessageCodec.encodeRun(
+                messages.stream().map(QueuedMessage::envelope).toList(), System.nanoTime(), System.currentTimeMillis());
+        long number = ++lastNumber;
+        change(() -> disk.put(Table.SESSIONS, SessionRowCodec.BODIES_KEY, number, run, null));
+        uncommittedBytes += run.size();
+        return number;
+    }
+
     private long numberOf(QueuedMessage message) {
         Envelope envelope = message.envelope();
-        Identity identity = new Identity(envelope.messageId(), envelope.topic(), envelope.source(), envelope.number());
+        Identity identity = Identity.of(envelope);
         boolean mayShare = message.kind() != QueuedMessage.Kind.RETAINED && envelope.number() != 0;
         Long known = mayShare ? recent.get(identity) : null;
         if (known != null && counts.isHeld(known)) {
@@ -167,7 +206,8 @@ final class PageStore {
         return lastNumber;
     }
 
-    private void hold(List<Long> ranges, long bytesEach) {
+    private void hold(List<Long> ranges, long bytes) {
+        long bytesEach = bytes / Math.max(1, Pages.rows(ranges));
         for (int i = 0; i + 1 < ranges.size(); i += 2) {
             counts.hold(ranges.get(i), ranges.get(i + 1), bytesEach);
         }
@@ -239,7 +279,7 @@ final class PageStore {
         StoredPage stored = byId.get(id);
         boolean isCommitted = stored.getBodiesList().stream().allMatch(number -> number <= committedNumber);
         return (isCommitted ? Future.<Void>succeededFuture() : writes.committed())
-                .compose(v -> disk.select(Pages.bodies(stored, Table.SESSIONS, SessionRowCodec.BODIES_KEY)))
+                .compose(v -> Pages.read(disk, stored, Table.SESSIONS, SessionRowCodec.BODIES_KEY))
                 .compose(rows -> rows.size() == stored.getPage().getMessages()
                         ? Future.succeededFuture(rows.stream()
                                 .map(row -> Pages.message(row, System.nanoTime()))

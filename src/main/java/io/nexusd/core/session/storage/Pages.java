@@ -6,15 +6,19 @@ import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.EnvelopeEncoder;
 import io.nexusd.codec.SessionRowCodec;
+import io.nexusd.codec.StoredMessageCodec;
+import io.nexusd.core.disk.Disk;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.notes.Wire.BacklogPage;
 import io.nexusd.proto.notes.Wire.StoredPage;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -155,13 +159,31 @@ public final class Pages {
                 .orElse(0);
     }
 
-    /** The rows of the messages of a page, in a table where they have this key. */
-    public static Storage.Select bodies(StoredPage stored, Table table, String key) {
+    /** Reads the messages of a page from a table where their rows have this key. Each is returned in a row of its own. */
+    public static Future<List<Row>> read(Disk disk, StoredPage stored, Table table, String key) {
         List<Range> ranges = new ArrayList<>();
         for (int i = 0; i + 1 < stored.getBodiesCount(); i += 2) {
             ranges.add(new Range(table, key, stored.getBodies(i), stored.getBodies(i + 1)));
         }
-        return new Storage.Select(ranges, Integer.MAX_VALUE, true);
+        return disk.select(new Storage.Select(ranges, Integer.MAX_VALUE, true))
+                .map(rows -> rows.stream().flatMap(Pages::unpack).toList());
+    }
+
+    private static Stream<Row> unpack(Row row) {
+        return row.message().isPresent()
+                ? Stream.of(row)
+                : StoredMessageCodec.decodeRun(row.state(), System.nanoTime(), System.currentTimeMillis()).stream()
+                        .map(message ->
+                                new Row(row.table(), row.key(), row.number(), Bytes.EMPTY, Optional.of(message)));
+    }
+
+    /** The number of rows in some pairs of a first and a last number. */
+    static long rows(List<Long> ranges) {
+        long rows = 0;
+        for (int i = 0; i + 1 < ranges.size(); i += 2) {
+            rows += ranges.get(i + 1) - ranges.get(i) + 1;
+        }
+        return rows;
     }
 
     /** The state of the row of a message. */

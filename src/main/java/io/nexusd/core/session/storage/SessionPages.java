@@ -185,7 +185,7 @@ public final class SessionPages {
                 unlist(pages.lastKey());
             }
             BacklogPage page = describe(continued, part);
-            store.put(journal.epoch(), page, replaced, part);
+            store.put(journal.epoch(), page, replaced, part, false);
             addLast(page);
             continued = none;
         }
@@ -196,7 +196,7 @@ public final class SessionPages {
         for (List<QueuedMessage> part :
                 Pages.split(BacklogPage.getDefaultInstance(), earlier).reversed()) {
             BacklogPage page = describe(BacklogPage.getDefaultInstance(), part);
-            store.put(journal.epoch(), page, null, part);
+            store.put(journal.epoch(), page, null, part, false);
             addFirst(page);
         }
     }
@@ -334,7 +334,7 @@ public final class SessionPages {
                 ? offered.toBuilder().clearLate().build()
                 : describe(BacklogPage.getDefaultInstance(), lacking);
         if (!isHere(page)) {
-            store.put(journal.epoch(), page, null, lacking);
+            store.put(journal.epoch(), page, null, lacking, true);
         }
         row.ifPresentOrElse(its -> list(its, page), () -> addLast(page));
         if (reader != null) {

@@ -172,7 +172,7 @@ public final class SessionStore {
         disk = chosen;
         writes = new WriteBehind(vertx, disk, this::write);
         messages = new StoredMessages(disk);
-        pages = new PageStore(disk, bus, writes);
+        pages = new PageStore(disk, bus, writes, messages);
         bus.on(Roaming.PAGE_TAKEN, pages::onTaken);
         memory = bus.memory().open(Holder.SUBSCRIPTIONS);
         bus.on(Roaming.PLACED, this::onGone);

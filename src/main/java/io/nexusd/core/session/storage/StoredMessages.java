@@ -78,6 +78,12 @@ final class StoredMessages {
         return byId.get(id(message));
     }
 
+    /** Whether a session has a message in memory. */
+    boolean isHeld(Envelope message) {
+        Stored found = find(message);
+        return found != null && found.holders > 0;
+    }
+
     /** Adds a holder to a message, which is added if {@link #find} has returned null. */
     Stored hold(Stored found, Envelope message) {
         Stored held = found;
