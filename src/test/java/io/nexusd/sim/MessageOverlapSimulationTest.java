@@ -68,13 +68,14 @@ class MessageOverlapSimulationTest {
             sim.run(ofSeconds(1));
             arrivals.clear();
 
-            publisher.publish("t", 1).awaitConfirmed();
+            // The answers of the session cannot reach the publisher's node, so it confirms nothing.
+            publisher.publish("t", 1);
 
             sim.await("the message", () -> arrivals.stream().anyMatch(ReceivedMessage.class::isInstance));
             if (visit > 0) {
                 assertThat(arrivals.get(0)).isInstanceOf(SubscriptionEvent.Gap.class);
             }
-            publisher.publish("t", 1).awaitConfirmed();
+            publisher.publish("t", 1);
             sim.run(ofSeconds(1));
             visitor.host.exit();
             sim.run(ofSeconds(5));
@@ -543,8 +544,12 @@ class MessageOverlapSimulationTest {
         GrpcClient publisher = sim.node(2).client();
         publisher.publish("t", "0");
         sim.run(ofSeconds(1));
+        MqttDevice sensor = sim.mqtt(2);
+        sensor.connect("sensor");
         Fault cut = sim.cut(sim.select(2), sim.select(1));
-        publisher.publish("t", "1");
+        // Its acknowledgement waits for the session behind the cut.
+        sensor.send(MqttDevice.message("t", "1", 1, 1).build());
+        sim.run(ofSeconds(2));
         MqttDevice second = sim.mqtt(1);
         second.connect("d");
         sim.run(ofSeconds(1));
