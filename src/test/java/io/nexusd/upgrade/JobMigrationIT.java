@@ -304,11 +304,12 @@ class JobMigrationIT {
 
     /** Kills a server once it has migrated some jobs, and returns whether others are left. */
     private boolean killDuringMigration(JobServers servers) throws SQLException {
+        long spilled = rows(Table.SPILLED_JOBS);
         TestDaemon server = servers.start(0, TestDaemon.jar()).awaitServing();
         await().atMost(MixedMesh.LIMIT)
                 .pollInterval(Duration.ofMillis(2))
                 .ignoreException(SQLException.class)
-                .until(() -> rows(Table.SEGMENT_JOBS) > JOBS);
+                .until(() -> rows(Table.SPILLED_JOBS) < spilled);
         server.kill();
         return rows(Table.SPILLED_JOBS) > 0;
     }
