@@ -418,7 +418,9 @@ public final class Grants {
         isUncertain = true;
         inquiredNs = peers.clock().nowNs();
         inquiredSerial = store.lastSerial();
-        inquire(peers.self());
+        long firstNumber =
+                store.all().stream().mapToLong(job -> job.id.number()).min().orElse(0);
+        inquire(peers.self(), firstNumber);
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
         store.queues().forEach(queue -> concerned.addAll(members.nodesWith(queue.group)));
@@ -432,13 +434,16 @@ public final class Grants {
         store.select(job -> job.state() == State.LEASED && peers.isMember(job.node()))
                 .forEach(job -> lessees.add(job.node()));
         Waves.Audience audience = peers.waves().audience(concerned, lessees);
-        audience.singly().forEach(this::inquire);
+        audience.singly().forEach(node -> inquire(node, firstNumber));
         if (!audience.together().isEmpty()) {
             Set<String> sources = new HashSet<>();
             store.all().forEach(job -> sources.add(job.id.source()));
             sharedInquiry = ++lastInquiry;
             audience.together().forEach(node -> inquiries.put(node, sharedInquiry));
-            Inquire.Builder note = Inquire.newBuilder().setId(sharedInquiry).addAllSources(sources);
+            Inquire.Builder note = Inquire.newBuilder()
+                    .setId(sharedInquiry)
+                    .addAllSources(sources)
+                    .setFirstNumber(firstNumber);
             peers.waves()
                     .ask(audience.together(), Note.newBuilder().setInquire(note).build(), this::awaitsShared);
         }
@@ -456,8 +461,12 @@ public final class Grants {
     }
 
     private void inquire(NodeId node) {
+        inquire(node, 0);
+    }
+
+    private void inquire(NodeId node, long firstNumber) {
         inquiries.put(node, ++lastInquiry);
-        Inquire.Builder inquire = Inquire.newBuilder().setId(lastInquiry);
+        Inquire.Builder inquire = Inquire.newBuilder().setId(lastInquiry).setFirstNumber(firstNumber);
         post.send(node, Note.newBuilder().setInquire(inquire).build());
     }
 

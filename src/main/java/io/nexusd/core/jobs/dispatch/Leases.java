@@ -341,7 +341,8 @@ public final class Leases {
         flush();
         List<JobOutcome> outcomes = new ArrayList<>();
         Predicate<JobId> isAsked = isAskedBy(inquiry);
-        Stream.concat(done, Stream.concat(ends.untracked(), completed.stream()))
+        Stream<JobId> recent = completed.stream().filter(job -> job.number() >= inquiry.getFirstNumber());
+        Stream.concat(done, Stream.concat(ends.untracked(), recent))
                 .distinct()
                 .filter(isAsked)
                 .forEach(job -> outcomes.add(new JobOutcome(job, Result.DONE)));

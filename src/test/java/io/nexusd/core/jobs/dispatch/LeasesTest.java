@@ -59,6 +59,25 @@ class LeasesTest extends DispatchFixture {
     }
 
     @Test
+    void shouldNameAnOlderEndOnlyWhileNoOwnerHasConfirmedIt() {
+        Inquire ofLater =
+                Inquire.newBuilder().setFirstNumber(job.id().number() + 1).build();
+        leases.accept(SELF, job);
+        end(1, Result.DONE, "");
+        assertThat(leases.holding(peer, ofLater, Stream.empty()).getOutcomesCount())
+                .isZero();
+        assertThat(leases.holding(peer, Inquire.getDefaultInstance(), Stream.empty())
+                        .getOutcomesCount())
+                .isOne();
+
+        leases.accept(peer, job());
+        end(2, Result.DONE, "");
+        Inquire ofNone = Inquire.newBuilder().setFirstNumber(Long.MAX_VALUE).build();
+        assertThat(leases.holding(peer, ofNone, Stream.empty()).getOutcomesCount())
+                .isOne();
+    }
+
+    @Test
     void shouldReturnAJobWithoutAFreeWorker() {
         worker.setCredit(0);
         leases.accept(peer, job);
