@@ -46,11 +46,6 @@ final class NumberSet {
         return next != NONE && next <= to;
     }
 
-    /** The last member of a set that is not empty. */
-    long last() {
-        return lastByFirst.lastEntry().getValue();
-    }
-
     /** The last number of each range, by its first. */
     Map<Long, Long> ranges() {
         return Collections.unmodifiableMap(lastByFirst);

@@ -3,6 +3,7 @@ package io.nexusd.storage;
 import io.nexusd.bus.Storage;
 import io.nexusd.bus.Storage.Range;
 import io.nexusd.bus.Storage.Table;
+import io.nexusd.model.BoundedMap;
 import io.nexusd.storage.Database.Entry;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,19 +13,35 @@ import java.util.function.Supplier;
 
 /**
  * Stores the bodies of jobs that arrive together in {@linkplain Run runs}, because a row for each costs more CPU time than the rest of a job.
- * Its callers see a row for each body.
+ * Its callers see a row for each body. Not thread-safe.
  */
-record PackedRows(Database stored) {
+final class PackedRows {
     /** A commit with more bytes of messages may be split. A run must not lose a member before the end of that job is committed. */
     private static final int ATOMIC_BYTES = SqliteDatabase.STEP_BYTES / 2;
 
+    /** A series that is forgotten costs one look-up. */
+    private static final int KNOWN_SERIES = 256;
+
+    private record Key(Table table, String key) {}
+
+    private final Database stored;
+    private final Map<Key, SeriesRows> known = new BoundedMap<>(KNOWN_SERIES);
+
+    PackedRows(Database stored) {
+        this.stored = stored;
+    }
+
+    private SeriesRows rowsOf(Key series) {
+        return known.computeIfAbsent(series, first -> new SeriesRows(stored, series.table(), series.key()));
+    }
+
     /** As {@link Database#commit}. */
     void commit(List<Range> deletes, List<Entry> puts) throws StorageException {
-        Map<SeriesRows, SeriesChanges> bySeries = new LinkedHashMap<>();
+        Map<Key, SeriesChanges> bySeries = new LinkedHashMap<>();
         List<Range> storedDeletes = new ArrayList<>();
         for (Range range : deletes) {
             if (Run.mayBeIn(range.table().id())) {
-                bySeries.computeIfAbsent(new SeriesRows(stored, range.table(), range.key()), SeriesChanges::new)
+                bySeries.computeIfAbsent(new Key(range.table(), range.key()), first -> new SeriesChanges(rowsOf(first)))
                         .delete(range);
             } else {
                 storedDeletes.add(range);
@@ -39,7 +56,7 @@ record PackedRows(Database stored) {
             bytes += SqliteDatabase.ROW_BYTES + row.bytes();
             if (SeriesChanges.isBody(row)) {
                 Table table = row.table() == Table.SEGMENT_JOBS.id() ? Table.SEGMENT_JOBS : Table.SEGMENT_REPLICAS;
-                bySeries.computeIfAbsent(new SeriesRows(stored, table, row.key()), SeriesChanges::new)
+                bySeries.computeIfAbsent(new Key(table, row.key()), first -> new SeriesChanges(rowsOf(first)))
                         .put(row, again);
             } else {
                 storedPuts.append(again);
@@ -69,15 +86,15 @@ record PackedRows(Database stored) {
         if (!Run.mayBeIn(wanted.ranges().getFirst().table().id())) {
             return stored.select(wanted);
         }
-        Map<SeriesRows, NumberSet> bySeries = new LinkedHashMap<>();
+        Map<Key, NumberSet> bySeries = new LinkedHashMap<>();
         for (Range range : wanted.ranges()) {
-            bySeries.computeIfAbsent(new SeriesRows(stored, range.table(), range.key()), first -> new NumberSet())
+            bySeries.computeIfAbsent(new Key(range.table(), range.key()), first -> new NumberSet())
                     .add(range.from(), range.to());
         }
         List<Entry> page = new ArrayList<>();
         long leftBytes = wanted.maxBytes();
-        for (Map.Entry<SeriesRows, NumberSet> series : bySeries.entrySet()) {
-            leftBytes -= leftBytes > 0 ? series.getKey().select(series.getValue(), leftBytes, page) : 0;
+        for (Map.Entry<Key, NumberSet> series : bySeries.entrySet()) {
+            leftBytes -= leftBytes > 0 ? rowsOf(series.getKey()).select(series.getValue(), leftBytes, page) : 0;
         }
         return wanted.hasMessages()
                 ? page

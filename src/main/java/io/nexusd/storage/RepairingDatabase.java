@@ -124,7 +124,7 @@ final class RepairingDatabase implements Database {
     @Override
     public void commit(List<Storage.Range> deletes, List<Entry> puts) throws StorageException {
         repairing(database -> {
-            new PackedRows(database).commit(deletes, puts);
+            database.packed().commit(deletes, puts);
             return null;
         });
     }
@@ -136,7 +136,7 @@ final class RepairingDatabase implements Database {
 
     @Override
     public List<Entry> select(Storage.Select wanted) throws StorageException {
-        return repairing(database -> new PackedRows(database).select(wanted));
+        return repairing(database -> database.packed().select(wanted));
     }
 
     @Override

@@ -89,6 +89,7 @@ final class SeriesChanges {
             }
         }
         if (mayPack) {
+            series.onPacked(consecutive.getLast().number());
             // Only a damaged run can be there, and these bodies replace it.
             deletes.add(series.runs(
                     consecutive.getFirst().number(), consecutive.getLast().number()));

@@ -8,10 +8,32 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Reads the rows of one series of jobs, of which some are in {@linkplain Run runs}. The spans of its runs never overlap. */
-record SeriesRows(Database stored, Table table, String key) {
+/** Reads the rows of one series of jobs, of which some are in {@linkplain Run runs}. The spans of its runs never overlap. Not thread-safe. */
+final class SeriesRows {
     /** No run crosses a multiple of this number. It divides the numbers of a segment, so the runs of a segment can be deleted unread. */
     static final int BLOCK = 512;
+
+    private final Database stored;
+    private final Table table;
+    private final String key;
+
+    /** No run has a number from this one on. It spares single jobs a look-up in each commit. */
+    private long runsBefore = Long.MAX_VALUE;
+
+    /** The same for the runs that are about to be written, which no look-up finds yet. */
+    private long plannedBefore;
+
+    SeriesRows(Database stored, Table table, String key) {
+        this.stored = stored;
+        this.table = table;
+        this.key = key;
+    }
+
+    /** To be called before a commit with runs up to a number. */
+    void onPacked(long last) {
+        plannedBefore = Math.max(plannedBefore, last + 1);
+        runsBefore = Math.max(runsBefore, plannedBefore);
+    }
 
     Range range(long from, long to) {
         return new Range(table, key, from, to);
@@ -24,9 +46,10 @@ record SeriesRows(Database stored, Table table, String key) {
 
     /** The first run from a number on whose span has any of some numbers; null if there is none. */
     Run nextRun(NumberSet numbers, long from) throws StorageException {
-        for (long next = numbers.next(from); next != NumberSet.NONE; ) {
-            List<Entry> found = first(runs(next, numbers.last() | (BLOCK - 1)));
+        for (long next = numbers.next(from); next != NumberSet.NONE && next < runsBefore; ) {
+            List<Entry> found = first(runs(next, Long.MAX_VALUE));
             if (found.isEmpty()) {
+                runsBefore = Math.max(next, plannedBefore);
                 return null;
             }
             Run run = new Run(found.getFirst());

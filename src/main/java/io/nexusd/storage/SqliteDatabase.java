@@ -62,6 +62,7 @@ final class SqliteDatabase implements Database {
     private final List<Storage.Extent> jobs;
     private final long jobBytes;
     private final AtomicLong steps = new AtomicLong();
+    private final PackedRows packed = new PackedRows(this);
 
     private String cluster;
     private long notedAtMs;
@@ -106,6 +107,11 @@ final class SqliteDatabase implements Database {
     @Override
     public long jobBytes() {
         return jobBytes;
+    }
+
+    /** These rows, with one for each member of a run. */
+    PackedRows packed() {
+        return packed;
     }
 
     long rows() throws SQLException {
