@@ -1,22 +1,17 @@
 """Runs each client beside the NATS client of its language, and prints a table in Markdown."""
 
 import argparse
-import contextlib
 import json
-import os
-import socket
 import statistics
 import subprocess
-import sys
-import time
-from collections.abc import Iterator
 
-WORK = "target/client-loads"
+from calls import table
+from servers import JVM, WORK, daemon_command, server
+
 ARGUMENTS = "{client} {address} {warm_up} {duration} {topics}"
 PYTHON = f"{WORK}/venv/bin/python scripts/client-loads/load.py {ARGUMENTS}"
 NODE = f"node {WORK}/load.mjs {ARGUMENTS}"
 GO = f"{WORK}/load {ARGUMENTS}"
-JVM = "java -Xmx768m -cp target/test-classes:target/nexusd.jar:target/nexusd-bridge.jar"
 JAVA_OPTIONS = "--size 256 --warm-up {java_warm_up} --duration {duration} --topics {topics}"
 JAVA = f"{JVM} io.nexusd.bench.Loads java-client --target {{address}} {JAVA_OPTIONS}"
 JNATS = f"{JVM} io.nexusd.bench.Loads nats --target nats://{{address}} {JAVA_OPTIONS}"
@@ -29,27 +24,6 @@ CLIENTS = {
     "python": (PYTHON.replace("{client}", "blocking"), "nats-py", PYTHON),
     "asyncio": (PYTHON.replace("{client}", "asyncio"), "nats-py", PYTHON),
 }
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return int(probe.getsockname()[1])
-
-
-@contextlib.contextmanager
-def server(command: str) -> Iterator[str]:
-    port = free_port()
-    with subprocess.Popen(command.format(port=port).split()) as process:
-        try:
-            while process.poll() is None:
-                with contextlib.suppress(OSError), socket.create_connection(("127.0.0.1", port)):
-                    break
-                time.sleep(0.1)
-            else:
-                sys.exit(f"the server has ended: {command}")
-            yield f"127.0.0.1:{port}"
-        finally:
-            process.kill()
 
 
 def run(command: str, address: str, duration_s: float, options: argparse.Namespace) -> tuple[float, float]:
@@ -80,14 +54,18 @@ def main() -> None:
     parser.add_argument("--settle", type=float, default=15, help="seconds of load for the daemon's compiler")
     parser.add_argument("--java-warm-up", type=float, default=10, help="seconds of load for a Java client's compiler")
     parser.add_argument("--topics", type=int, default=1000, help="topics in turn, which one wildcard matches; 1000")
+    parser.add_argument("--calls", nargs="*", choices=table.INTERFACES, help="time each feature instead of floods")
+    parser.add_argument(
+        "--sizes", nargs="+", type=int, default=[100, 256 * 1024], help="bytes of a payload, for --calls"
+    )
+    parser.add_argument("--cell", type=float, default=0.3, help="seconds of each measurement, for --calls")
     options = parser.parse_args()
     if options.topics < 1:
         parser.error(f"--topics is {options.topics}; it must be 1 or more")
-    daemon_command = (
-        "bin/nexusd --bind 127.0.0.1 --advertise 127.0.0.1 --multicast false --admin-port 0 --data-dir memory"
-        f" --cluster bench-{os.getpid()} --log-level WARN --mesh-port {free_port()} --app-port {{port}}"
-    )
-    with server(daemon_command) as daemon, server("nats-server -l /dev/null -a 127.0.0.1 -p {port}") as nats:
+    if options.calls is not None:
+        table.main(options.calls or list(table.INTERFACES), options.sizes, options.cell, options.settle)
+        return
+    with server(daemon_command("memory")) as daemon, server("nats-server -l /dev/null -a 127.0.0.1 -p {port}") as nats:
         run(CLIENTS["go"][0], daemon, options.settle, options)
         print("| client | messages/s | beside | messages/s | ratio | µs of the clients' CPU for a message |")
         print("|---|---:|---|---:|---|---|")
