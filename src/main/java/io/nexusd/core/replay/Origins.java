@@ -462,8 +462,8 @@ final class Origins {
         onWitnessed(position.home(), position.floor());
         ids.add(position.home());
         origins.values().stream()
-                .filter(origin -> origin.end() > position.floor()
-                        && (origin.mayMatch(filters) || !(isPassedOver(origin) || origin.sealedAt > 0)))
+                .filter(origin ->
+                        origin.end() > position.floor() && !(isPassedOver(origin) && !origin.mayMatch(filters)))
                 .forEach(origin -> ids.add(origin.id));
         boolean followsRestart = !origins.containsKey(position.home());
         // This node has begun with a clock that was behind.
