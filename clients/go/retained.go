@@ -114,6 +114,8 @@ type RetainedMap struct {
 	unconfirmed map[string]retainedValue
 	// changedMs is when the last load ended, or the last change arrived.
 	changedMs int64
+	// outdatedMs is what that time was when the present watch began. Its node may lag, and send older values as changes too.
+	outdatedMs int64
 
 	// Only the goroutine of the call changes the values, so it reads them without the mutex.
 	mu               sync.RWMutex
@@ -239,7 +241,7 @@ func (m *RetainedMap) apply(data encoded, isFirst bool) error {
 		return err
 	}
 	if isFirst {
-		m.unconfirmed = maps.Clone(m.values)
+		m.unconfirmed, m.outdatedMs = maps.Clone(m.values), m.changedMs
 	}
 	for _, change := range response.Changes {
 		m.applyChange(change.Kind, change.Message)
@@ -274,8 +276,8 @@ func (m *RetainedMap) applyChange(kind pb.ChangeKind, message *pb.Message) {
 		floor = known.version
 	}
 	order, isCurrent := version.compare(floor), kind == pb.ChangeKind_CHANGE_CURRENT
-	// Timestamps of a hot topic run ahead of the clock, so only a value from before the last change is outdated.
-	if order < 0 && (!isCurrent || message.GetTimestampMs() > m.changedMs) {
+	// Timestamps of a hot topic run ahead of the clock, so only a value from before this watch is outdated.
+	if order < 0 && message.GetTimestampMs() > m.outdatedMs {
 		order = 1
 	}
 	if !isCurrent {

@@ -57,12 +57,15 @@ export class RetainedValues {
   #unconfirmed = new Set<string>();
   /** When the last load ended, or the last change arrived. */
   #changedMs = 0;
+  /** What that time was when the present watch began. Its node may lag, and send older values as changes too. */
+  #outdatedMs = 0;
 
   constructor(private readonly listener: (change: Change) => void) {}
 
   apply(response: sidecar.IWatchRetainedResponse, isFirst: boolean): void {
     if (isFirst) {
       this.#unconfirmed = new Set(this.byTopic.keys());
+      this.#outdatedMs = this.#changedMs;
     }
     response.changes?.forEach((change) => this.#apply(change.kind ?? 0, change.message as sidecar.IMessage));
     if (response.caughtUp) {
@@ -81,8 +84,8 @@ export class RetainedValues {
     const floor = this.#floor(topic, known);
     const isLoaded = kind === sidecar.ChangeKind.CHANGE_CURRENT;
     let order = floor === undefined ? 1 : compare(version, floor);
-    // Timestamps of a hot topic run ahead of the clock, so only a value from before the last change is outdated.
-    if (order < 0 && (!isLoaded || version.timeMs > this.#changedMs)) {
+    // Timestamps of a hot topic run ahead of the clock, so only a value from before this watch is outdated.
+    if (order < 0 && version.timeMs > this.#outdatedMs) {
       order = 1;
     }
     if (!isLoaded) {

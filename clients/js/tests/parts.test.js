@@ -5,6 +5,8 @@ const { test } = require('node:test');
 const { redialDelayMs } = require('nexusd-client/dist/backoff.js');
 const { defaultAddress } = require('nexusd-client/dist/connector.js');
 const { Fifo } = require('nexusd-client/dist/fifo.js');
+const { RetainedValues } = require('nexusd-client/dist/retained-values.js');
+const { sidecar } = require('nexusd-client/dist/rpc.js');
 const { SeenMessages } = require('nexusd-client/dist/seen-messages.js');
 
 test('should take its address from the environment, or else localhost', () => {
@@ -39,4 +41,14 @@ test('should recognize the last messages only', () => {
   for (let i = 0; i < 10_000; i++) seen.add(`id ${i}`);
   assert.equal(seen.has('id 5904'), true);
   assert.equal(seen.has('id 5903'), false);
+});
+
+test('should not let a map go back while its new node catches up', () => {
+  const { CHANGE_CURRENT, CHANGE_SET } = sidecar.ChangeKind;
+  const values = new RetainedValues(() => {});
+  for (const [kind, timestampMs] of [[CHANGE_CURRENT, 3], [CHANGE_CURRENT, 1], [CHANGE_SET, 2]]) {
+    const message = sidecar.Message.create({ topic: 't', payload: Buffer.from(String(timestampMs)), timestampMs });
+    values.apply({ changes: [{ kind, message }], caughtUp: kind === CHANGE_CURRENT }, kind === CHANGE_CURRENT);
+    assert.equal(values.byTopic.get('t').text(), '3');
+  }
 });

@@ -9,6 +9,8 @@ import unittest
 from support import LIMIT_S, Relay, new_topic, until
 
 import nexusd
+from nexusd._retained import Values
+from nexusd.generated import sidecar_pb2 as pb
 
 _FORKING = """
 import os, sys, nexusd
@@ -26,6 +28,17 @@ with nexusd.Client() as client:
 
 def state_threads() -> int:
     return sum(thread.name == "nexusd-state" for thread in threading.enumerate())
+
+
+class ValuesTest(unittest.TestCase):
+    def test_should_not_go_back_while_a_new_node_catches_up(self) -> None:
+        values = Values()
+        for kind, timestamp_ms in ((pb.CHANGE_CURRENT, 3), (pb.CHANGE_CURRENT, 1), (pb.CHANGE_SET, 2)):
+            is_load = kind == pb.CHANGE_CURRENT
+            message = pb.Message(topic="t", payload=b"%d" % timestamp_ms, timestamp_ms=timestamp_ms)
+            changes = [pb.RetainedChange(kind=kind, message=message)]
+            list(values.apply(pb.WatchRetainedResponse(changes=changes, caught_up=is_load), is_load))
+            self.assertEqual(values.by_topic["t"].payload, b"3")
 
 
 class StateTest(unittest.TestCase):

@@ -86,6 +86,8 @@ class Values:
         self._was_loaded = False
         # When the last load ended, or the last change arrived.
         self._changed_ms = 0.0
+        # What that time was when the present watch began. Its node may lag, and send older values as changes too.
+        self._outdated_ms = 0.0
         # The last removals, which a node that lags may not know yet.
         self._cleared: dict[str, _Version] = {}
         # The topics that the present watch has not named yet.
@@ -95,6 +97,7 @@ class Values:
         """Yields each change when the dict has it."""
         if is_first:
             self._unconfirmed = set(self.by_topic)
+            self._outdated_ms = self._changed_ms
         for change in response.changes:
             if (applied := self._apply(change)) is not None:
                 yield applied
@@ -114,11 +117,10 @@ class Values:
         known = self.by_topic.get(topic)
         # A present value can end with its node, and no newer version follows then.
         floor = self._cleared.get(topic) if known is None else None if known.holder else _version(known._raw)
-        is_current = change.kind == pb.CHANGE_CURRENT
-        # Timestamps of a hot topic run ahead of the clock, so only a value from before the last change is outdated.
-        if floor and _version(raw) < floor and (not is_current or raw.timestamp_ms > self._changed_ms):
+        # Timestamps of a hot topic run ahead of the clock, so only a value from before this watch is outdated.
+        if floor and _version(raw) < floor and raw.timestamp_ms > self._outdated_ms:
             floor = None
-        if not is_current:
+        if change.kind != pb.CHANGE_CURRENT:
             self._changed_ms = time.time() * 1000
         if not raw.payload:
             return self._remove(_REMOVALS.get(change.kind, "cleared"), raw)

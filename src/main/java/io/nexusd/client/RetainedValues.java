@@ -38,6 +38,9 @@ final class RetainedValues {
     /** When the last load ended, or the last change arrived. */
     private Instant changedAt = Instant.EPOCH;
 
+    /** What that time was when the present watch began. Its node may lag, and send older values as changes too. */
+    private Instant outdatedThrough = Instant.EPOCH;
+
     RetainedValues(Consumer<RetainedChange> listener) {
         this.listener = listener;
     }
@@ -49,6 +52,7 @@ final class RetainedValues {
     /** A further watch begins. */
     void reload() {
         unconfirmed = new HashSet<>(values.keySet());
+        outdatedThrough = changedAt;
     }
 
     void apply(WatchRetainedResponse response) {
@@ -84,9 +88,8 @@ final class RetainedValues {
         ReceivedMessage floor =
                 known == null ? cleared.get(topic) : known.holder().isEmpty() ? known : null;
         int order = floor == null ? 1 : BY_VERSION.compare(message, floor);
-        // Timestamps of a hot topic run ahead of the clock, so only a value from before the last change counts as
-        // outdated.
-        if (order < 0 && (!isCurrent || message.publishedAt().isAfter(changedAt))) {
+        // Timestamps of a hot topic run ahead of the clock, so only a value from before this watch is outdated.
+        if (order < 0 && message.publishedAt().isAfter(outdatedThrough)) {
             order = 1;
         }
         changedAt = isCurrent ? changedAt : Instant.now();
