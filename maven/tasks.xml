@@ -30,7 +30,7 @@
     <macrodef name="archive">
       <attribute name="program"/>
       <sequential>
-        <exec executable="sh" failifexecutionfails="false" timeout="120000" output="${out}/archive-@{program}.log">
+        <exec executable="sh" failifexecutionfails="false" timeout="300000" output="${out}/archive-@{program}.log">
           <env key="PATH" path="${java.home}/bin:${env.PATH}"/>
           <env key="NEXUSD_JAR" file="${out}/nexusd.jar"/>
           <arg file="bin/nexusd-archive"/>

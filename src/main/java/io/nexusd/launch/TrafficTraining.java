@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 final class TrafficTraining {
     /** Enough for the methods that run once in many messages. */
-    private static final int ROUNDS = 8_000;
+    private static final int ROUNDS = 3_000;
 
     private static final int ROUNDS_PER_JOB = 4;
 
