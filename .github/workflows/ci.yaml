@@ -63,7 +63,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: ./mvnw -B -ntp -Pcoverage test
+      - run: ./mvnw -B -ntp -Pcoverage -Dnexusd.long test
       - uses: actions/upload-artifact@v6
         with:
           name: coverage

@@ -17,6 +17,7 @@ import io.nexusd.config.ConfigLoader;
 import io.nexusd.config.LoadResult;
 import io.nexusd.security.AccessRules;
 import io.nexusd.security.Caller;
+import io.nexusd.testkit.LongRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** The components of the mesh work together, and the chart has their equivalents. */
+@LongRun
 class ComponentsTest {
     private static final String PRODUCTION = "k8s/examples/production";
 

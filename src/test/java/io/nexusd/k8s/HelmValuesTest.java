@@ -2,6 +2,7 @@ package io.nexusd.k8s;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.testkit.LongRun;
 import io.vertx.core.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.Yaml;
 
 /** Checks that each value of the chart is described in its README, validated by its schema, and has an effect. */
+@LongRun
 class HelmValuesTest {
     private static final Path VALUES = HelmChart.DIRECTORY.resolve("values.yaml");
     private static final Pattern LINE = Pattern.compile("( *)([A-Za-z]+):.*");

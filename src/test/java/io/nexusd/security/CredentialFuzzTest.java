@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.security.JwtVerifier.Refused;
 import io.nexusd.security.JwtVerifier.Verified;
+import io.nexusd.testkit.LongRun;
 import java.security.KeyPair;
 import java.util.List;
 import java.util.Random;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Random changes to token files, key sets and tokens. No change causes an exception, or makes a credential valid that nobody has granted.
  */
+@LongRun
 class CredentialFuzzTest {
     private static final int RUNS = 2000;
 

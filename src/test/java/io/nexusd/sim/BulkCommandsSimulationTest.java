@@ -14,6 +14,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.transport.grpc.ServiceNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands on many jobs that have options and lie on two servers. With disks, most of the jobs are only on the disk. */
 @Simulated
+@LongRun
 class BulkCommandsSimulationTest {
     private static final int JOBS_PER_SERVER = 60;
 

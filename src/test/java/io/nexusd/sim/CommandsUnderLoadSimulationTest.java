@@ -18,6 +18,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.transport.grpc.ServiceNames;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * payload. With disks, most of the jobs are only on the disk.
  */
 @Simulated
+@LongRun
 class CommandsUnderLoadSimulationTest {
     private static final int BATCH = 60;
     private static final List<Integer> FIRST = IntStream.range(0, BATCH).boxed().toList();

@@ -15,6 +15,7 @@ import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backlogs on disk: their shares, their purge, a start with less memory, and the retirement of their node. */
 @Simulated
+@LongRun
 class DiskBacklogSimulationTest {
     private static final String JOB = "x".repeat(20_000);
 

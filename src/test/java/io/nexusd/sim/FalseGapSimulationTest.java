@@ -4,10 +4,12 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import org.junit.jupiter.api.Test;
 
 /** A stored session that has missed nothing gets no gap when it changes its node. */
 @Simulated
+@LongRun
 class FalseGapSimulationTest {
     /** Three servers and a sidecar, with a sleeping device on the first server that has one message of the sidecar. */
     private static Simulation mesh() {

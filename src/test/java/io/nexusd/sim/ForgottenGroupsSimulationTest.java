@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Groups that nobody uses. */
 @Simulated
+@LongRun
 class ForgottenGroupsSimulationTest {
     private Simulation sim;
     private JobDesk desk;

@@ -10,6 +10,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Durable subscriptions and MQTT sessions keep every confirmed message, and what does not fit is refused. */
 @Simulated
+@LongRun
 class FullSessionsSimulationTest {
     private static final long MEMORY_BYTES = 32L << 20;
     private static final long DISK_BYTES = 48L << 20;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beyond the promise of delivery: each loss has a gap, and a gap has a loss, also when faults overlap. */
 @Simulated
+@LongRun
 class GapSimulationTest {
     @Test
     void shouldReportTheLossOfTheFirstMessageOfATopic() {

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.proto.sidecar.SubscriptionInfo;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failure detection and the spread of interest in sparse meshes. All limits are those of the virtual clock. */
 @Simulated
+@LongRun
 class GossipSimulationTest {
     private static final int DEFAULT_LIMIT = 32;
 

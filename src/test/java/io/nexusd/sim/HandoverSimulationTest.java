@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.Message;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a draining node has confirmed reaches other nodes, or is reported. */
 @Simulated
+@LongRun
 class HandoverSimulationTest {
 
     private static final int JOB_BYTES = 8192;

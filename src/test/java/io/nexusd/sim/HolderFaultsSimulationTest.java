@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import static java.time.Duration.ofMillis;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Ends of the nodes that hold a message, at the moment of its confirmation and during its handovers. */
 @Simulated
+@LongRun
 class HolderFaultsSimulationTest {
     private Simulation sim;
     private Random random;

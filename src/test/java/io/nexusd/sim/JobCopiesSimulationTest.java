@@ -11,6 +11,7 @@ import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a confirmation is worth when nodes are cut off or die. */
 @Simulated
+@LongRun
 class JobCopiesSimulationTest {
 
     @Test

@@ -16,6 +16,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Network;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of operators on jobs. With disks, the memory holds only a part of the jobs. */
 @Simulated
+@LongRun
 class JobOperationsSimulationTest {
     private Simulation sim;
     private JobDesk a;

@@ -30,6 +30,7 @@ import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each option of a job against each way in which a job enters, moves, leaves and is shown. The bridges have their rows in their own tests. */
 @Simulated
+@LongRun
 class JobOptionTableSimulationTest {
     private static final long DELAY = 120_000;
 

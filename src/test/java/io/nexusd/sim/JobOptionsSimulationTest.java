@@ -18,6 +18,7 @@ import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Delays, deduplication ids and order keys, with the default times. */
 @Simulated
+@LongRun
 class JobOptionsSimulationTest {
     private Simulation sim;
     private JobDesk a;

@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The promise of jobs, one failure at a time. One job in twenty is rejected once. */
 @Simulated
+@LongRun
 class JobSimulationTest {
     private Simulation sim;
     private Random random;

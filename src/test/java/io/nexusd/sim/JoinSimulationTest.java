@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node accepts before it has joined its mesh reaches the groups and subscribers that were there. */
 @Simulated
+@LongRun
 class JoinSimulationTest {
 
     private static Publisher startAndConnect(Simulation sim) {

@@ -13,6 +13,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an ordinary day does to confirmed jobs, with the default times and policies. */
 @Simulated
+@LongRun
 class KeptJobsSimulationTest {
     private Simulation sim;
     private JobDesk a;

@@ -13,6 +13,7 @@ import io.nexusd.proto.jobs.JobView;
 import io.nexusd.proto.jobs.PauseGroupRequest;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases that outlast nodes, for workers with streams and with polls. Node 0 owns the jobs at first, and the nodes 3 and 4 are sidecars. */
 @Simulated
+@LongRun
 class LeaseSimulationTest {
     private static final String TAKE = "jobs/take?group=w&filter=j/%23";
 

@@ -9,6 +9,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Links that stall, break or are slow: nothing is lost or repeated, and the order is kept. */
 @Simulated
+@LongRun
 class LinkSimulationTest {
     private static final int FLOOD = 100_000;
     private static final int STEP = 300;

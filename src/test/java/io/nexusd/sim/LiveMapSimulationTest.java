@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.client.Message;
 import io.nexusd.client.Presence;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * takes the changes and has no fault. The other nodes are two servers and a sidecar, and each node has a map that cannot move.
  */
 @Simulated
+@LongRun
 class LiveMapSimulationTest {
     private static final Duration MAX_AGE = ofSeconds(30);
     private static final String FLAG = "state/flag";

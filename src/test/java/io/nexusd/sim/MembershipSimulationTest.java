@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.nexusd.proto.sidecar.PeerInfo;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members, their interest and retained messages, while nodes come, go and are separated. */
 @Simulated
+@LongRun
 class MembershipSimulationTest {
     /** Far less than {@code discovery.peer-timeout-ms}. */
     private static final Duration AT_ONCE = ofSeconds(1);

@@ -10,6 +10,7 @@ import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriptions and sessions through a fault that falls into the recovery from another one. */
 @Simulated
+@LongRun
 class MessageOverlapSimulationTest {
     private static Application visit(Simulation sim, List<SubscriptionEvent> events) {
         Application visitor = sim.application(0);

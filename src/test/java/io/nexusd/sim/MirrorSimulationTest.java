@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sessions of a server are on the disk of a second server too, and continue there. */
 @Simulated
+@LongRun
 class MirrorSimulationTest {
     private static Simulation mesh(int size) {
         return new Simulation(1, size).set("data.dir", "data").set("mqtt.port", 1883);

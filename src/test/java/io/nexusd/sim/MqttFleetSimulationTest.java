@@ -13,6 +13,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sessions and online states of MQTT devices while nodes drain, pause and die. */
 @Simulated
+@LongRun
 class MqttFleetSimulationTest {
     private static final int DEVICES = Integer.getInteger("nexusd.devices", 60);
 

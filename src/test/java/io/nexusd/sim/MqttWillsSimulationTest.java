@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which node publishes the will of an MQTT client, and when. The payload of a will is the id of its client. */
 @Simulated
+@LongRun
 class MqttWillsSimulationTest {
     /** Large enough to tell by the memory of a node whether it has a replica. */
     private static final int WILL_BYTES = 4000;

@@ -13,6 +13,7 @@ import io.nexusd.proto.sidecar.AckResponse;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriptions with a name while their processes and nodes are replaced. */
 @Simulated
+@LongRun
 class NamesSimulationTest {
     private static SubscribeRequest.Builder plain() {
         return awaiting("t").setDurable("billing").setAcceptPositions(true);

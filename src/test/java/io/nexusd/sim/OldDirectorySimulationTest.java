@@ -5,11 +5,13 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A server starts with a directory that the mesh has left behind. */
 @Simulated
+@LongRun
 class OldDirectorySimulationTest {
     private static final int JOBS = 20;
 

@@ -16,6 +16,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ordered jobs beyond the memory of their holder, which takes about 40 of them. */
 @Simulated
+@LongRun
 class OrderedSpillSimulationTest {
     private static final int JOB_BYTES = 4000;
     private static final int BACKLOG_BYTES = 200_000;

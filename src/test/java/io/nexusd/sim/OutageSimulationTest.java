@@ -12,6 +12,7 @@ import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Names and MQTT sessions on nodes that are down for long, start one after the other, or start with less than before. */
 @Simulated
+@LongRun
 class OutageSimulationTest {
     private static void assertNoLoss(Simulation sim) {
         for (SimNode node : sim.nodes()) {

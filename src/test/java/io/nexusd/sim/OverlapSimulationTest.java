@@ -12,6 +12,7 @@ import io.nexusd.proto.admin.PurgeGroupResponse;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Stores;
+import io.nexusd.testkit.LongRun;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs through a fault that falls into the recovery from another one. */
 @Simulated
+@LongRun
 class OverlapSimulationTest {
     private static final int LARGE_BYTES = 64 * 1024;
 

@@ -11,6 +11,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backlog of a stored session lies on disk, is larger than the memory, and follows its session. */
 @Simulated
+@LongRun
 class PagedSessionsSimulationTest {
 
     private static final long MEMORY_BYTES = 16L << 20;

@@ -5,12 +5,14 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How long a publisher and a worker of ordered jobs pause, in the time of the simulation. */
 @Simulated
+@LongRun
 class PauseSimulationTest {
     private static final int BACKLOG = 6000;
 

@@ -10,6 +10,7 @@ import io.nexusd.client.Message;
 import io.nexusd.client.Presence;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Host;
+import io.nexusd.testkit.LongRun;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Present values through the ends of clients, connections and nodes. */
 @Simulated
+@LongRun
 class PresenceSimulationTest {
     private static Simulation mesh(long seed, boolean isSparse) {
         return (isSparse ? new Simulation(seed, 9).set("mesh.full-mesh-limit", 2) : new Simulation(seed, 3)).up();

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** All nodes end in any order and way, stay down for a second to a week, and start in any order, while clients use those that run. Odd seeds have sidecars. */
 @Simulated
+@LongRun
 class RandomOutageSimulationTest {
     private static final List<Duration> OUTAGES = List.of(ofSeconds(1), ofMinutes(10), ofDays(2), ofDays(7));
     private static final List<Duration> PAUSES = List.of(Duration.ZERO, ofMillis(150), ofSeconds(3), ofSeconds(40));

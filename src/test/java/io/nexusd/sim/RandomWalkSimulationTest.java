@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.ResumeSubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Rounds;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * cut, heal, retain, clear, expire. A cut may outlast the peer timeout.
  */
 @Simulated
+@LongRun
 class RandomWalkSimulationTest {
     private static final int STEPS = 60;
     private static final String FILTER = "walk/#";

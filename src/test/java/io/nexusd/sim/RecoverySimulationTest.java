@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Rounds;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promise of delivery, one failure at a time: within its limits nothing is lost, and no gap is reported. */
 @Simulated
+@LongRun
 class RecoverySimulationTest {
     private Simulation sim;
     private Random random;

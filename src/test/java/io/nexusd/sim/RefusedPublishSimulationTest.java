@@ -8,6 +8,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A publish that one group refuses is a job of no other group, and reaches no subscriber. */
 @Simulated
+@LongRun
 class RefusedPublishSimulationTest {
     private static final int SIDECAR = 2;
 

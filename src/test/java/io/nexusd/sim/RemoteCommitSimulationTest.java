@@ -11,6 +11,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A publish that a stored session wants is confirmed when the disks of that session have it, whichever node took it. */
 @Simulated
+@LongRun
 class RemoteCommitSimulationTest {
     /** Servers, followed by sidecars. */
     private static Simulation mesh(int servers, int sidecars) {

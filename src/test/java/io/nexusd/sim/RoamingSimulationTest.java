@@ -10,6 +10,7 @@ import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.sim.world.Journal;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** MQTT clients connect to random nodes, often to several at once, while nodes drain and are cut off. Even seeds have a sparse mesh. */
 @Simulated
+@LongRun
 class RoamingSimulationTest {
     private static final List<String> IDS = List.of("a", "b", "c");
 

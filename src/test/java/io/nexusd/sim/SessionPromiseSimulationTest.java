@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * get every confirmed message. Their backlogs lie in pages, and follow clients that come and go. Odd seeds have a sidecar.
  */
 @Simulated
+@LongRun
 class SessionPromiseSimulationTest {
 
     private static final String PADDING = " ".repeat(20_000);

@@ -10,6 +10,7 @@ import io.nexusd.client.ReceivedMessage;
 import io.nexusd.core.memory.Heap;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Applications get, list and watch retained messages. */
 @Simulated
+@LongRun
 class SharedStateSimulationTest {
     private static PublishRequest.Builder retained(String topic, String text) {
         return GrpcClient.message(topic, text).setRetain(true);

@@ -15,6 +15,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs through sidecars. The role server stands for a sidecar whose settings are still those of release 0.4. */
 @Simulated
+@LongRun
 class SidecarJobsSimulationTest {
     private Simulation sim;
 

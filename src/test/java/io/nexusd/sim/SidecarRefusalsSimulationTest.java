@@ -10,6 +10,7 @@ import io.nexusd.client.NexusdException;
 import io.nexusd.client.Subscribe;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sidecar that cannot serve says so, and no other failure becomes its own. */
 @Simulated
+@LongRun
 class SidecarRefusalsSimulationTest {
     /** The simulated clock begins with the year 2030. */
     private static final Instant AFTER_A_MINUTE = Instant.parse("2030-01-01T00:01:00Z");

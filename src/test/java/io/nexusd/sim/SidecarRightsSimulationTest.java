@@ -22,6 +22,7 @@ import io.nexusd.proto.survey.SurveyWire;
 import io.nexusd.security.CertificateNames;
 import io.nexusd.security.Pem;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.vertx.core.Future;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sidecars under the access rules of their servers. A parameter is {@code mesh.full-mesh-limit}. */
 @Simulated
+@LongRun
 class SidecarRightsSimulationTest {
     private static void assertRefused(GrpcClient client, String topic, Status.Code code) {
         assertThat(client.trySubscribe(GrpcClient.awaiting(topic)).awaitEnd().getCode())

@@ -14,6 +14,7 @@ import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.admin.RetireRequest;
 import io.nexusd.proto.admin.RetireResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions, wills and retained messages through the nodes 2 and 3, which have a lower rank than the servers 0 and 1. */
 @Simulated
+@LongRun
 class SidecarStateSimulationTest {
     private static Simulation mesh(boolean hasDisks, String role) {
         Simulation sim = new Simulation(1, 4).set("mqtt.port", SimNode.MQTT_PORT);

@@ -10,6 +10,7 @@ import io.nexusd.client.Receipt;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What applications get from twelve nodes on one ring. */
 @Simulated
+@LongRun
 class SparseSimulationTest {
     private static final int NODES = 12;
     private static final int NEIGHBOURS = 2;

@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Meshes in which all nodes are short of CPU time. */
 @Simulated
+@LongRun
 class StarvationSimulationTest {
     @Test
     void shouldAddNoWorkDuringAMinuteOfStarvation() {

@@ -9,6 +9,7 @@ import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
 import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Rounds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs in data directories, on disks that lose what was not committed. */
 @Simulated
+@LongRun
 class StoredJobsSimulationTest {
     private static final int SMALL_BACKLOG = 40_000;
 

@@ -12,6 +12,7 @@ import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriptions with a name in data directories, on disks that lose what was not committed. */
 @Simulated
+@LongRun
 class StoredNamesSimulationTest {
     private static Simulation mesh(long seed, int size) {
         return new Simulation(seed, size).set("data.dir", "data");

@@ -10,6 +10,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retained messages in data directories, on disks that lose what was not committed. */
 @Simulated
+@LongRun
 class StoredRetainedSimulationTest {
     private static Simulation mesh(long seed, int size) {
         return new Simulation(seed, size).set("data.dir", "data").set("mqtt.port", 1883);

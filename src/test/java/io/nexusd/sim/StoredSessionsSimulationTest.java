@@ -29,6 +29,7 @@ import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT sessions in data directories, on disks that lose what was not committed. */
 @Simulated
+@LongRun
 class StoredSessionsSimulationTest {
     private static final Duration SLOW_COMMIT = ofMillis(50);
 

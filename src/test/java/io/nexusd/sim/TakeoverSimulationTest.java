@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.proto.jobs.ActionResult;
 import io.nexusd.proto.jobs.JobState;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Things that happen while a new owner compares its copy with the other servers. */
 @Simulated
+@LongRun
 class TakeoverSimulationTest {
     /** The draining server keeps asking the other one about its replicas, so some answer is always open. */
     @Test

@@ -3,6 +3,7 @@ package io.nexusd.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tracked jobs are published, watched and cancelled while one node after the other fails. {@link TrackedLoad} has the rules. */
 @Simulated
+@LongRun
 class TrackedJobsSimulationTest {
     private static final int SEEDS = 1;
     private static final int FAULTS = 4;

@@ -5,6 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sidecar loses the owner of its jobs before the answer, and submits them again on its own side of a partition. */
 @Simulated
+@LongRun
 class TwinsSimulationTest {
     private static final int JOBS = 3;
     private static final int FIRST_OWNER = 0;

@@ -19,6 +19,7 @@ import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.jobs.JobView;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas on disk. The memory of a node holds about 20 of these jobs. */
 @Simulated
+@LongRun
 class TwoDisksSimulationTest {
     private static final int JOB_BYTES = 4000;
 

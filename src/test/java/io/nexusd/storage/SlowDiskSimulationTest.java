@@ -14,12 +14,14 @@ import io.nexusd.sim.Publisher;
 import io.nexusd.sim.SimNode;
 import io.nexusd.sim.Simulation;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.testkit.LongRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Simulated
+@LongRun
 class SlowDiskSimulationTest {
     private static List<String> namedAsSlow(Simulation sim) {
         return sim

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A test class that is too slow for every build. It runs with {@code -Dnexusd.lab=required} or when {@code -Dit.test} selects it, and is
- * otherwise left out and listed.
+ * A test class that is too slow for every build. It runs with {@code -Dnexusd.long} or {@code -Dnexusd.lab=required}, or when {@code -Dtest} or
+ * {@code -Dit.test} selects it, and is otherwise left out and listed.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

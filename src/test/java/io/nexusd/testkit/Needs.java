@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -75,8 +76,9 @@ public enum Needs {
             "a Kubernetes cluster that is named to them, see docs/internals/deployment-tests.md",
             () -> !System.getProperty("nexusd.kube.context", "").isBlank()),
     TIME(
-            "time: -Dnexusd.lab=required, or its name in -Dit.test",
-            () -> "required".equals(mode()) || System.getProperty("it.test") != null);
+            "time: -Dnexusd.long, or its name in -Dtest or -Dit.test",
+            () -> "required".equals(mode())
+                    || Stream.of("nexusd.long", "test", "it.test").anyMatch(name -> System.getProperty(name) != null));
 
     private static final Path LEFT_OUT = Path.of("target", "left-out");
 

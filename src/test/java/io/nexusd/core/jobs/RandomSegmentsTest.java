@@ -15,6 +15,7 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.sim.Seeds;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Servers through random faults that overlap, while jobs are published and done. One disk also goes back in time or loses rows. No job that
  * was confirmed on two disks is lost, and no node forgets an end or grants a job after it.
  */
+@LongRun
 class RandomSegmentsTest {
     private static final int[] PAUSES_MS = {0, 0, 20, 300, 1000, 3000, 7000, 70_000};
 

@@ -11,6 +11,7 @@ import io.nexusd.model.JobOutcome.Result;
 import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.JobQuestion;
 import io.nexusd.proto.jobs.TrackedState;
+import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sidecar loses both servers that have its job before the answer, and submits the job to a third one after it has run. */
+@LongRun
 class TwinMeshTest {
     private static final String SHOP = Tracked.digest("shop");
     private static final String[] TRACKED = {JobHeaders.KEEP_MS, Long.toString(HOUR), JobHeaders.TRACKED_BY, SHOP};

@@ -10,6 +10,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.nexusd.fuzz.FuzzTarget;
 import io.nexusd.junit.daemon.EmbeddedNode;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
  * After any messages, a daemon in this JVM answers the next request or has closed the socket, and it logs no error. Each line of an input is
  * a message in two frames, a binary one if it begins with {@code !}.
  */
+@LongRun
 class WebSocketFuzzTest extends FuzzTarget {
     private static final int LIMIT_S = 50;
     private static final int INPUTS_PER_SOCKET = 50;
