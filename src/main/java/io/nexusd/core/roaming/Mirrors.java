@@ -312,7 +312,7 @@ final class Mirrors {
         readBytes -= read.bytes;
     }
 
-    /** Whether sessions of a holder are to continue here, and have no commit of their own yet. A name without room goes on from its replica. */
+    /** Whether sessions of a holder are to continue here, and have no commit of their own yet. A name without room continues from its replica. */
     boolean hasWaitingSessions(NodeId holder) {
         Kept kept = byHolder.get(holder);
         return kept != null

@@ -209,7 +209,7 @@ final class Takeover {
         }
     }
 
-    /** Reports the waiting publishes as unconfirmed. The round goes on. */
+    /** Reports the waiting publishes as unconfirmed. The round continues. */
     void giveUp() {
         complete(covered, false);
         complete(later, false);

@@ -28,7 +28,7 @@ public final class Compaction {
     /** A job that is retried sooner is not worth a second write. */
     private static final long LONG_DELAY_NS = Duration.ofHours(1).toNanos();
 
-    /** A rollout or a failover is over after this time, and has the disks to itself until then. */
+    /** A rollout or a failover has ended after this time, and has the disks to itself until then. */
     private static final long WAIT_NS = Duration.ofMinutes(1).toNanos();
 
     /** A job at its new place, whose former place stays reserved until a replica has the new one. */
