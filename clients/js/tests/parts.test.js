@@ -47,7 +47,7 @@ test('should not let a map go back while its new node catches up', () => {
   const { CHANGE_CURRENT, CHANGE_SET } = sidecar.ChangeKind;
   const values = new RetainedValues(() => {});
   for (const [kind, timestampMs] of [[CHANGE_CURRENT, 3], [CHANGE_CURRENT, 1], [CHANGE_SET, 2]]) {
-    const message = sidecar.Message.create({ topic: 't', payload: Buffer.from(String(timestampMs)), timestampMs });
+    const message = new sidecar.Message({ topic: 't', payload: Buffer.from(String(timestampMs)), timestampMs });
     values.apply({ changes: [{ kind, message }], caughtUp: kind === CHANGE_CURRENT }, kind === CHANGE_CURRENT);
     assert.equal(values.byTopic.get('t').text(), '3');
   }
