@@ -478,7 +478,7 @@
       </build>
     </profile>
     <profile>
-      <!-- target/nexusd_VERSION_all.deb, see docs/operating/debian.md. A class of the tests writes its manual pages. -->
+      <!-- target/nexusd_VERSION_all.deb, see deploy/debian/README.md. A class of the tests writes its manual pages. -->
       <id>deb</id>
       <properties>
         <deb.directory>${project.build.directory}/deb</deb.directory>

@@ -30,7 +30,7 @@
     <move file="${out}/deb/zsh" tofile="${staged}/usr/share/zsh/vendor-completions"/>
     <move file="${out}/deb/man" tofile="${staged}/usr/share/man/man1"/>
     <copy file="deploy/debian/copyright" todir="${staged}/usr/share/doc/nexusd"/>
-    <copy file="docs/operating/debian.md" tofile="${staged}/usr/share/doc/nexusd/README.md"/>
+    <copy file="deploy/debian/README.md" tofile="${staged}/usr/share/doc/nexusd/README.md"/>
     <copy file="deploy/debian/lintian-overrides" tofile="${staged}/usr/share/lintian/overrides/nexusd"/>
     <copy file="CHANGELOG.md" tofile="${staged}/usr/share/doc/nexusd/changelog"/>
     <java classname="io.nexusd.deb.CommandPages" classpathref="maven.test.classpath" fork="true" failonerror="true">

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The package io.nexusd.client of the daemon's sources, with the classes that it needs. See docs/clients/java.md for its use and
+<!-- The package io.nexusd.client of the daemon's sources, with the classes that it needs. See clients/java/README.md for its use and
      docs/adr/0060-the-java-client-is-a-selection-of-classes.md for the reasons. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The JUnit extension that starts a mesh in the JVM of tests. See docs/clients/java.md for its use and
+<!-- The JUnit extension that starts a mesh in the JVM of tests. See clients/java/README.md for its use and
      docs/adr/README.md#smaller-decisions for the reasons. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>

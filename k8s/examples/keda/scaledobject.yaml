@@ -1,4 +1,4 @@
-# Scales the Deployment mailer with the jobs of the group mail, down to zero. See docs/operating/jobs.md#scaling-from-zero.
+# Scales the Deployment mailer with the jobs of the group mail, down to zero. See docs/operating/kubernetes.md#scaling-from-zero.
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:

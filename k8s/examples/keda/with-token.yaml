@@ -1,4 +1,4 @@
-# In place of scaledobject.yaml, for a mesh with access rules. See docs/operating/jobs.md#scaling-from-zero.
+# In place of scaledobject.yaml, for a mesh with access rules. See docs/operating/kubernetes.md#scaling-from-zero.
 apiVersion: keda.sh/v1alpha1
 kind: TriggerAuthentication
 metadata:

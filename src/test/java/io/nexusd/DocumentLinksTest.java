@@ -69,6 +69,22 @@ class DocumentLinksTest {
         assertThat(linksOf(Path.of("docs/README.md"))).containsAll(pages);
     }
 
+    /** {@code ReadmeExamplesIT} and the tests of the libraries run the examples of their pages. */
+    @Test
+    void shouldTakeTheWorkersOfTheGuideFromThePagesOfTheLibraries() throws IOException {
+        List<String> examples = CODE_BLOCK
+                .matcher(Files.readString(Path.of("docs/clients/guide.md")))
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        for (String language : List.of("python", "js", "go", "java")) {
+            assertThat(Files.readString(Path.of("clients", language, "README.md")))
+                    .contains(examples.stream()
+                            .filter(example -> example.startsWith("```" + language + "\n"))
+                            .toList());
+        }
+    }
+
     private static List<Path> sources() throws IOException {
         List<Path> sources = new ArrayList<>();
         for (String directory : List.of(

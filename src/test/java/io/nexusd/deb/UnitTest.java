@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UnitTest {
     private static final String UNIT = "deploy/debian/nexusd.service";
 
-    /** The maximum exposure level of systemd-analyze, times ten: 0 is best, 100 worst. docs/operating/debian.md has the current value. */
+    /** The maximum exposure level of systemd-analyze, times ten: 0 is best, 100 worst. deploy/debian/README.md has the current value. */
     private static final int EXPOSURE = 11;
 
     @Test
@@ -46,7 +46,7 @@ class UnitTest {
         Needs.SYSTEMD.require();
         assertThat(security(EXPOSURE).exitCode()).isZero();
         assertThat(security(EXPOSURE - 1).exitCode()).isNotZero();
-        assertThat(Files.readString(Path.of("docs/operating/debian.md")))
+        assertThat(Files.readString(Path.of("deploy/debian/README.md")))
                 .contains("exposure level of " + EXPOSURE / 10.0 + " ");
     }
 

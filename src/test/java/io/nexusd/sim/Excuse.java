@@ -39,7 +39,7 @@ enum Excuse {
     PAUSE_MISSED(
             "operating/failures.md",
             "It also ignores a pause or deletion that it has missed, until it meets a server that knows of it."),
-    MOVE_INCOMPLETE("operating/jobs.md", "An incomplete move splits the keys of its jobs");
+    MOVE_INCOMPLETE("reference/cli.md", "An incomplete move splits the keys of its jobs");
 
     /** The path below {@code docs}. */
     final String page;

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The promises of docs/concepts/safety.md and docs/operating/jobs.md, applied to the runs of {@link ModelJobs}. */
+/** The promises of docs/concepts/safety.md and docs/reference/cli.md, applied to the runs of {@link ModelJobs}. */
 final class OptionRules {
     /** Just within the default of {@code jobs.dedup-window-ms}. */
     private static final long WINDOW_NS = 295 * Reach.SECOND;

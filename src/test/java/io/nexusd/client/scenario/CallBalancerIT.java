@@ -277,7 +277,7 @@ class CallBalancerIT {
 
     private static Program nginx(Path directory, int port) throws IOException {
         String documented =
-                Files.readString(Path.of("docs/clients/grpc.md")).replaceFirst("(?s).*```nginx(.*?)```.*", "$1");
+                Files.readString(Path.of("docs/clients/guide.md")).replaceFirst("(?s).*```nginx(.*?)```.*", "$1");
         Path file = Files.writeString(
                 directory.resolve("nginx.conf"), """
                 daemon off; master_process off; pid nginx.pid; error_log stderr;

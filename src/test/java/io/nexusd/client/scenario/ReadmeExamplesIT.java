@@ -46,7 +46,7 @@ class ReadmeExamplesIT {
             new Manual("python", "clients/python/README.md", "jobs/a", true),
             new Manual("js", "clients/js/README.md", "orders/a", true),
             new Manual("go", "clients/go/README.md", "jobs/a", false),
-            new Manual("java", "docs/clients/java.md", "mail/a", false));
+            new Manual("java", "clients/java/README.md", "mail/a", false));
 
     /** Lingering child processes end when it is deleted. */
     @TempDir

@@ -76,7 +76,7 @@ class RunbookIT {
 
     @Test
     void shouldBillAllOrdersButTheDeletedOne(@TempDir Path dir) throws IOException {
-        Iterator<String> steps = Files.readAllLines(Path.of("docs/operating/jobs.md")).stream()
+        Iterator<String> steps = Files.readAllLines(Path.of("docs/operating/failures.md")).stream()
                 .filter(line -> line.startsWith("nexusd-cli "))
                 .iterator();
         String source = Files.readString(BILLING).replace("time.sleep(STEP_S)", "pass");

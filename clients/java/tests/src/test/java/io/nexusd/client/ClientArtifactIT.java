@@ -227,11 +227,11 @@ class ClientArtifactIT {
 
     @Test
     void shouldShowTheExampleInTheDocumentation() throws IOException {
-        assertThat(Files.readString(Path.of("docs/clients/java.md")))
+        assertThat(Files.readString(Path.of("clients/java/README.md")))
                 .contains("```java\n" + Files.readString(EXAMPLE.resolve(EXAMPLE_SOURCE)) + "```")
                 .contains("```java\n" + Files.readString(EXAMPLE.resolve(EXAMPLE_TEST)) + "```")
                 .contains("<version>" + version() + "</version>");
-        assertThat(Files.readString(Path.of("docs/clients/java.md")))
+        assertThat(Files.readString(Path.of("clients/java/README.md")))
                 .contains(Files.readString(EXAMPLE.resolveSibling("spring-example/src/main/java/example/Billing.java")))
                 .contains(
                         Files.readString(EXAMPLE.resolveSibling("spring-example/src/test/java/example/WithMesh.java")))
