@@ -12,7 +12,7 @@ import javax.management.NotificationEmitter;
 /**
  * Changes the size of the heap of the running JVM, which offers one way to do so: a full collection with other limits for the free part.
  * Under load, the serial collector would keep the heap so small that it copies messages in flight again and again, and G1 would grow it to
- * a gigabyte. See ADR 44. Used by one thread.
+ * a gigabyte. See docs/internals/tuning.md. Used by one thread.
  */
 final class HeapSizer {
     /** The heap of a loaded daemon with a full origin log. The young generation of the serial collector gets a third. */

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Returns unused memory to the operating system: that of the C library, which the compilers have used, and after a period of load that of
- * the heap. Under load it lets {@link HeapSizer} adjust the heap. Runs on its own thread; ADR 44 explains why options of the JVM do not
- * suffice.
+ * the heap. Under load it lets {@link HeapSizer} adjust the heap. Runs on its own thread; docs/internals/tuning.md explains why
+ * options of the JVM do not suffice.
  */
 final class HeapTrimmer implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(HeapTrimmer.class);
