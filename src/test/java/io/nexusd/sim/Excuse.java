@@ -31,7 +31,7 @@ enum Excuse {
             "Each side may accept the same deduplication id, so a publish that is answered as a duplicate may still run on the other side."),
     OPTIONS_WITHOUT_SUCCESSOR(
             "operating/failures.md",
-            "A server that ends with neither a working disk nor a server to succeed it forgets its deduplication ids, pauses and the order of its keys."),
+            "If a server without a working disk ends while no other server can take over, its deduplication ids, the pauses of its groups and the order of its keys are forgotten."),
     OPTIONS_ON_EMPTY_DISK("concepts/safety.md", "with an outdated or empty disk"),
     OPTIONS_ON_OUTDATED_DISK(
             "operating/failures.md",

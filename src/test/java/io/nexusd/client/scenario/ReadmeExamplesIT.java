@@ -209,8 +209,31 @@ class ReadmeExamplesIT {
     }
 
     @Test
-    void shouldDeliverTheJobOfTheFirstExampleAgainUnlessItIsAcknowledged() throws IOException {
-        String example = blocks("README.md", "python").get(0);
+    void shouldCompleteAJobWithTheWorkerOfTheReadme() throws IOException {
+        try (TestDaemon daemon = TestDaemon.onLoopback("readme-worker").start().awaitReady();
+                NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort());
+                Program worker = start(
+                        daemon,
+                        Stream.concat(
+                                        Stream.of("PYTHONUNBUFFERED=1"),
+                                        python(blocks("README.md", "python").get(0)).stream())
+                                .toList(),
+                        "")) {
+            Application.waitFor(
+                    "the worker", () -> daemon.body("/api/v1/groups").contains("mailers"));
+            client.publish(Message.of("mail/welcome", "ada@example.com").requireJob());
+            worker.awaitLines("mail to ada@example.com", 1);
+            Application.waitFor(
+                    "the acknowledgement", () -> daemon.body("/api/v1/groups").contains("\"done\":1,"));
+        }
+    }
+
+    @Test
+    void shouldDeliverTheJobOfALoopAgainUnlessItIsAcknowledged() throws IOException {
+        String example = blocks("docs/concepts/jobs.md", "python").stream()
+                .filter(block -> block.contains("job.ack()"))
+                .findFirst()
+                .orElseThrow();
         String forgetful = example.replaceFirst(".*job\\.ack\\(\\).*\n", "").replace("ada@", "bob@");
         try (TestDaemon daemon = TestDaemon.onLoopback("readme").start().awaitReady();
                 NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
