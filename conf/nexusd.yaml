@@ -472,7 +472,8 @@ data:
   # Size of the stored data from which publishes that need the disk are refused.
   # Value: an integer from 65536 to 1099511627776 or a size such as 64K, 50M or 1G (powers of 1024).
   max-bytes: # 1073741824
-  # Whether the directory survives the loss of its host, as a network volume does. Only then does it count for jobs.min-copies.
+  # Whether the directory survives the loss of its host, as a network volume does. The disk then counts as a second copy for
+  # jobs.min-copies.
   # Value: true or false.
   outlives-host: # false
 

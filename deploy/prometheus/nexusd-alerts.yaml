@@ -209,7 +209,7 @@ groups:
           severity: warning
         annotations:
           summary: "The durable subscription {{ $labels.name }} is {{ $value | humanizeDuration }} behind"
-          description: "It loses messages when its queue is full or it expires. Start its subscriber, or remove it with nexusd-cli DURABLES DELETE."
+          description: "When it is full, the publishes on its topics are refused. Start its subscriber, or remove it with nexusd-cli DURABLES DELETE."
       - alert: NexusdJobsWithoutCopy
         expr: nexusd_jobs_copies == 1 and nexusd_jobs_bytes > 0 or nexusd_jobs_unreplicated > 0
         for: 5m
@@ -335,7 +335,7 @@ groups:
           severity: critical
         annotations:
           summary: "The bridge {{ $labels.instance }} cannot be scraped"
-          description: "It has stopped or its admin port is unreachable. The daemon keeps messages for it only for a limited time."
+          description: "It has stopped or its admin port is unreachable. The messages of its sinks wait in the mesh, and publishes are refused when that room is full."
       - alert: NexusdBridgeRouteStopped
         expr: nexusd_bridge_route_running == 0
         for: 5m
@@ -343,7 +343,7 @@ groups:
           severity: critical
         annotations:
           summary: "The route {{ $labels.route }} of the bridge {{ $labels.instance }} does not run"
-          description: "/readyz has the reason. Messages wait in the queue of the daemon, which drops some when it is full."
+          description: "/readyz has the reason. The messages of a sink wait in the mesh, and publishes are refused when that room is full."
       - alert: NexusdBridgeLosesMessages
         expr: sum by (instance, route) (increase(nexusd_bridge_dropped_total{reason!="returned"}[10m])) > 0
         labels:

@@ -29,7 +29,7 @@ public final class DataKeys {
                     "data.outlives-host",
                     ValueTypes.trueOrFalse(),
                     "core.routing",
-                    "Whether the directory survives the loss of its host, as a network volume does. Only then does it count for jobs.min-copies.")
+                    "Whether the directory survives the loss of its host, as a network volume does. The disk then counts as a second copy for jobs.min-copies.")
             .defaultsTo(false);
 
     private DataKeys() {}
