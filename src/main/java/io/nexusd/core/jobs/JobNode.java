@@ -34,12 +34,12 @@ import io.nexusd.core.jobs.operations.GroupCensus;
 import io.nexusd.core.jobs.operations.GroupWarnings;
 import io.nexusd.core.jobs.operations.JobChanges;
 import io.nexusd.core.jobs.operations.JobOperations;
+import io.nexusd.core.jobs.operations.MeteredGroups;
 import io.nexusd.core.jobs.replication.IdTable;
 import io.nexusd.core.jobs.replication.Replication;
 import io.nexusd.core.jobs.store.ClockSteps;
 import io.nexusd.core.jobs.store.Compaction;
 import io.nexusd.core.jobs.store.GroupQueue;
-import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
 import io.nexusd.core.jobs.store.JobRetention;
 import io.nexusd.core.jobs.store.JobStore;
@@ -98,6 +98,7 @@ public final class JobNode {
     private final Pollers pollers;
     private final GroupMembers members;
     private final GroupCensus census;
+    private final MeteredGroups metered;
     private final KeyHolders holders;
     private final Format1 format1;
     private final Resends resends;
@@ -180,6 +181,7 @@ public final class JobNode {
                 replication.whereabouts(),
                 this::away,
                 () -> this.rules.isDiskACopy());
+        metered = new MeteredGroups(groups, store, census);
         submitted = new Submitted(parts, admissions, intake, post, () -> this.rules);
         holders = new KeyHolders(parts, submitted::isBusy, format1);
         submitter = new Submitter(parts, holders, post, () -> this.rules);
@@ -257,6 +259,10 @@ public final class JobNode {
 
     public GroupCensus census() {
         return census;
+    }
+
+    public MeteredGroups metered() {
+        return metered;
     }
 
     public Replication replication() {
@@ -576,12 +582,7 @@ public final class JobNode {
 
     /** The number of jobs that no session has. */
     public long queued() {
-        return store.queues().stream()
-                        .mapToLong(queue -> (long) queue.queued()
-                                + queue.jobs(Job.State.FAILED).size()
-                                + queue.jobs(Job.State.DETACHED).size())
-                        .sum()
-                + store.spilled();
+        return store.unleased() + store.spilled();
     }
 
     /** The memory of the jobs that this node owns, with their ids and keys. */
@@ -602,6 +603,11 @@ public final class JobNode {
     /** The memory of the table of groups. */
     public long groupBytes() {
         return groups.bytes()
+                + members.bytes()
+                + metered.bytes()
+                + retention.bytes()
+                + paging.bytes()
+                + grants.bytes()
                 + pauses.bytes()
                 + pollers.bytes()
                 + leases.bytes()
@@ -637,10 +643,6 @@ public final class JobNode {
     public long unreplicated() {
         return rules.isDiskACopy() || store.spilled() == 0
                 ? 0
-                : Math.min(
-                        store.spilled(),
-                        replication.whereabouts().singleCopies().values().stream()
-                                .mapToLong(Long::longValue)
-                                .sum());
+                : Math.min(store.spilled(), replication.whereabouts().allSingleCopies());
     }
 }

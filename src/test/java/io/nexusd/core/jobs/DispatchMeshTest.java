@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs;
 
+import static io.nexusd.core.jobs.JobFixture.DAY;
 import static io.nexusd.core.jobs.JobFixture.GROUP;
 import static io.nexusd.core.jobs.JobFixture.JOB_BYTES;
 import static io.nexusd.core.jobs.JobFixture.MINUTE;
@@ -11,7 +12,9 @@ import static io.nexusd.model.JobHeaders.ORDER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Jobs;
+import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.intake.Acceptance;
+import io.nexusd.core.jobs.operations.MeteredGroups;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.Copies;
 import io.nexusd.model.DrainPhase;
@@ -27,6 +30,7 @@ import io.nexusd.proto.jobs.Pause;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Figures;
+import io.nexusd.sim.world.Stores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -348,14 +352,37 @@ class DispatchMeshTest {
             owner.work("$share/g" + i + "/" + (i < 3 ? "idle" : "x"), Result.DONE);
         }
         owner.publish("x");
-        assertThat(owner.node.census().foremost(3))
-                .map(Figures::getGroup)
-                .containsExactly(GROUP, "$share/g3/x", "$share/g4/x");
-        assertThat(owner.node.census().foremost(11)).hasSize(11);
-        assertThat(owner.node.census().foremost(20))
-                .map(Figures::getGroup)
-                .hasSize(13)
-                .endsWith("$share/g0/idle", "$share/g1/idle");
+        assertThat(foremost(3)).map(Figures::getGroup).containsExactly(GROUP, "$share/g3/x", "$share/g4/x");
+        assertThat(foremost(11)).map(Figures::getGroup).hasSize(11).noneMatch(group -> group.endsWith("idle"));
+        assertThat(foremost(20)).map(Figures::getGroup).hasSize(13).contains("$share/g0/idle", "$share/g1/idle");
+    }
+
+    @Test
+    void shouldReadTheFiguresOfAGroupOnlyWhileTheyChange() {
+        String other = "$share/other/x";
+        MeteredGroups metered = owner.node.metered();
+        owner.work(other, Result.DONE);
+        assertThat(metered.next(10).figures()).map(Figures::getGroup).containsExactlyInAnyOrder(GROUP, other);
+        assertThat(metered.next(10).figures()).isEmpty();
+
+        owner.publish("x");
+        metered.next(10);
+        mesh.pass(2 * SECOND);
+        assertThat(metered.next(10).figures()).singleElement().matches(figures -> figures.getOldestAgeMs() >= SECOND);
+
+        owner.work(other, Result.DONE);
+        assertThat(metered.next(10).figures()).map(Figures::getDone).containsExactly(1L);
+        assertThat(metered.next(10).figures()).isEmpty();
+
+        mesh.skip(5 * DAY);
+        assertThat(metered.next(10).ended()).containsExactly(other);
+    }
+
+    /** The figures of the groups that have meters after a start with a limit. */
+    private List<Figures> foremost(int limit) {
+        GroupTable groups = (GroupTable) Stores.field(owner.node, "groups");
+        MeteredGroups metered = new MeteredGroups(groups, owner.node.store(), owner.node.census());
+        return metered.next(limit).figures();
     }
 
     @Test

@@ -61,7 +61,7 @@ class RemovalTest {
                         "Batch.add",
                         "Room.displace",
                         "Room.dropOfLarger");
-        assertThat(places(Removal.End.RETENTION)).containsOnly("JobRetention.tick", "JobRetention.expire");
+        assertThat(places(Removal.End.RETENTION)).containsOnly("JobRetention.expireFailed", "JobRetention.expire");
     }
 
     @Test

@@ -63,11 +63,7 @@ public final class ClaimWaits {
 
     /** The workers for which a restart would have to wait. */
     public int workers() {
-        return Math.max(formerWorkers, presentWorkers());
-    }
-
-    private int presentWorkers() {
-        return groups.all().stream().mapToInt(GroupTable.Group::workers).sum();
+        return Math.max(formerWorkers, groups.workers());
     }
 
     /** Returns whether a wait has ended. */
@@ -79,7 +75,7 @@ public final class ClaimWaits {
         boolean isOver = formerWorkers > 0 && orderedUntilNs - nowNs <= 0;
         if (isOver) {
             formerWorkers = 0;
-        } else if (formerWorkers > 0 && presentWorkers() >= formerWorkers) {
+        } else if (formerWorkers > 0 && groups.workers() >= formerWorkers) {
             orderedUntilNs = Math.min(orderedUntilNs, nowNs + CLAIM_NS);
         }
         isOver |= untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0);

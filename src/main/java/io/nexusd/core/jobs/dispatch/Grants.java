@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.dispatch;
 import io.nexusd.codec.JobCodec;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Waves;
+import io.nexusd.core.jobs.context.Deadlines;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobPost;
 import io.nexusd.core.jobs.context.Removal;
@@ -64,6 +65,10 @@ public final class Grants {
     }
 
     private final Map<GroupQueue, Offers> offers = new HashMap<>();
+
+    /** When the queues that are not among the changed ones have to be offered again. */
+    private final Deadlines deadlines = new Deadlines();
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final GroupMembers members;
@@ -113,6 +118,10 @@ public final class Grants {
         claims = attempts.claims;
         waiting = new WaitingPulls(peers.clock());
         store.segments().setWaits(this::awaitsAnswers, claims::awaits);
+        store.onQueueRemoved(queue -> {
+            offers.remove(queue);
+            deadlines.remove(queue.group);
+        });
     }
 
     private Offers offers(GroupQueue queue) {
@@ -219,7 +228,11 @@ public final class Grants {
                     });
                 }
             }
-            return !isDueHere && offers(queue).asked.isEmpty() && !queue.isDueBy(nowNs + DUE_SOON_NS);
+            boolean rests = !isDueHere && offers(queue).asked.isEmpty() && !queue.isDueBy(nowNs + DUE_SOON_NS);
+            if (rests) {
+                queue.forNextEnds(endNs -> deadlines.add(queue.group, endNs - DUE_SOON_NS));
+            }
+            return rests;
         });
         return isUncertain
                 || isThawing
@@ -230,14 +243,13 @@ public final class Grants {
 
     /** To be called about once a second. */
     public void tick() {
-        offers.keySet().removeIf(queue -> !queue.equals(store.queue(queue.group)));
+        deadlines
+                .takeDue(peers.clock().nowNs())
+                .forEach(group -> store.changed().add(store.queue(group)));
+    }
 
-        long soonNs = peers.clock().nowNs() + DUE_SOON_NS;
-        for (GroupQueue queue : store.queues()) {
-            if (queue.isDueBy(soonNs)) {
-                store.changed().add(queue);
-            }
-        }
+    public long bytes() {
+        return deadlines.bytes();
     }
 
     /** Returns whether a node is to learn of the jobs of a queue now. It then counts as having got the offer. */

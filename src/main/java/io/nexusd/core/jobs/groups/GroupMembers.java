@@ -2,6 +2,7 @@ package io.nexusd.core.jobs.groups;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Spread;
+import io.nexusd.core.jobs.context.Deadlines;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.groups.GroupTable.Absence;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
@@ -61,6 +62,9 @@ public final class GroupMembers {
 
     /** By name, when the members were lost that have neither returned nor restarted. */
     private final Map<String, Long> lostNs = new BoundedMap<>(1024);
+
+    /** When the absence of the next failed node ends, for each group that awaits one. */
+    private final Deadlines absences = new Deadlines();
 
     private final Rosters rosters;
     /** Each revision is relayed, because the next one builds on it. */
@@ -174,7 +178,7 @@ public final class GroupMembers {
                 .or(() -> here.stream()
                         .flatMap(worker -> worker.whenFull.stream())
                         .findFirst());
-        long idleMs = group.isWanted() ? 0 : (peers.clock().nowNs() - group.idleFromNs()) / 1_000_000;
+        long idleMs = group.isIdle() ? (peers.clock().nowNs() - group.idleFromNs()) / 1_000_000 : 0;
         return GroupState.newBuilder()
                 .setGroup(group.key)
                 .setWorkers(here.size())
@@ -315,7 +319,7 @@ public final class GroupMembers {
                     .removeIf(one -> one.getKey().equals(peer)
                             || endpoint.equals(Optional.of(one.getValue().endpoint())))) {
                 group.idleSinceNs = peers.clock().nowNs();
-                group.isCutOff &= !group.absent.isEmpty();
+                onAbsencesChanged(group);
             }
         }
         rosters.whole(peer).ifPresent(roster -> {
@@ -347,8 +351,16 @@ public final class GroupMembers {
                 group.absent.put(
                         peer, new Absence(failed.get().mesh(), peers.clock().nowNs() + ABSENCE_NS));
                 group.isCutOff |= wanted && group.workers == 0 && !group.isDeclared && !peers.isRefused(peer);
+                onAbsencesChanged(group);
             }
         }
+    }
+
+    private void onAbsencesChanged(Group group) {
+        group.isCutOff &= !group.absent.isEmpty();
+        absences.remove(group.key);
+        group.absent.values().forEach(absence -> absences.add(group.key, absence.untilNs()));
+        groups.changes().add(group.key);
     }
 
     private boolean mayHaveOwnedJobs(NodeId peer) {
@@ -372,12 +384,17 @@ public final class GroupMembers {
     public void tick() {
         rosters.trim();
         long nowNs = peers.clock().nowNs();
-        for (Group group : groups.all()) {
-            if (!group.absent.isEmpty()) {
+        for (String key : absences.takeDue(nowNs)) {
+            Group group = groups.get(key);
+            if (group != null) {
                 group.absent.values().removeIf(absence -> absence.untilNs() - nowNs <= 0);
-                group.isCutOff &= !group.absent.isEmpty();
+                onAbsencesChanged(group);
             }
         }
+    }
+
+    public long bytes() {
+        return absences.bytes();
     }
 
     /** The members that have a group, or have recently had it. */

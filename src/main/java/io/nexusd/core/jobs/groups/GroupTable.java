@@ -52,6 +52,9 @@ public final class GroupTable {
         /** Whether its last workers have fallen silent with their node. */
         boolean isCutOff;
 
+        /** Whether it had delayed jobs at the last tick. Its retention begins when the last of these is due. */
+        boolean hasDelayedJobs;
+
         /** Whether its retention has ended. It collects nothing, and is known only for its failed jobs. */
         boolean isExpired;
 
@@ -137,6 +140,11 @@ public final class GroupTable {
             return workers > 0 || isDeclared;
         }
 
+        /** Whether its retention is running. */
+        public boolean isIdle() {
+            return !isWanted() && !hasDelayedJobs;
+        }
+
         /** Whether a node that is away may still declare it, so that its jobs stay. */
         public boolean mayBeDeclared() {
             return !declarers.isEmpty();
@@ -161,7 +169,9 @@ public final class GroupTable {
     /** The names whose groups have changed since {@link #takeChangedNames}. */
     private final Set<String> changedNames = new LinkedHashSet<>();
 
+    private final GroupChanges changes = new GroupChanges();
     private Runnable onFull = () -> {};
+    private int workers;
     private long bytes;
     private long revision;
     /** When groups ended here, so that one that returns gets no message twice. */
@@ -183,6 +193,15 @@ public final class GroupTable {
 
     public List<Group> named(String name) {
         return byName.getOrDefault(name, List.of());
+    }
+
+    public GroupChanges changes() {
+        return changes;
+    }
+
+    /** The workers of all groups on all nodes. */
+    public int workers() {
+        return workers;
     }
 
     public List<String> takeChangedNames() {
@@ -223,6 +242,7 @@ public final class GroupTable {
                     .add(group);
             changedNames.add(group.shared.group());
             bytes += sizeOf(group);
+            changes.add(key);
             store(group);
         }
         return groups.get(key);
@@ -238,7 +258,9 @@ public final class GroupTable {
         }
         Collection<GroupState> states = group.nodes.values();
         boolean wasDeclared = group.isDeclared;
+        workers -= group.workers;
         group.workers = states.stream().mapToInt(GroupState::getWorkers).sum();
+        workers += group.workers;
         group.isDeclared = states.stream().anyMatch(GroupState::getDeclared);
         group.retries = states.stream()
                 .flatMap(one -> RetryPolicy.parse(one.getRetries()).stream())
@@ -249,6 +271,7 @@ public final class GroupTable {
                     states.stream().mapToLong(GroupState::getMembersHash).sum();
         }
         revision++;
+        changes.add(group.key);
         changedNames.add(group.shared.group());
         group.isExpired &= !group.isWanted();
         if (!group.isExpired) {
@@ -291,6 +314,7 @@ public final class GroupTable {
                 names.remove(name);
             }
             group.declarers = names;
+            changes.add(group.key);
             bytes += declares ? DECLARER_BYTES : -DECLARER_BYTES;
             disk.put(Table.DECLARERS, group.key, 0, Bytes.utf8(String.join("\n", names)), null);
         }
@@ -317,11 +341,25 @@ public final class GroupTable {
         disk.delete(Table.DECLARERS, group.key, 0, 0);
         byName.computeIfPresent(group.shared.group(), (name, all) -> all.remove(group) && all.isEmpty() ? null : all);
         bytes -= sizeOf(group);
+        workers -= group.workers;
         expire(group);
     }
 
     /** Restarts the time for which a group lasts without workers, because an operator attends to it. */
     public void touch(Group group) {
+        restart(group);
+        changes.add(group.key);
+    }
+
+    /** To be called in each tick in which the jobs of a group have changed. */
+    public void setDelayedJobs(Group group, boolean hasAny) {
+        if (hasAny || group.hasDelayedJobs) {
+            restart(group);
+        }
+        group.hasDelayedJobs = hasAny;
+    }
+
+    private void restart(Group group) {
         group.idleSinceNs = clock.nowNs();
         group.isExpired = false;
         index.put(group);
@@ -332,6 +370,7 @@ public final class GroupTable {
         group.isExpired = true;
         index.remove(group);
         changedNames.add(group.shared.group());
+        changes.add(group.key);
         ended.put(group.key, clock.next());
     }
 

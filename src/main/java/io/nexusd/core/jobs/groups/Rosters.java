@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * The latest roster of each node that has had a member of a group, this one included. Those of nodes that are no members are kept for some
@@ -26,10 +27,12 @@ final class Rosters {
         PREMATURE
     }
 
-    private record Entry(GroupState state, long atNs) {}
-
     private static final class Kept {
-        private final Map<String, Entry> groups = new LinkedHashMap<>();
+        private final Map<String, GroupState> groups = new LinkedHashMap<>();
+
+        /** When each empty state was stated, the oldest first. */
+        private final SequencedMap<String, Long> emptiedNs = new LinkedHashMap<>();
+
         private long revision;
         private long presentNs;
         private boolean wasMember;
@@ -66,11 +69,17 @@ final class Rosters {
         kept = byNode.computeIfAbsent(new NodeId(roster.getNode()), node -> new Kept());
         if (roster.getWhole()) {
             kept.groups.clear();
+            kept.emptiedNs.clear();
         }
         kept.revision = roster.getRevision();
         kept.presentNs = peers.clock().nowNs();
         for (GroupState state : roster.getGroupsList()) {
-            kept.groups.put(state.getGroup(), new Entry(state, kept.presentNs));
+            kept.groups.put(state.getGroup(), state);
+            if (isEmpty(state)) {
+                kept.emptiedNs.putLast(state.getGroup(), kept.presentNs);
+            } else {
+                kept.emptiedNs.remove(state.getGroup());
+            }
         }
         return Verdict.NEW;
     }
@@ -81,8 +90,7 @@ final class Rosters {
                         .setNode(node.value())
                         .setRevision(kept.revision)
                         .setWhole(true)
-                        .addAllGroups(
-                                kept.groups.values().stream().map(Entry::state).toList())
+                        .addAllGroups(kept.groups.values())
                         .build());
     }
 
@@ -109,9 +117,7 @@ final class Rosters {
 
     /** The state of a group on a node that has members of it, or has recently had some. */
     Optional<GroupState> state(NodeId node, String group) {
-        return Optional.ofNullable(byNode.get(node))
-                .map(kept -> kept.groups.get(group))
-                .map(Entry::state);
+        return Optional.ofNullable(byNode.get(node)).map(kept -> kept.groups.get(group));
     }
 
     /** The nodes for which there is a {@link #state} of a group. */
@@ -127,7 +133,10 @@ final class Rosters {
         long nowNs = peers.clock().nowNs();
         byNode.forEach((node, kept) -> {
             kept.presentNs = isPresent(node) ? nowNs : kept.presentNs;
-            kept.groups.values().removeIf(entry -> nowNs - entry.atNs() > MEMORY_NS && Rosters.isEmpty(entry.state()));
+            while (!kept.emptiedNs.isEmpty()
+                    && nowNs - kept.emptiedNs.firstEntry().getValue() > MEMORY_NS) {
+                kept.groups.remove(kept.emptiedNs.pollFirstEntry().getKey());
+            }
         });
         byNode.values().removeIf(kept -> nowNs - kept.presentNs > MEMORY_NS);
     }

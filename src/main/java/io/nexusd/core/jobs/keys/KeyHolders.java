@@ -47,7 +47,7 @@ public final class KeyHolders {
     private static final long FIRST_PAUSE_NS = 10_000_000L;
     private static final int MAX_DOUBLINGS = 6;
     private static final long RETRY_NS = 250_000_000L;
-    private static final int CLAIM_BYTES = 700;
+    private static final int CLAIM_BYTES = 750;
 
     /** With the pauses between inquiries, a node waits about a second for a claimant with more jobs. */
     private static final int MAX_CONCESSIONS = 7;
@@ -68,6 +68,7 @@ public final class KeyHolders {
     private final Predicate<String> hasUnconfirmed;
     private final Format1Keys format1;
     private final Polls<KeyState> polls;
+    private final ClaimReviews reviews;
     private final Map<String, KeyClaim> claims = new LinkedHashMap<>();
 
     /** The claims for which something may have to be done. */
@@ -93,6 +94,7 @@ public final class KeyHolders {
         ids = replication.ids();
         this.hasUnconfirmed = hasUnconfirmed;
         this.format1 = format1;
+        reviews = new ClaimReviews(parts);
         polls = new Polls<>(peers, KeyState.getDefaultInstance(), NotePeers.PATIENCE_NS, Integer.MAX_VALUE);
         store.segments().onKeyedJobs(this::onKeysMoved);
         replication.onIdsMoved(this::onKeysMoved);
@@ -116,8 +118,10 @@ public final class KeyHolders {
     }
 
     public KeyClaim claim(String group) {
-        return claims.computeIfAbsent(
-                group, name -> new KeyClaim(name, peers.clock().nowNs()));
+        return claims.computeIfAbsent(group, name -> {
+            reviews.onAdded(name);
+            return new KeyClaim(name, peers.clock().nowNs());
+        });
     }
 
     public Collection<KeyClaim> claims() {
@@ -127,6 +131,7 @@ public final class KeyHolders {
     /** Has the holder of a group found, because this node has got keys for it. */
     public KeyClaim attend(String group) {
         unsettled.add(claim(group));
+        reviews.request(group);
         return claim(group);
     }
 
@@ -576,13 +581,20 @@ public final class KeyHolders {
 
     /** To be called about once a second. */
     public void tick() {
-        for (KeyClaim claim : List.copyOf(claims.values())) {
+        if (isAnnouncementDue || (ids.holdsAny() && (peers.placement().isOutranked() || hasWorseDisk()))) {
+            attendAll();
+        }
+        unsettled.forEach(claim -> reviews.request(claim.group));
+        for (String name : reviews.next()) {
+            KeyClaim claim = claim(name);
+            unsettled.add(claim);
             if (groups.named(claim.group).isEmpty()
                     && ids.table().of(claim.group).isEmpty()
                     && !hasKeys(claim)
                     && !claim.isWanted
                     && claim.poll == 0) {
                 unsettled.remove(claims.remove(claim.group));
+                reviews.onRemoved(name);
                 ids.setHeld(claim.group, false);
                 store.keyQueues().setHeld(claim.group, false);
                 disk.delete(Table.KEY_HOLDERS, claim.group, 0, 0);
@@ -592,9 +604,12 @@ public final class KeyHolders {
             claim.isWanted = false;
             claim.isLendingDue = true;
             warnIfStalled(claim);
+            // Time alone ends a stall, and a loan of ids.
+            if (claim.stalledTicks > 0 || (!isOwn(claim) && whereabouts.ownsIds(name))) {
+                reviews.request(name);
+            }
         }
         isAnnouncementDue = false;
-        attendAll();
     }
 
     private void warnIfStalled(KeyClaim claim) {

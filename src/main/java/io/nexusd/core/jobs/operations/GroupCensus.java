@@ -49,6 +49,7 @@ public final class GroupCensus {
     private final JobDisk disk;
     private final BooleanSupplier isDiskACopy;
     private final Polls<List<Figures>> polls;
+    private final GroupQueue noJobs = GroupQueue.empty();
 
     public GroupCensus(
             NotePeers peers,
@@ -192,64 +193,47 @@ public final class GroupCensus {
         return figures(groups.all());
     }
 
-    /** The figures of some groups on this node: first those in use, then those with jobs, then a tenth as many others. */
-    public List<Figures> foremost(int limit) {
-        if (groups.all().isEmpty()) {
-            return List.of();
-        }
-        List<Group> chosen = new ArrayList<>();
-        groups.all().stream().filter(Group::isWanted).limit(limit).forEach(chosen::add);
-        groups.all().stream()
-                .filter(group -> !group.isWanted() && store.has(group.key))
-                .limit(limit - chosen.size())
-                .forEach(chosen::add);
-        groups.all().stream()
-                .filter(group -> !group.isWanted() && !store.has(group.key))
-                .limit(Math.min(limit / 10, limit - chosen.size()))
-                .forEach(chosen::add);
-        return figures(chosen);
-    }
-
     private List<Figures> figures(Collection<Group> named) {
         Map<String, Long> singleCopies = isDiskACopy.getAsBoolean() ? Map.of() : whereabouts.singleCopies();
-        List<Figures> figures = new ArrayList<>();
         List<String> absent = away.get();
         Map<String, Long> missing = whereabouts.missingJobs();
-        GroupQueue none = GroupQueue.empty();
-        for (Group group : named) {
-            GroupQueue queue = Objects.requireNonNullElse(store.queue(group.key), none);
-            DiskBacklog.OfGroup onDisk = store.backlog().of(group.key);
-            GroupState own = group.nodes().get(peers.self());
-            long running = queue.jobs(Job.State.LEASED).stream()
-                            .filter(job -> !job.isLeaving())
-                            .count()
-                    + queue.jobs(Job.State.DETACHED).size();
-            long ageMs =
-                    queue.oldest() == null ? 0 : ageMs(queue.oldest().message().unpack());
-            figures.add(Figures.newBuilder()
-                    .setGroup(group.key)
-                    .setWaiting(queue.queued() + onDisk.queued())
-                    .setRunning(running)
-                    .setBytes(queue.bytes())
-                    .setOldestAgeMs(ageMs)
-                    .setRedelivered(queue.redelivered())
-                    .setDeadLetters(queue.deadLetters())
-                    .setWorkers(group.workersOn(peers.self()))
-                    .setSingleCopy(singleCopies.getOrDefault(group.key, 0L))
-                    .addAllAway(absent)
-                    .setMissing(missing.getOrDefault(group.key, 0L))
-                    .setOnNoDisk(disk.isOn() ? 0 : queue.queued() + running + store.failed(group.key))
-                    .setDeclared(group.isDeclared())
-                    .setDelayed(queue.delayed() + onDisk.delayed())
-                    .setFailed(store.failed(group.key))
-                    .setDone(queue.done())
-                    .setPlainMembers(own == null ? 0 : own.getPlainMembers())
-                    .setOverdueHandlers(own == null ? 0 : own.getOverdueHandlers())
-                    .addAllOverlaps(group.overlaps())
-                    .setPausedMs(pauses.pausedMs(group))
-                    .build());
-        }
-        return figures;
+        return named.stream()
+                .map(group -> withoutCopies(group)
+                        .setSingleCopy(singleCopies.getOrDefault(group.key, 0L))
+                        .addAllAway(absent)
+                        .setMissing(missing.getOrDefault(group.key, 0L))
+                        .build())
+                .toList();
+    }
+
+    /** The figures of a group that depend on no other node. */
+    Figures.Builder withoutCopies(Group group) {
+        GroupQueue queue = Objects.requireNonNullElse(store.queue(group.key), noJobs);
+        DiskBacklog.OfGroup onDisk = store.backlog().of(group.key);
+        GroupState own = group.nodes().get(peers.self());
+        long running = queue.jobs(Job.State.LEASED).stream()
+                        .filter(job -> !job.isLeaving())
+                        .count()
+                + queue.jobs(Job.State.DETACHED).size();
+        long ageMs = queue.oldest() == null ? 0 : ageMs(queue.oldest().message().unpack());
+        return Figures.newBuilder()
+                .setGroup(group.key)
+                .setWaiting(queue.queued() + onDisk.queued())
+                .setRunning(running)
+                .setBytes(queue.bytes())
+                .setOldestAgeMs(ageMs)
+                .setRedelivered(queue.redelivered())
+                .setDeadLetters(queue.deadLetters())
+                .setWorkers(group.workersOn(peers.self()))
+                .setOnNoDisk(disk.isOn() ? 0 : queue.queued() + running + store.failed(group.key))
+                .setDeclared(group.isDeclared())
+                .setDelayed(queue.delayed() + onDisk.delayed())
+                .setFailed(store.failed(group.key))
+                .setDone(queue.done())
+                .setPlainMembers(own == null ? 0 : own.getPlainMembers())
+                .setOverdueHandlers(own == null ? 0 : own.getOverdueHandlers())
+                .addAllOverlaps(group.overlaps())
+                .setPausedMs(pauses.pausedMs(group));
     }
 
     /** This reads every blocked job, so the metrics go without it. */

@@ -37,12 +37,11 @@ public final class IdStore {
     private final Consumer<IdTable.Entry> replicate;
     private final Consumer<String> replicateAll;
 
-    /** The groups that have rows. */
+    /** The groups that have got rows since the last tick. */
     private final Set<String> stored = new LinkedHashSet<>();
 
     private Consumer<IdTable.Entry> onStray = entry -> {};
     private long counter;
-    private long counterAtTick;
 
     /** Creates a store, which passes single entries to {@code replicate}, and the name of each group that it begins to hold to {@code replicateAll}. */
     IdStore(
@@ -74,7 +73,7 @@ public final class IdStore {
     }
 
     /** Whether this node is the holder of any name. */
-    boolean holdsAny() {
+    public boolean holdsAny() {
         return !table.held().isEmpty();
     }
 
@@ -190,16 +189,16 @@ public final class IdStore {
 
     /** To be called about once a second. */
     void tick() {
-        long before = table.bytes();
-        table.expire(clock.nowNs());
-        for (String group : stored) {
-            if (table.of(group).isEmpty()) {
-                disk.delete(Table.JOB_IDS, group, 0, Long.MAX_VALUE);
-            } else if (table.bytes() < before || counter != counterAtTick) {
-                disk.delete(Table.JOB_IDS, group, 0, disk.rowMs() << COUNTER_BITS);
+        stored.addAll(table.expire(clock.nowNs()));
+        if (disk.isOn()) {
+            for (String group : stored) {
+                disk.delete(
+                        Table.JOB_IDS,
+                        group,
+                        0,
+                        table.of(group).isEmpty() ? Long.MAX_VALUE : disk.rowMs() << COUNTER_BITS);
             }
         }
-        counterAtTick = counter;
-        stored.retainAll(table.groups());
+        stored.clear();
     }
 }

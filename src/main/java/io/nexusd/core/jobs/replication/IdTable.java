@@ -1,5 +1,6 @@
 package io.nexusd.core.jobs.replication;
 
+import io.nexusd.core.jobs.context.Deadlines;
 import io.nexusd.proto.jobs.RememberedIds;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,6 +51,12 @@ public final class IdTable {
     /** The names whose holder this node is. Of the others it has only copies. */
     private final Set<String> held = new LinkedHashSet<>();
 
+    /** The end of the first entry of each group. */
+    private final Deadlines ends = new Deadlines();
+
+    /** The groups that have got their first entry or lost their last one. */
+    private final Set<String> changed = new LinkedHashSet<>();
+
     private long size;
     private long heldCount;
 
@@ -89,19 +96,43 @@ public final class IdTable {
         } else {
             entries.delete(entry.digest());
         }
-        count(entry.group(), entries.size() - before);
+        onChanged(entry.group(), entries, before);
+    }
+
+    private void onChanged(String group, PackedIds entries, int sizeBefore) {
+        count(group, entries.size() - sizeBefore);
         if (entries.isEmpty()) {
-            byGroup.remove(entry.group());
+            byGroup.remove(group);
+            ends.remove(group);
+        } else {
+            ends.add(group, entries.firstUntilNs());
+        }
+        if (entries.isEmpty() || sizeBefore == 0) {
+            changed.add(group);
         }
     }
 
-    public void expire(long nowNs) {
-        byGroup.forEach((group, entries) -> {
+    /** Removes the entries that have ended, and returns the groups that may have had some. */
+    List<String> expire(long nowNs) {
+        List<String> due = ends.takeDue(nowNs);
+        for (String group : due) {
+            PackedIds entries = byGroup.get(group);
             int before = entries.size();
             entries.expire(nowNs);
-            count(group, entries.size() - before);
-        });
-        byGroup.values().removeIf(PackedIds::isEmpty);
+            onChanged(group, entries, before);
+        }
+        return due;
+    }
+
+    /** The names that have got their first id or lost their last one since the last call. */
+    public List<String> takeChangedNames() {
+        List<String> names = namesAmong(changed);
+        changed.clear();
+        return names;
+    }
+
+    long deadlineBytes() {
+        return ends.bytes();
     }
 
     /** The two halves of each digest of a group. */
@@ -158,7 +189,11 @@ public final class IdTable {
 
     /** The names of the groups that have ids. */
     public List<String> names() {
-        return byGroup.keySet().stream()
+        return namesAmong(byGroup.keySet());
+    }
+
+    private static List<String> namesAmong(Set<String> groups) {
+        return groups.stream()
                 .filter(name -> !name.equals(MARKS) && !name.equals(TWINS))
                 .toList();
     }

@@ -117,6 +117,11 @@ final class PackedIds extends AbstractCollection<Entry> {
         }
     }
 
+    /** The end of the first id. There must be one. */
+    long firstUntilNs() {
+        return number(first, UNTIL);
+    }
+
     /** Removes the first ids as far as they have ended. */
     void expire(long nowNs) {
         while (size > 0 && number(first, UNTIL) - nowNs <= 0) {

@@ -797,7 +797,8 @@ public final class Replication {
                 + admitting.bytes()
                 + assignments.bytes()
                 + syncs.totals.bytes()
-                + idSender.bytes();
+                + idSender.bytes()
+                + ids.table().deadlineBytes();
     }
 
     public JobDisk disk() {

@@ -87,6 +87,10 @@ final class SegmentTotals {
     private final Map<String, Map<State, Bucket>> byName = new LinkedHashMap<>();
     private final Map<Optional<NodeId>, Sum> ownedByTarget = new HashMap<>();
     private final List<SegmentSync> stale = new ArrayList<>();
+
+    /** The names that have gained or lost a bucket. */
+    private final Set<String> changedNames = new LinkedHashSet<>();
+
     private int buckets;
 
     SegmentTotals(NodeId self) {
@@ -123,7 +127,10 @@ final class SegmentTotals {
         if (sync.bucket == null) {
             sync.bucket = byName.computeIfAbsent(SharedFilter.nameOf(state.group()), name -> new LinkedHashMap<>(2))
                     .computeIfAbsent(state, Bucket::new);
-            buckets += sync.bucket.segments.isEmpty() ? 1 : 0;
+            if (sync.bucket.segments.isEmpty()) {
+                buckets++;
+                changedNames.add(SharedFilter.nameOf(state.group()));
+            }
             sync.bucket.segments.add(sync);
         }
         Segment segment = sync.segment;
@@ -177,6 +184,7 @@ final class SegmentTotals {
         bucket.segments.remove(sync);
         if (bucket.segments.isEmpty()) {
             buckets--;
+            changedNames.add(SharedFilter.nameOf(bucket.state.group()));
             byName.computeIfPresent(SharedFilter.nameOf(bucket.state.group()), (name, ofName) -> {
                 ofName.remove(bucket.state);
                 return ofName.isEmpty() ? null : ofName;
@@ -198,6 +206,13 @@ final class SegmentTotals {
     Stream<Bucket> all() {
         update();
         return byName.values().stream().flatMap(ofName -> ofName.values().stream());
+    }
+
+    List<String> takeChangedNames() {
+        update();
+        List<String> names = List.copyOf(changedNames);
+        changedNames.clear();
+        return names;
     }
 
     /** The jobs that this node owns, by their replica. */

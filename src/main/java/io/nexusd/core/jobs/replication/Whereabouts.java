@@ -193,10 +193,24 @@ public final class Whereabouts {
     /** The names of the groups with ordered segments, or with owned jobs that have ids. */
     public List<String> keyedNames() {
         return totals.all()
-                .filter(bucket -> isOrdered(bucket) || (bucket.state.hasIds() && bucket.state.isCleared()))
+                .filter(this::isKeyed)
                 .map(bucket -> SharedFilter.nameOf(bucket.state.group()))
                 .distinct()
                 .toList();
+    }
+
+    /** Whether a name is among the {@link #keyedNames}. */
+    public boolean isKeyed(String name) {
+        return totals.named(name).stream().anyMatch(this::isKeyed);
+    }
+
+    private boolean isKeyed(Bucket bucket) {
+        return isOrdered(bucket) || (bucket.state.hasIds() && bucket.state.isCleared());
+    }
+
+    /** The names under which segments have reached a new state, or have all left one, since the last call. */
+    public List<String> takeChangedNames() {
+        return totals.takeChangedNames();
     }
 
     /** Of some nodes, the one that needs the least to hold the keys under a name. */
@@ -231,16 +245,31 @@ public final class Whereabouts {
 
     /** By group, the number of the owned jobs that no other running node is known to have. */
     public Map<String, Long> singleCopies() {
-        return ownedByGroup(bucket -> isCopying(bucket.state.target()) ? bucket.sum.unsentJobs() : bucket.sum.jobs());
+        return ownedByGroup(bucket -> singleCopies(bucket.state.target(), bucket.sum));
+    }
+
+    /** The sum of these numbers. */
+    public long allSingleCopies() {
+        long outcomes = totals.of(Tracked.OUTCOMES)
+                .filter(bucket -> bucket.state.isOwner())
+                .mapToLong(bucket -> singleCopies(bucket.state.target(), bucket.sum))
+                .sum();
+        return singleCopiesWithOutcomes() - outcomes;
     }
 
     /** Whether this node owns any such job. */
     boolean hasSingleCopies() {
+        return singleCopiesWithOutcomes() > 0;
+    }
+
+    private long singleCopiesWithOutcomes() {
         return totals.ownedByTarget().entrySet().stream()
-                .anyMatch(of -> (isCopying(of.getKey())
-                                ? of.getValue().unsentJobs()
-                                : of.getValue().jobs())
-                        > 0);
+                .mapToLong(of -> singleCopies(of.getKey(), of.getValue()))
+                .sum();
+    }
+
+    private long singleCopies(Optional<NodeId> target, SegmentTotals.Sum owned) {
+        return isCopying(target) ? owned.unsentJobs() : owned.jobs();
     }
 
     private boolean isCopying(Optional<NodeId> target) {

@@ -7,15 +7,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.nexusd.codec.GroupFigures;
 import io.nexusd.core.jobs.JobNode;
+import io.nexusd.core.jobs.operations.MeteredGroups;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToDoubleFunction;
@@ -53,15 +52,15 @@ final class JobMeters {
         limit.set(limitBytes);
         copies.set(node.copies());
         unreplicated.set(node.unreplicated());
-        Set<String> ended = new HashSet<>(byGroup.keySet());
-        for (Figures figures : node.census().foremost(MAX_GROUPS)) {
-            if (ended.remove(figures.getGroup())) {
+        MeteredGroups.Update update = node.metered().next(MAX_GROUPS);
+        for (Figures figures : update.figures()) {
+            if (byGroup.containsKey(figures.getGroup())) {
                 byGroup.get(figures.getGroup()).figures().set(figures);
             } else {
                 byGroup.put(figures.getGroup(), register(new AtomicReference<>(figures)));
             }
         }
-        ended.forEach(group -> byGroup.remove(group).meters().forEach(registry::remove));
+        update.ended().forEach(group -> byGroup.remove(group).meters().forEach(registry::remove));
     }
 
     private OfGroup register(AtomicReference<Figures> figures) {

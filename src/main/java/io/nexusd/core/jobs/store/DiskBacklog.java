@@ -1,6 +1,8 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.context.Deadlines;
+import io.nexusd.core.jobs.groups.GroupChanges;
 import io.nexusd.core.jobs.segment.OpenId;
 import io.nexusd.core.jobs.segment.Place;
 import io.nexusd.core.jobs.segment.Segment;
@@ -8,7 +10,6 @@ import io.nexusd.core.jobs.segment.SegmentIndex;
 import io.nexusd.model.SharedFilter;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** The jobs that this node owns and has only on its disk, by group. Does no I/O. Not thread-safe. */
@@ -92,11 +94,18 @@ public final class DiskBacklog {
     private static final OfGroup NONE = new OfGroup("");
 
     private final MeshClock clock;
+    private final GroupChanges changes;
     private final Map<String, OfGroup> byGroup = new LinkedHashMap<>();
     private final Map<String, List<OfGroup>> byName = new HashMap<>();
 
     /** The groups that may have jobs to read now, in the order of their turns. */
     private final Set<OfGroup> active = new LinkedHashSet<>();
+
+    /** When each of the other groups becomes active again, if it has delayed jobs. */
+    private final Deadlines resting = new Deadlines();
+
+    /** The groups that have failed jobs. */
+    private final Set<OfGroup> withFailed = new LinkedHashSet<>();
 
     private final PrincipalBytes byPrincipal = new PrincipalBytes();
 
@@ -106,7 +115,8 @@ public final class DiskBacklog {
     private long jobs;
     private long revision;
 
-    DiskBacklog(MeshClock clock) {
+    DiskBacklog(MeshClock clock, GroupChanges changes) {
+        this.changes = changes;
         this.clock = clock;
     }
 
@@ -114,8 +124,24 @@ public final class DiskBacklog {
         return byGroup.isEmpty() ? NONE : byGroup.getOrDefault(group, NONE);
     }
 
-    Collection<OfGroup> groups() {
-        return byGroup.values();
+    /** Makes a group inactive until it gets a job, or until some seconds before its first delayed job is due. */
+    void rest(OfGroup group, int leadSeconds) {
+        active.remove(group);
+        if (group.delayed > 0) {
+            resting.add(group.group, TimeUnit.SECONDS.toNanos((long) group.firstDueSecond() - leadSeconds));
+        }
+    }
+
+    /** Makes the groups active whose rest has ended, and on request those with failed jobs. */
+    void activate(boolean readsFailed) {
+        resting.takeDue(clock.nowNs()).forEach(group -> active.add(byGroup.get(group)));
+        if (readsFailed) {
+            active.addAll(withFailed);
+        }
+    }
+
+    long bytes() {
+        return resting.bytes();
     }
 
     /** Gives the other groups their turn first. */
@@ -167,6 +193,7 @@ public final class DiskBacklog {
         if (segment.index().isFailed(slot)) {
             owned.failed.set(slot);
             group.withFailed.add(owned);
+            withFailed.add(group);
         } else if (!segment.isOrdered() && dueSecond >= SegmentIndex.second(clock.nowNs())) {
             owned.delayed.set(slot);
             if (dueSecond < owned.firstDueSecond) {
@@ -187,6 +214,7 @@ public final class DiskBacklog {
 
     private void count(OfGroup group, OwnedSegment owned, int slot, int sign) {
         boolean isOrdered = owned.segment.isOrdered();
+        changes.add(group.group);
         jobs += sign;
         revision += isOrdered ? 1 : 0;
         group.plain += owned.waiting.get(slot) && !isOrdered ? sign : 0;
@@ -203,12 +231,16 @@ public final class DiskBacklog {
         clear(owned, owned.delayed, slot, group.withDelayed);
         clear(owned, owned.failed, slot, group.withFailed);
         clear(owned, owned.doubtful, slot, group.withDoubtful);
+        if (group.failed == 0) {
+            withFailed.remove(group);
+        }
         owned.firstDueSecond = owned.delayed.isEmpty() ? Integer.MAX_VALUE : owned.firstDueSecond;
         if (!owned.hasUnloaded()) {
             group.segments.remove(owned);
             owned.byPrincipal.moveOutOf(byPrincipal);
             if (group.segments.isEmpty()) {
                 byGroup.remove(group.group);
+                resting.remove(group.group);
                 active.remove(group);
                 byName.computeIfPresent(group.name, (name, all) -> all.remove(group) && all.isEmpty() ? null : all);
             }
@@ -239,6 +271,7 @@ public final class DiskBacklog {
                     owned.delayed.clear(slot);
                     owned.waiting.set(slot);
                     group.withWaiting.add(owned);
+                    changes.add(group.group);
                     group.delayed--;
                     group.plain++;
                 } else {

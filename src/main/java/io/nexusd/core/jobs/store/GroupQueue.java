@@ -156,6 +156,16 @@ public final class GroupQueue {
         return wakesBy(ns) || overdueBy(ns) != null;
     }
 
+    /** Passes on when the next delay ends, and when the next lease of a detached job does. */
+    public void forNextEnds(LongConsumer action) {
+        if (!timed.isEmpty()) {
+            action.accept(timed.first().dueNs);
+        }
+        if (!detached.isEmpty()) {
+            action.accept(detached.first().dueNs);
+        }
+    }
+
     boolean wakesBy(long ns) {
         return !timed.isEmpty() && timed.first().dueNs - ns <= 0;
     }

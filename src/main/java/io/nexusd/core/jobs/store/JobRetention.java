@@ -1,14 +1,17 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.context.Deadlines;
 import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.groups.GroupChanges;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Ends groups without workers, and failed jobs, when a time that an operator has set is up. Does no I/O. Not thread-safe. */
@@ -24,6 +27,13 @@ public final class JobRetention {
     private final JobStore store;
     private final JobEffects effects;
     private final long startedNs;
+    private final GroupChanges.Reader changes;
+    private final Deadlines deadlines = new Deadlines();
+
+    /** The times from which the deadlines follow. */
+    private long failedNs;
+
+    private long lingerNs;
 
     public JobRetention(MeshClock clock, GroupTable groups, JobStore store, JobEffects effects) {
         this.clock = clock;
@@ -31,35 +41,55 @@ public final class JobRetention {
         this.store = store;
         this.effects = effects;
         startedNs = clock.nowNs();
+        changes = groups.changes().newReader();
     }
 
     /** To be called about once a second, with whether this node has a disk. */
     public void tick(JobRules rules, boolean isStored) {
-        long nowNs = clock.nowNs();
-        boolean isInGrace = isStored && nowNs - startedNs < Math.min(GRACE_NS, rules.failedRetentionNs());
-        store.backlog().groups().stream().filter(group -> group.delayed() > 0).forEach(group -> keep(group.group));
-        for (GroupQueue queue : store.queues()) {
-            if (queue.scheduledBytes > 0) {
-                keep(queue.group);
-            }
-            while (!isInGrace
-                    && !queue.failed().isEmpty()
-                    && nowNs - queue.failed().first().status.atNs() >= rules.failedRetentionNs()) {
-                store.drop(queue.failed().first(), Removal.FAILED_EXPIRED);
-            }
+        Set<String> keys = changes.take();
+        keys.addAll(deadlines.takeDue(clock.nowNs()));
+        if (failedNs != rules.failedRetentionNs() || lingerNs != rules.groupLingerNs()) {
+            failedNs = rules.failedRetentionNs();
+            lingerNs = rules.groupLingerNs();
+            store.queues().forEach(queue -> keys.add(queue.group));
+            groups.all().forEach(group -> keys.add(group.key));
         }
-        for (Group group : List.copyOf(groups.all())) {
-            if (!group.isWanted()
-                    && nowNs - group.idleFromNs() >= rules.groupLingerNs()
-                    && !(group.mayBeDeclared() && store.has(group.key))) {
-                expire(group);
-            }
+        long graceEndNs = startedNs + (isStored ? Math.min(GRACE_NS, failedNs) : 0);
+        for (String key : keys) {
+            deadlines.remove(key);
+            Optional.ofNullable(store.queue(key)).ifPresent(queue -> expireFailed(queue, graceEndNs));
+            Optional.ofNullable(groups.get(key)).ifPresent(this::expireIfIdle);
         }
     }
 
-    /** The retention of a group begins when its last delayed job is due. */
-    private void keep(String key) {
-        Optional.ofNullable(groups.get(key)).ifPresent(groups::touch);
+    /** Returns whether a time has come. Otherwise the group is visited again then. */
+    private boolean reaches(String key, long ns) {
+        boolean hasCome = ns - clock.nowNs() <= 0;
+        if (!hasCome) {
+            deadlines.add(key, ns);
+        }
+        return hasCome;
+    }
+
+    private void expireFailed(GroupQueue queue, long graceEndNs) {
+        while (!queue.failed().isEmpty()
+                && reaches(queue.group, queue.failed().first().status.atNs() + failedNs)
+                && reaches(queue.group, graceEndNs)) {
+            store.drop(queue.failed().first(), Removal.FAILED_EXPIRED);
+        }
+    }
+
+    private void expireIfIdle(Group group) {
+        GroupQueue queue = store.queue(group.key);
+        groups.setDelayedJobs(
+                group,
+                (queue != null && queue.scheduledBytes > 0)
+                        || store.backlog().of(group.key).delayed() > 0);
+        if (group.isIdle()
+                && reaches(group.key, group.idleFromNs() + lingerNs)
+                && !(group.mayBeDeclared() && store.has(group.key))) {
+            expire(group);
+        }
     }
 
     private void expire(Group group) {
@@ -75,7 +105,7 @@ public final class JobRetention {
     /** Makes room in a full table by ending the empty groups that are idle longest. */
     public void evictGroups() {
         List<Group> evicted = longestIdle();
-        evicted.forEach(groups::remove);
+        evicted.forEach(this::expire);
         effects.groupsEvicted(evicted.size());
     }
 
@@ -85,5 +115,9 @@ public final class JobRetention {
                 .sorted(Comparator.comparingLong(group -> group.idleSinceNs() - startedNs))
                 .limit(EVICTED_AT_ONCE)
                 .toList();
+    }
+
+    public long bytes() {
+        return deadlines.bytes();
     }
 }

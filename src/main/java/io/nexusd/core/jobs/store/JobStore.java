@@ -68,6 +68,7 @@ public final class JobStore {
     private final Map<Job, List<Place>> twins = new HashMap<>();
 
     private Consumer<Job> onInherited = job -> {};
+    private Consumer<GroupQueue> onQueueRemoved = queue -> {};
     private long chargedBytes;
 
     public JobStore(NotePeers peers, GroupTable groups, JobEffects effects, Replication replication) {
@@ -75,7 +76,7 @@ public final class JobStore {
         clock = peers.clock();
         this.effects = effects;
         this.replication = replication;
-        backlog = new DiskBacklog(clock);
+        backlog = new DiskBacklog(clock, groups.changes());
         table = new JobTable(peers, groups, backlog);
         table.keyQueues.keepHoldsIn(replication.ids());
         leaseWrites = new LeaseWrites(clock, this::write);
@@ -89,6 +90,11 @@ public final class JobStore {
     /** Sets what gets each job that an earlier owner has had in memory, when it enters the store. */
     public void onInherited(Consumer<Job> action) {
         onInherited = action;
+    }
+
+    /** Sets what gets the queue of each group that is {@linkplain #remove removed}. */
+    public void onQueueRemoved(Consumer<GroupQueue> action) {
+        onQueueRemoved = action;
     }
 
     /** When the workers get a new job. */
@@ -705,7 +711,11 @@ public final class JobStore {
         purge(group, reason);
         dropUnloaded(group, true, Long.MAX_VALUE, reason);
         dropAll(group, reason, List.of(State.LEASED, State.DETACHED, State.FAILED));
-        table.changed.remove(table.queues.remove(group));
+        GroupQueue queue = table.queues.remove(group);
+        if (queue != null) {
+            table.changed.remove(queue);
+            onQueueRemoved.accept(queue);
+        }
     }
 
     private void dropAll(String group, Removal reason, List<State> states) {
@@ -842,6 +852,11 @@ public final class JobStore {
     public long failed(String group) {
         return (queue(group) == null ? 0 : queue(group).failed().size())
                 + backlog.of(group).failed();
+    }
+
+    /** The number of jobs in memory that are not leased. */
+    public int unleased() {
+        return table.jobs.size() - table.leased;
     }
 
     /** The number of jobs that are on disk alone. */

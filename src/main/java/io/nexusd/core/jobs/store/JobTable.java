@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.groups.GroupChanges;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.Envelope;
@@ -34,14 +35,19 @@ final class JobTable {
     /** The number of jobs with a lifetime. */
     int expiring;
 
+    /** The number of leased jobs. */
+    int leased;
+
     /** Gets each tracked job that has moved. */
     Consumer<Job> onTrackedMoved = job -> {};
 
     private final NotePeers peers;
+    private final GroupChanges changes;
     long serial;
 
     JobTable(NotePeers peers, GroupTable groups, DiskBacklog backlog) {
         this.peers = peers;
+        changes = groups.changes();
         keyQueues = new KeyQueues(groups, this, backlog);
     }
 
@@ -105,6 +111,8 @@ final class JobTable {
             failedBytes += change;
             queue.failedBytes += change;
         }
+        leased += (wanted == State.LEASED ? 1 : 0) - (job.state == State.LEASED ? 1 : 0);
+        changes.add(queue.group);
         queue.move(
                 job,
                 job.order == null || transition == Transition.WAKE ? wanted : keyQueues.admit(job, wanted),

@@ -25,7 +25,7 @@ public final class Paging {
     /** Several ticks, and enough for a read and a commit. */
     private static final int LEAD_SECONDS = 4;
 
-    /** A group whose first job is due later is looked at only once in each tick. */
+    /** A group whose first job is due later is left alone until then. */
     private static final int REST_SECONDS = 60;
 
     /** Each segment of a page takes a request to the disk. */
@@ -94,7 +94,7 @@ public final class Paging {
             if (choose(group, page)) {
                 backlog.moveToEnd(group);
             } else if (isResting(group)) {
-                backlog.active().remove(group);
+                backlog.rest(group, REST_SECONDS);
             }
         }
         openReads = page.slots.size();
@@ -103,7 +103,7 @@ public final class Paging {
         return ordered.takeIsWaiting() || (openReads == 0 && !page.isEmpty() && !hasFailed);
     }
 
-    /** Whether a group has nothing to read before the next tick. */
+    /** Whether a group has nothing to read in the next minute, besides failed jobs. */
     private boolean isResting(DiskBacklog.OfGroup group) {
         return group.plain() + group.ordered() + group.doubtful() == 0
                 && group.firstDueSecond() > SegmentIndex.second(clock.nowNs()) + REST_SECONDS;
@@ -220,17 +220,21 @@ public final class Paging {
         ordered.tick(hasFailed);
         hasFailed = false;
         int nowSecond = SegmentIndex.second(clock.nowNs());
-        for (DiskBacklog.OfGroup group : backlog.groups()) {
+        backlog.activate(room.hasRoomForFailed());
+        for (DiskBacklog.OfGroup group : backlog.active()) {
             if (group.firstDueSecond() < nowSecond) {
                 backlog.wake(group, nowSecond);
             }
-            backlog.active().add(group);
         }
 
         if (disk.isOn() && !disk.isFailing()) {
             ordered.shed();
             shedWaiting();
         }
+    }
+
+    public long bytes() {
+        return backlog.bytes();
     }
 
     /** After a takeover, a node has two backlogs in memory. */

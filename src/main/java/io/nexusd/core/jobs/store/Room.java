@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.context.Removal;
+import io.nexusd.core.jobs.groups.GroupChanges;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
 import io.nexusd.core.jobs.replication.Replication;
@@ -13,7 +14,8 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.Settings.BacklogPolicy;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -36,7 +38,12 @@ public final class Room {
     private final Replication replication;
     private final Supplier<JobRules> rules;
     /** The queues whose policy drops jobs. */
-    private final Set<GroupQueue> dropping = new LinkedHashSet<>();
+    private final Map<String, GroupQueue> dropping = new LinkedHashMap<>();
+
+    private final GroupChanges.Reader changes;
+
+    /** The default policy at the last tick; null before the first. */
+    private BacklogPolicy whenFull;
 
     /** The queue that had the most failed jobs, until it has lost a page of them. Null if it is to be found again. */
     private GroupQueue mostFailed;
@@ -46,6 +53,7 @@ public final class Room {
     public Room(JobParts parts, Supplier<JobRules> rules) {
         peers = parts.peers();
         groups = parts.groups();
+        changes = groups.changes().newReader();
         store = parts.store();
         effects = parts.effects();
         disk = parts.disk();
@@ -180,7 +188,7 @@ public final class Room {
             store.drop(own.oldest(), Removal.POLICY);
             admission = Admission.DISPLACING;
         }
-        Optional.ofNullable(store.queue(group.key)).ifPresent(dropping::add);
+        Optional.ofNullable(store.queue(group.key)).ifPresent(queue -> dropping.put(queue.group, queue));
         return admission;
     }
 
@@ -189,7 +197,7 @@ public final class Room {
             return false;
         }
         long own = bytes(group);
-        Optional<GroupQueue> larger = dropping.stream()
+        Optional<GroupQueue> larger = dropping.values().stream()
                 .filter(queue -> queue.bytes - queue.failedBytes > own && queue.oldest() != null && drops(queue))
                 .max(Comparator.comparingLong(queue -> queue.bytes));
         larger.ifPresent(queue -> store.drop(queue.oldest(), Removal.POLICY));
@@ -277,7 +285,18 @@ public final class Room {
     public void tick() {
         mostFailed = null;
 
-        dropping.clear();
-        store.queues().stream().filter(this::drops).forEach(dropping::add);
+        Set<String> keys = changes.take();
+        if (whenFull != rules.get().whenFull()) {
+            whenFull = rules.get().whenFull();
+            store.queues().forEach(queue -> keys.add(queue.group));
+        }
+        for (String key : keys) {
+            GroupQueue queue = store.queue(key);
+            if (queue != null && drops(queue)) {
+                dropping.put(key, queue);
+            } else {
+                dropping.remove(key);
+            }
+        }
     }
 }

@@ -206,7 +206,7 @@ class KeyHoldersTest extends JobFixture {
     void shouldFindTheHolderOfAdoptedIds() {
         store.ids().put(new IdTable.Entry("o", new UUID(1, 1), 1, 1, nowNs + 1));
         holders.tick();
-        assertThat(holders.bytes()).isEqualTo(1400);
+        assertThat(holders.bytes()).isEqualTo(1500);
     }
 
     @Test
