@@ -188,6 +188,43 @@ class CompactionMeshTest {
         assertEachRunsOnceAfterARetry();
     }
 
+    /** The owner gives up on its silent replica in the middle of a move. */
+    private void moveWithoutAnswer() {
+        failBetweenRestarts();
+        mesh.afterInput = node -> a.isFrozen |= jobsBySegment(b).size() > JOBS;
+        mesh.pass(90 * SECOND);
+        assertThat(a.isFrozen).isTrue();
+        mesh.afterInput = node -> {};
+    }
+
+    @Test
+    void shouldKeepEachJobOnceIfTheReplicaFallsSilentAndTheOwnerEnds() {
+        moveWithoutAnswer();
+        mesh.kill(b);
+        a.thaw();
+        mesh.pass(10 * SECOND);
+        assertEachRunsOnceAfterARetry();
+
+        mesh.restart(b);
+        mesh.pass(10 * SECOND);
+        assertThat(mesh.open()).isZero();
+    }
+
+    @Test
+    void shouldKeepEachJobOnceIfTheOwnerEndsWhileItRepairsAMove() {
+        moveWithoutAnswer();
+        mesh.afterInput = node -> {
+            if (jobsBySegment(a).contains(JOBS) && mesh.nodes.contains(b)) {
+                mesh.kill(b);
+            }
+        };
+        mesh.reset(a, b);
+        mesh.pass(10 * SECOND);
+        assertThat(mesh.nodes).containsExactly(a);
+        assertThat(a.stored()).isEqualTo(JOBS);
+        assertEachRunsOnceAfterARetry();
+    }
+
     private void strike(String fault) {
         switch (fault) {
             case "owner" -> mesh.kill(b);

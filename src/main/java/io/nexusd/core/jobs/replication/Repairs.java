@@ -185,6 +185,7 @@ final class Repairs {
         for (Item item : items) {
             sent.set(item.slot());
             draft.addJob(part, item);
+            sender.addPredecessor(part, sync, item.slot());
         }
         draft.merge.setNeedsDisk(needsDisk(sync.segment)).setOnlyCopy(hasOnlyCopies());
         int generation = sync.generation;

@@ -308,6 +308,15 @@ public final class Replication {
                 : !sync.unconfirmed.get(job.slot()) && !sync.lacks(job.slot()) && sync.isTargetOnDisk;
     }
 
+    /** Has a job that was just admitted name its former place in every merge, however late, so that no other node has both. */
+    public void beginMove(Place job, Place former) {
+        sender.formerPlaces.put(job, former);
+    }
+
+    public void endMove(Place job) {
+        sender.formerPlaces.remove(job);
+    }
+
     /** Lets a mark that was just put go to the partner only with or after some jobs, and those of an earlier submission that it {@code continues}. */
     public void cover(IdTable.Entry mark, List<Place> jobs, boolean continues) {
         idSender.cover(mark, jobs, continues);

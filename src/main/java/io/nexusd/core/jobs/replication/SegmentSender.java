@@ -17,7 +17,9 @@ import io.nexusd.proto.jobs.SegmentDigest;
 import io.nexusd.proto.jobs.SegmentPart;
 import io.nexusd.proto.jobs.Stored;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Sends each target the changes of its segments, and asks nodes for their digests. Does no I/O. Not thread-safe. */
@@ -29,6 +31,9 @@ final class SegmentSender {
 
     /** Statuses and ends collect while this many requests are open. New jobs never wait, since the windows of their publishers bound them. */
     private static final int WINDOW = 8;
+
+    /** The former places of the jobs of one batch that are moving to new segments. */
+    final Map<Place, Place> formerPlaces = new HashMap<>(0);
 
     private final NotePeers peers;
     private final SegmentTable table;
@@ -181,7 +186,7 @@ final class SegmentSender {
             if (segment.inMemory(slot) != null) {
                 sent.set(slot);
                 draft.addJob(part, new Item(slot, segment.revision(slot), segment.inMemory(slot)));
-                addPredecessor(part, slot, sync.predecessors.get(slot));
+                addPredecessor(part, sync, slot);
             } else {
                 sync.unconfirmed.clear(slot);
                 sync.missing().set(slot, segment.has(slot));
@@ -218,7 +223,10 @@ final class SegmentSender {
         });
     }
 
-    private static void addPredecessor(SegmentPart.Builder part, int slot, Place predecessor) {
+    void addPredecessor(SegmentPart.Builder part, SegmentSync sync, int slot) {
+        Place predecessor = formerPlaces.isEmpty()
+                ? sync.predecessors.get(slot)
+                : formerPlaces.getOrDefault(new Place(sync.segment, slot), sync.predecessors.get(slot));
         if (predecessor != null) {
             Predecessor.Builder stated =
                     part.addPredecessorsBuilder().setSuccessor(slot).setSlot(predecessor.slot());

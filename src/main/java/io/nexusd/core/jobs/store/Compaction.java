@@ -31,7 +31,7 @@ public final class Compaction {
     /** A rollout or a failover has ended after this time, and has the disks to itself until then. */
     private static final long WAIT_NS = Duration.ofMinutes(1).toNanos();
 
-    /** A job at its new place, whose former place stays reserved until a replica has the new one. */
+    /** A job at its new place, which has no row while the former place is reserved. */
     private record Move(Job job, Place former, boolean wasUnloaded) {}
 
     private final MeshClock clock;
@@ -46,7 +46,7 @@ public final class Compaction {
     /** The segments of the present batch, with their jobs that were read. */
     private final Map<OwnedSegment, List<Item>> batch = new LinkedHashMap<>();
 
-    /** The moves that no replica has acknowledged in time. */
+    /** The moves that no replica has acknowledged. */
     private final List<Move> unfinished = new ArrayList<>(0);
 
     private int openReads;
@@ -73,7 +73,6 @@ public final class Compaction {
 
     /** To be called about once a second. */
     public void tick() {
-        unfinished.removeIf(this::finish);
         isDue = !candidates.isEmpty();
     }
 
@@ -81,8 +80,9 @@ public final class Compaction {
         return unfinished.isEmpty() && replication.mayCompact() && !arePlacesInUse.getAsBoolean();
     }
 
-    /** Begins the next batch when the last has ended. */
+    /** Finishes the moves that a replica has, and begins the next batch when the last has ended. */
     public void advance() {
+        finishMoves();
         if (!isDue || isCommitting || !batch.isEmpty()) {
             return;
         }
@@ -149,24 +149,23 @@ public final class Compaction {
     }
 
     private void moveBatch() {
-        List<Move> moves = new ArrayList<>();
         boolean mayMove = mayMove();
         batch.forEach((owned, items) -> {
             if (mayMove && owned.isOwned && isNearlyEmpty(owned) && replication.isSettled(owned.segment)) {
-                moveJobs(owned, items, moves);
+                moveJobs(owned, items);
             }
             if (owned.hasUnloaded() || !owned.loaded().isEmpty()) {
                 onChanged(owned);
             }
         });
         batch.clear();
-        if (!moves.isEmpty()) {
+        if (mayMove && !unfinished.isEmpty()) {
             isCommitting = true;
-            store.durability().awaitStoredReplicaFirst(() -> write(moves), outcome -> isCommitting = false);
+            store.durability().awaitStoredReplicaFirst(this::finishMoves, outcome -> isCommitting = false);
         }
     }
 
-    private void moveJobs(OwnedSegment owned, List<Item> items, List<Move> moves) {
+    private void moveJobs(OwnedSegment owned, List<Item> items) {
         List<Job> inMemory = owned.loaded();
         for (Item item : items) {
             if (owned.isUnloaded(item.slot()) && item.revision() == owned.segment.revision(item.slot())) {
@@ -175,26 +174,26 @@ public final class Compaction {
         }
         for (Job job : owned.loaded()) {
             if (job.state == Job.State.FAILED || job.state == Job.State.DELAYED) {
-                moves.add(new Move(store.relocate(job), job.place(), !inMemory.contains(job)));
+                Job moved = store.relocate(job);
+                replication.beginMove(moved.place(), job.place());
+                unfinished.add(new Move(moved, job.place(), !inMemory.contains(job)));
             }
         }
     }
 
-    private void write(List<Move> moves) {
-        for (Move move : moves) {
-            store.writeRow(move.job());
-            if (!finish(move)) {
-                unfinished.add(move);
-            }
-        }
+    private void finishMoves() {
+        unfinished.removeIf(this::finish);
     }
 
-    /** Ends the former place, unless that would cost the job its second copy. A job that has left the store has taken care of both places. */
+    /** Writes the new place and ends the former one in the same commit, so that the disk never has both. */
     private boolean finish(Move move) {
         Job job = move.job();
-        if (job.isOpen() && !replication.isCopied(job.place())) {
+        if (!isDecided(job.place(), move.former())) {
             return false;
         }
+        store.writeRow(job);
+        replication.endMove(job.place());
+        // A job that has left the store has taken care of its former place.
         if (job.isOpen()) {
             store.endFormerPlace(job, move.former());
             if (move.wasUnloaded() && job.state == Job.State.FAILED) {
@@ -202,5 +201,13 @@ public final class Compaction {
             }
         }
         return true;
+    }
+
+    /** Whether the replica has the new place, or the former place no longer stands for the job: it has ended, or the job has ended or changed. */
+    private boolean isDecided(Place place, Place former) {
+        return !place.segment().has(place.slot())
+                || former.segment().hasEnded(former.slot())
+                || place.segment().revision(place.slot()) != 0
+                || replication.isCopied(place);
     }
 }

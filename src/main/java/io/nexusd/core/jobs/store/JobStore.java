@@ -286,13 +286,15 @@ public final class JobStore {
     private Job addAgain(JobCopy copy, Place former) {
         Place place = replication.admit(copy, former.segment().id.series().kind(), former);
         Job job = table.add(copy, segments.of(place.segment()), place.slot(), false);
+        // The segment and the store share one status.
+        replication.cache(place.segment(), new Item(place.slot(), 0, job.copy()));
         offer(job);
         table.rest(job, Transition.LOAD);
         segments.onLasting(job.owned);
         return job;
     }
 
-    /** The replica has a job at its new place. */
+    /** A relocated job has got its row. */
     void endFormerPlace(Job job, Place former) {
         twins.computeIfPresent(job, (same, others) -> others.remove(former) && others.isEmpty() ? null : others);
         endReserved(former);
