@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 
 /** Three servers of a {@link JobMesh} with disks and the limits of default pods, for measurements. All their work is on the calling thread. */
 final class Pods {
@@ -211,16 +213,27 @@ final class Pods {
                 parked.stream().mapToLong(ParkedRows::bytes).sum());
     }
 
-    /** The serial collector leaves some garbage in place, except in each fourth collection. */
+    /** The size of the reachable objects. The used heap also has the gaps that a collection leaves, which vary by a megabyte. */
     static long liveHeap() {
-        long least = Long.MAX_VALUE;
-        for (int i = 0; i < 4; i++) {
-            System.gc();
-            least = Math.min(
-                    least,
-                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        return classHistogram()
+                .lines()
+                .map(line -> line.trim().split(" +", -1))
+                .filter(words -> words[0].matches("\\d+:") && !words[3].contains("jdk.internal.vm.Filler"))
+                .mapToLong(words -> Long.parseLong(words[2]))
+                .sum();
+    }
+
+    private static String classHistogram() {
+        try {
+            return (String) ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "gcClassHistogram",
+                            new Object[] {new String[0]},
+                            new String[] {String[].class.getName()});
+        } catch (JMException e) {
+            throw new IllegalStateException("this JVM gives no class histogram; measure with OpenJDK", e);
         }
-        return least;
     }
 
     /** What {@code JobService} charges to the memory budget. */
