@@ -343,8 +343,8 @@ public final class JobNode {
             case AVAILABLE -> pollers.onTaken(from, note, jobs);
             case ORDERS -> leaseOwner.onOrders(from, note);
             case VERDICTS -> leaseCalls.onVerdicts(from, note, jobs);
-            case FLUSH -> leaseOwner.onFlush(from, note);
-            case FLUSHED -> leases.onFlushed(from, note.getSerial());
+            case FLUSH -> leaseOwner.onFlush(from, note, submitted.repeatable());
+            case FLUSHED -> leases.onFlushed(from, note);
             case KIND_NOT_SET -> {}
         }
     }

@@ -61,15 +61,15 @@ class TwinMeshTest {
     }
 
     /** Returns the id of the first job. */
-    private String runItAndManyOthers(MeshNode server, boolean isTracked) {
-        long worker = server.worker(GROUP, 1);
-        String id = server.end(Result.DONE, 0);
+    private String runItAndManyOthers(MeshNode server, MeshNode runner, boolean isTracked) {
+        long worker = runner.worker(GROUP, 1);
+        String id = runner.end(Result.DONE, 0);
         for (int i = 0; i < (isTracked ? LATER_RESULTS : LATER_ENDS); i++) {
             server.publish(1, headers);
-            server.end(Result.DONE, 0);
+            runner.end(Result.DONE, 0);
         }
-        server.node.members().remove(worker);
-        server.wake();
+        runner.node.members().remove(worker);
+        runner.wake();
         return id;
     }
 
@@ -103,7 +103,17 @@ class TwinMeshTest {
         sidecar.lose(owner);
         sidecar.lose(replica);
 
-        assertNoSecondRun(runItAndManyOthers(owner, isTracked), isTracked);
+        assertNoSecondRun(runItAndManyOthers(owner, owner, isTracked), isTracked);
+    }
+
+    @ParameterizedTest(name = "tracked: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldNotRepeatAJobThatHasRunElsewhereBeforeItsFirstOwnerEnded(boolean isTracked) {
+        submitWithoutAnswer(isTracked);
+        String id = runItAndManyOthers(owner, mesh.sidecar("worker"), isTracked);
+        mesh.kill(owner);
+        sidecar.lose(replica);
+        assertNoSecondRun(id, isTracked);
     }
 
     @ParameterizedTest(name = "tracked: {0}")
@@ -114,6 +124,6 @@ class TwinMeshTest {
         sidecar.lose(replica);
         mesh.pass(8 * SECOND);
 
-        assertNoSecondRun(runItAndManyOthers(replica, isTracked), isTracked);
+        assertNoSecondRun(runItAndManyOthers(replica, replica, isTracked), isTracked);
     }
 }

@@ -22,6 +22,7 @@ class BoundsTest {
             "jobs/groups/Pauses.MAX_ENTRIES",
             "jobs/groups/Rosters.MAX_NODES",
             "jobs/groups/Workers.WORKER_BYTES",
+            "jobs/intake/LastSubmissions.MAX_RANGES",
             "jobs/operations/ErrorKinds.MAX_CODE_POINTS",
             "jobs/operations/ErrorKinds.MAX_KINDS",
             "jobs/operations/GroupCensus.MAX_OPEN",

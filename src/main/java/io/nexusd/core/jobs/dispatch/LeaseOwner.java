@@ -18,6 +18,7 @@ import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseOrder.Verb;
 import io.nexusd.proto.jobs.LeaseVerdict;
 import io.nexusd.proto.jobs.LeaseVerdicts;
+import io.nexusd.proto.jobs.SubmittedJobs;
 import io.nexusd.proto.jobs.WorkerTerms;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -107,10 +108,11 @@ public final class LeaseOwner {
         }
     }
 
-    /** Answers when the disk and the replicas have the ends that a node has reported. */
-    public void onFlush(NodeId from, LeaseNote request) {
+    /** Answers when the disk and the replicas have the ends that a node has reported. Those do not reach a second admission of a {@code repeatable} job. */
+    public void onFlush(NodeId from, LeaseNote request, List<SubmittedJobs> repeatable) {
         store.whenEndsAreWritten(() -> store.durability()
-                .awaitSuccess(() -> post.send(from, request.toBuilder().setFlushed(true), List.of())));
+                .awaitSuccess(() ->
+                        post.send(from, request.toBuilder().setFlushed(true).addAllRepeatable(repeatable), List.of())));
     }
 
     private static boolean continuesLease(LeaseOrder order) {

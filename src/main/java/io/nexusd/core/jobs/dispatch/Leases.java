@@ -18,6 +18,7 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.JobData;
+import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.notes.Wire.Inquire;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
@@ -100,7 +101,7 @@ public final class Leases {
         Lease known = byJob.get(id);
         boolean isTracked = Tracked.is(job.message());
         Optional<JobOutcome> ended = isTracked ? ends.tracked(id) : Optional.empty();
-        if (known != null || ended.isPresent() || completed.contains(id) || ends.isOrphan(id)) {
+        if (known != null || ended.isPresent() || completed.contains(id) || (!isTracked && ends.isOrphan(id))) {
             effects.superseded();
             if (known == null) {
                 report(owner, ended.orElseGet(() -> new JobOutcome(id, Result.DONE)));
@@ -308,8 +309,8 @@ public final class Leases {
     }
 
     /** An owner has stored and replicated the ends that preceded a request. */
-    public void onFlushed(NodeId owner, long serial) {
-        ends.onFlushed(owner, serial);
+    public void onFlushed(NodeId owner, LeaseNote answer) {
+        ends.onFlushed(owner, answer.getSerial(), answer.getRepeatableList());
     }
 
     /** A member is gone, or notes to or from it may have been lost. */
@@ -319,7 +320,7 @@ public final class Leases {
 
     /** The memory of the ends that no owner has confirmed. */
     public long bytes() {
-        return ends.bytes();
+        return ends.bytes(completed.size());
     }
 
     private static Predicate<JobId> isAskedBy(Inquire inquiry) {

@@ -6,6 +6,7 @@ import io.nexusd.model.JobId;
 import io.nexusd.model.JobOutcome;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.LeaseNote;
+import io.nexusd.proto.jobs.SubmittedJobs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +33,9 @@ final class ReportedEnds {
     private static final long ORPHAN_NS = TimeUnit.HOURS.toNanos(2);
 
     private static final int END_BYTES = 112;
+
+    /** The part of that for the id of the job. */
+    private static final int ID_BYTES = 80;
 
     /** It is also asked when results of this size wait. */
     private static final int BATCH_BYTES = 512 * 1024;
@@ -56,6 +62,9 @@ final class ReportedEnds {
     private static final class Unconfirmed {
         private final List<End> jobs = new ArrayList<>();
         private long resultBytes;
+
+        /** The stored ends of jobs that another server may admit again. They have no results, since the first admission has the outcome. */
+        private final List<End> repeatable = new ArrayList<>(0);
 
         /** The number of the first jobs that the open request covers; 0 for no request. */
         private int asked;
@@ -119,15 +128,19 @@ final class ReportedEnds {
         }
     }
 
-    void onFlushed(NodeId owner, long serial) {
+    void onFlushed(NodeId owner, long serial, List<SubmittedJobs> repeatable) {
         Unconfirmed ends = byOwner.get(owner);
         if (ends != null && ends.serial == serial) {
             List<End> confirmed = ends.jobs.subList(0, ends.asked);
             long bytes = confirmed.stream().mapToLong(End::resultBytes).sum();
             ends.resultBytes -= bytes;
             resultBytes -= bytes;
+            unconfirmed -= ends.asked + ends.repeatable.size();
+            Predicate<End> isRepeatable = isAmong(repeatable);
+            ends.repeatable.removeIf(isRepeatable.negate());
+            confirmed.stream().filter(isRepeatable).forEach(end -> ends.repeatable.add(new End(end.job(), null)));
+            unconfirmed += ends.repeatable.size();
             confirmed.clear();
-            unconfirmed -= ends.asked;
             ends.asked = 0;
             expire();
             if (ends.resultBytes >= BATCH_BYTES) {
@@ -136,13 +149,27 @@ final class ReportedEnds {
         }
     }
 
+    private static Predicate<End> isAmong(List<SubmittedJobs> ranges) {
+        Map<Integer, List<SubmittedJobs>> bySource =
+                ranges.stream().collect(Collectors.groupingBy(SubmittedJobs::getSourceHash));
+        return end -> {
+            for (SubmittedJobs range : bySource.getOrDefault(end.job().source().hashCode(), List.of())) {
+                if (range.getFirstNumber() <= end.job().number() && end.job().number() <= range.getLastNumber()) {
+                    return true;
+                }
+            }
+            return false;
+        };
+    }
+
     /** An owner is gone, or reports to it may have been lost. */
     void onReset(NodeId owner) {
         Unconfirmed ends = byOwner.remove(owner);
         if (ends != null) {
-            unconfirmed -= ends.jobs.size();
+            unconfirmed -= ends.jobs.size() + ends.repeatable.size();
             resultBytes -= ends.resultBytes;
             ends.jobs.forEach(this::orphan);
+            ends.repeatable.forEach(this::orphan);
         }
     }
 
@@ -171,15 +198,16 @@ final class ReportedEnds {
 
     /** The report of a tracked job that has ended lately, or whose owner is gone. */
     Optional<JobOutcome> tracked(JobId job) {
-        return Optional.ofNullable(isOrphan(job) ? orphans.get(job).end() : recent.get(job))
-                .map(End::tracked);
+        return Optional.ofNullable(orphans.get(job))
+                .map(orphan -> orphan.end().tracked())
+                .or(() -> Optional.ofNullable(recent.get(job)).map(End::tracked));
     }
 
     private Stream<End> ends() {
         expire();
         return Stream.concat(
                 orphans.values().stream().map(Orphan::end),
-                byOwner.values().stream().flatMap(ends -> ends.jobs.stream()));
+                byOwner.values().stream().flatMap(ends -> Stream.concat(ends.repeatable.stream(), ends.jobs.stream())));
     }
 
     /** The ends of untracked jobs, some more than once. */
@@ -195,7 +223,11 @@ final class ReportedEnds {
                 .map(End::tracked);
     }
 
-    long bytes() {
-        return (long) END_BYTES * (unconfirmed + orphans.size() + recent.size()) + resultBytes + recentBytes;
+    /** The memory, without the ids of the last ends, of which the caller keeps a number in any case. */
+    long bytes(int sharedIds) {
+        return (long) END_BYTES * (unconfirmed + orphans.size() + recent.size())
+                - (long) ID_BYTES * Math.min(unconfirmed, sharedIds)
+                + resultBytes
+                + recentBytes;
     }
 }

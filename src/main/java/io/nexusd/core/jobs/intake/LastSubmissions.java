@@ -5,9 +5,11 @@ import io.nexusd.core.jobs.replication.Twins;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.jobs.SubmittedJobs;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.SequencedCollection;
 import java.util.function.Predicate;
@@ -24,10 +26,13 @@ final class LastSubmissions {
     /** More than one note has. */
     private static final int MAX_INHERITED = 2048;
 
+    /** Beyond this number of lanes, those of a node share one range of numbers, so that the ranges fit into a note. */
+    private static final int MAX_RANGES = 4096;
+
     /** A node has one open note for each group and kind of jobs. */
     record Lane(NodeId origin, String name, boolean isKeyed) {}
 
-    private record Taken(Lane lane, SequencedCollection<Job> jobs, long untilNs) {}
+    private record Taken(Lane lane, SequencedCollection<Job> jobs, LongSummaryStatistics numbers, long untilNs) {}
 
     private final NotePeers peers;
     private final Twins twins;
@@ -41,7 +46,10 @@ final class LastSubmissions {
 
     void onTaken(Lane lane, List<Job> taken) {
         if (!lane.origin().equals(peers.self())) {
-            Taken before = byLane.put(lane, new Taken(lane, taken, peers.clock().nowNs() + Submitter.TIMEOUT_NS));
+            LongSummaryStatistics numbers = new LongSummaryStatistics();
+            taken.forEach(job -> numbers.accept(job.id.number()));
+            Taken before = byLane.put(
+                    lane, new Taken(lane, taken, numbers, peers.clock().nowNs() + Submitter.TIMEOUT_NS));
             jobs += taken.size() - (before == null ? 0 : before.jobs().size());
         }
     }
@@ -62,7 +70,10 @@ final class LastSubmissions {
         }
         last.addLast(job);
         jobs++;
-        byLane.put(lane, new Taken(lane, last, peers.clock().nowNs() + Submitter.TIMEOUT_NS));
+        LongSummaryStatistics numbers =
+                byLane.containsKey(lane) ? byLane.get(lane).numbers() : new LongSummaryStatistics();
+        numbers.accept(job.id.number());
+        byLane.put(lane, new Taken(lane, last, numbers, peers.clock().nowNs() + Submitter.TIMEOUT_NS));
     }
 
     /** A member is gone, or notes to it may have been lost. A node that drains waits for its answers. */
@@ -85,6 +96,22 @@ final class LastSubmissions {
                 .flatMap(taken -> taken.jobs().stream())
                 .filter(Job::isDone)
                 .map(job -> job.id);
+    }
+
+    /** Ranges that include all jobs which their nodes may yet submit elsewhere. */
+    List<SubmittedJobs> ranges() {
+        Map<Lane, LongSummaryStatistics> numbers = new LinkedHashMap<>();
+        byLane.forEach((lane, taken) -> numbers.computeIfAbsent(
+                        byLane.size() > MAX_RANGES ? new Lane(lane.origin(), "", false) : lane,
+                        first -> new LongSummaryStatistics())
+                .combine(taken.numbers()));
+        return numbers.entrySet().stream()
+                .map(lane -> SubmittedJobs.newBuilder()
+                        .setSourceHash(lane.getKey().origin().value().hashCode())
+                        .setFirstNumber(lane.getValue().getMin())
+                        .setLastNumber(lane.getValue().getMax())
+                        .build())
+                .toList();
     }
 
     /** Forgets the jobs that their nodes would have given up by now. */

@@ -30,6 +30,7 @@ import io.nexusd.proto.jobs.Found;
 import io.nexusd.proto.jobs.KeyNote;
 import io.nexusd.proto.jobs.Settled;
 import io.nexusd.proto.jobs.Submission;
+import io.nexusd.proto.jobs.SubmittedJobs;
 import io.nexusd.proto.jobs.Verdict;
 import io.nexusd.proto.jobs.Verdicts;
 import io.nexusd.proto.notes.Wire;
@@ -216,6 +217,11 @@ public final class Submitted {
     /** The jobs that are done, although their submission may yet be repeated at another server. */
     public Stream<JobId> doneInDoubt() {
         return last.done();
+    }
+
+    /** The jobs whose submission may yet be repeated at another server, done or not. */
+    public List<SubmittedJobs> repeatable() {
+        return last.ranges();
     }
 
     /** Forgets the senders that were declined long ago. */
