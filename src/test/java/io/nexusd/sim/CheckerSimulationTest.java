@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.sim.load.Simulated;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -119,6 +120,29 @@ class CheckerSimulationTest {
                 (rule, cases) -> assertThat(cases).as(rule).isEmpty(),
                 sim.excuses);
         assertThat(sim.excuses.counts).containsKey(Excuse.DURABLE_BUFFER_LOST.name());
+    }
+
+    /** The subscriber is still away at the check, so its messages look lost. */
+    @Test
+    void shouldNotExcuseALossByTheOutageOfAServerWithoutTheSubscription() {
+        Simulation sim = new Simulation(1, 3).set("data.dir", "data").up();
+        ModelName name = new ModelName(sim, new Random(1));
+        sim.run(ofSeconds(2));
+        name.leave();
+        sim.run(Checker.SETTLE);
+        sim.nodes().stream()
+                .filter(node -> !ModelName.hasTheName(Contents.of(sim, node.daemon())))
+                .findFirst()
+                .orElseThrow()
+                .vanish();
+        sim.run(Checker.SETTLE.plusSeconds(2));
+        name.publish();
+        sim.run(ofSeconds(30));
+
+        List<Object> lost = new ArrayList<>();
+        name.check(new Reach(sim).ofServers(), (rule, cases) -> cases.forEach(lost::add), sim.excuses);
+        assertThat(lost).isNotEmpty();
+        assertThat(sim.excuses.counts).doesNotContainKey(Excuse.DURABLE_BUFFER_LOST.name());
     }
 
     /** A later value has replaced the first on the only disk that works. */

@@ -24,6 +24,9 @@ final class ModelName {
     /** Within {@code history.linger-ms}. */
     private static final long LOGGED_NS = 25 * Reach.SECOND;
 
+    /** For this time, publishes fail while no server takes the name over. */
+    private static final long AWAITED_NS = 300 * Reach.SECOND;
+
     private final Simulation sim;
     private final Random random;
     private final Publisher publisher;
@@ -153,10 +156,7 @@ final class ModelName {
         List<Daemon> ended = servers.ended(message.sentNs, dueNs);
         boolean isUndivided = servers.isUndivided(message.sentNs, dueNs);
         boolean hasArrived = servers.isUndivided(message.sentNs, arrivedNs)
-                && all.ended(message.sentNs, arrivedNs).isEmpty()
-                && sim.nodes().stream()
-                        .filter(node -> !node.isSidecar())
-                        .allMatch(node -> hasNoOutage(servers, node, message.sentNs));
+                && all.ended(message.sentNs, arrivedNs).isEmpty();
         boolean isStored = sim.hasDisks()
                 && servers.ended(message.sentNs, sim.world.nowNs()).stream().allMatch(servers::hasSaved);
         boolean isLogged = message.origin.stopNs > dueNs
@@ -171,7 +171,9 @@ final class ModelName {
         boolean hasName = servers.daemons().stream()
                 .filter(daemon -> daemon.endNs >= lastVisitNs && daemon.stopNs <= message.sentNs)
                 .allMatch(daemon -> servers.hasSaved(daemon) || hasPassedOnTheName(all, daemon));
-        return isLogged || (hasName && hasArrived && (isStored || (isUndivided && ended.isEmpty())));
+        boolean isUnawaited = servers.daemons().stream()
+                .anyMatch(server -> server.endNs >= lastVisitNs && hasLeftTheNameUnknown(servers, server, message));
+        return isLogged || (hasName && hasArrived && !isUnawaited && (isStored || (isUndivided && ended.isEmpty())));
     }
 
     /** A name is on one disk. Its other copy is in the memory of a standby or of its sidecar, which must last until the takeover. */
@@ -185,19 +187,25 @@ final class ModelName {
                                         && (!other.isSidecar || hasTheName(other.held))));
     }
 
-    private static boolean hasTheName(Contents contents) {
+    static boolean hasTheName(Contents contents) {
         return contents.sessions().stream().anyMatch(key -> key.toString().startsWith("n"));
     }
 
-    /** While a server is down or reads its directory, the name may be only on its disk. */
-    private static boolean hasNoOutage(Reach servers, SimNode node, long atNs) {
-        List<Daemon> earlier = servers.daemons().stream()
-                .filter(daemon -> daemon.ip.equals(node.ip()) && daemon.startNs <= atNs - Checker.SETTLE.toNanos())
-                .toList();
-        if (earlier.isEmpty()) {
-            return true;
-        }
-        Daemon last = earlier.get(earlier.size() - 1);
-        return last.openNs <= atNs - Reach.REDIAL_NS && last.stopNs > atNs;
+    /**
+     * Whether a server has ended with the name, its successor has yet to read the directory, and the origin of a message need not have waited for
+     * that: the origin cannot have known the name, or the end is too long ago.
+     */
+    private static boolean hasLeftTheNameUnknown(Reach servers, Daemon server, Publication message) {
+        long atNs = message.sentNs;
+        boolean isDown = server.stopNs <= atNs
+                && servers.daemons().stream()
+                        .noneMatch(next -> next.ip.equals(server.ip)
+                                && next.startNs > server.startNs
+                                && next.openNs <= atNs - Reach.REDIAL_NS);
+        return isDown
+                && hasTheName(server.held)
+                && (servers.arrivalNs(message.origin.openNs) + Reach.REDIAL_NS > server.stopNs
+                        || !servers.isUndivided(server.stopNs, server.stopNs)
+                        || atNs - server.stopNs >= AWAITED_NS);
     }
 }
