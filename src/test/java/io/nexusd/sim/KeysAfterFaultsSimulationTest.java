@@ -84,6 +84,40 @@ class KeysAfterFaultsSimulationTest {
     }
 
     @Test
+    void shouldKeepThePromisesThroughAPowerLossThatDestroysADiskAndAKillDuringADrain() {
+        sim = new Simulation(1, 4);
+        sim.select(0, 1, 2).forEach(server -> server.set("data.dir", "data"));
+        sim.node(3).set("node.role", "sidecar");
+        ReferenceModel model = new ReferenceModel(sim.up(), 1);
+        sim.run(ofSeconds(10));
+
+        Fault cut = sim.isolate(3);
+        sim.run(ofSeconds(2));
+        sim.node(1).loseDisk();
+        sim.select(0, 2, 3).forEach(SimNode::vanish);
+        for (SimNode node : sim.select(3, 0, 2, 1)) {
+            node.start();
+            sim.run(ofSeconds(3));
+        }
+        cut.end();
+        sim.awaitMesh().run(Checker.SETTLE);
+
+        sim.node(2).drain();
+        sim.run(ofMillis(220));
+        sim.node(0).vanish();
+        sim.await("the end of the drain", () -> !sim.node(2).isUp());
+        for (SimNode node : sim.select(0, 2)) {
+            sim.run(ofSeconds(3));
+            model.repeatIds();
+            node.start();
+        }
+
+        sim.run(ofSeconds(2));
+        model.recover();
+        sim.check();
+    }
+
+    @Test
     void shouldWaitForTheIdsWhenADrainHasPassedOnOnlyTheOrderedJobs() {
         start(4);
         SimNode standby = standbyOf(publishId(0, "id"));
