@@ -260,7 +260,9 @@ public final class KeyHolders {
 
     /** A member has come or gone, or notes to or from it may have been lost. */
     public void onChanged(NodeId member, boolean mayBeUninformed) {
-        isAnnouncementDue |= mayBeUninformed;
+        // A sidecar asks a server when it needs a holder. An announcement for each that starts would reach every other
+        // one too.
+        isAnnouncementDue |= mayBeUninformed && !peers.placement().isSidecar(member);
         for (KeyClaim claim : claims.values()) {
             // Its answer may never come, so the inquiry ends without a result.
             polls.onAnswer(

@@ -221,6 +221,16 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
+    void shouldStateItsClaimToANewSidecarAlone() {
+        becomeHolder();
+        NodeId added = TestPeers.add(peers, "new", Rank.SIDECAR);
+        holders.onChanged(added, true);
+        holders.tick();
+        assertThat(sentTo(added)).hasSize(1);
+        assertThat(sentTo(peer)).isEmpty();
+    }
+
+    @Test
     void shouldCheckItsClaimASecondAfterAFreeze() {
         becomeHolder();
         Job job = admit(ordered("k"));
