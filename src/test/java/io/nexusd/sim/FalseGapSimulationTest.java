@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stored session that has missed nothing gets no gap when it changes its node. */
 @Simulated
@@ -33,6 +35,7 @@ class FalseGapSimulationTest {
 
         assertThat(valve.texts()).containsExactly("open");
         assertThat(sim.nodes())
+                .filteredOn(SimNode::isUp)
                 .allSatisfy(node -> assertThat(node.metric("nexusd_gaps_total")).isZero());
     }
 
@@ -50,8 +53,9 @@ class FalseGapSimulationTest {
         assertWakesWithoutGap(sim);
     }
 
-    @Test
-    void shouldNotTakeTheOldMessagesOfALargeFleetForThoseOfOneDevice() {
+    @ParameterizedTest(name = "with a log that is handed over: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldNotTakeTheOldMessagesOfALargeFleetForThoseOfOneDevice(boolean drains) {
         Simulation sim = mesh();
         GrpcClient publisher = sim.node(3).client();
         for (int device = 0; device < 4200; device++) {
@@ -61,6 +65,12 @@ class FalseGapSimulationTest {
             publisher.publish("devices/" + second, "x");
             publisher.publish("devices/new-" + second, "x");
             sim.run(ofSeconds(1));
+        }
+        if (drains) {
+            // The session continues only when the sidecar has left, and so reads the log at its heir.
+            sim.node(0).vanish();
+            sim.node(3).stop();
+            sim.run(ofSeconds(10));
         }
 
         assertWakesWithoutGap(sim);

@@ -3,6 +3,7 @@ package io.nexusd.core.store;
 import io.nexusd.codec.PackedCodec;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.Bequest;
 import io.nexusd.proto.notes.Wire.Fetch;
 import java.util.Iterator;
@@ -38,6 +39,12 @@ public final class OriginLog {
     private long highestEvicted;
     private long displacedThrough;
 
+    /** The number after which a subscription that has missed nothing may read. */
+    private long oldestFloor;
+
+    /** Whether its idle topics count for its size. They only say what each has lost, and no other owner is charged for them. */
+    private boolean isInherited;
+
     /** Creates the log of a store, which has only one. */
     public OriginLog(Store store) {
         this.store = store;
@@ -67,7 +74,7 @@ public final class OriginLog {
             displacedThrough = Math.max(displacedThrough, message.number());
             return isNew;
         }
-        shrinkTo(maxBytes - growth - (topic.logBytes == 0 ? topic.baseBytes() : 0));
+        evictTo(maxBytes - growth - (topic.logBytes == 0 ? topic.baseBytes() : 0));
         batches.append(topic, message, tail, length);
         if (topic.logBytes == 0) {
             topics.countLogged(topic, 1);
@@ -82,22 +89,40 @@ public final class OriginLog {
     /** Adds the messages after a number from a part of a log that another node hands over. The messages come in order. */
     public void inherit(Bequest part, long afterNumber, long maxBytes, long nowNs) {
         List<Packed> blocks = PackedCodec.decode(part.getBlocksList(), nowNs);
+        isInherited = true;
         part.getEvictedMap().forEach((filter, number) -> {
-            topics.evicted().add(filter, number);
-            highestEvicted = Math.max(highestEvicted, number);
+            if (Topic.hasWildcard(filter)) {
+                topics.evicted().add(filter, number);
+                highestEvicted = Math.max(highestEvicted, number);
+            } else {
+                onEvicted(topics.obtain(filter), number);
+            }
         });
         for (Packed block : blocks) {
             block.split().stream()
                     .filter(one -> one.number() > afterNumber)
                     .forEach(one -> append(one.unpack(), maxBytes));
         }
-        // No idle topic of this log is used again.
-        topics.setLimit(0);
+        shrinkTo(maxBytes);
     }
 
-    /** Evicts messages until the log has at most this size. */
+    /** Evicts messages until the log has at most this size. An inherited log first gives up knowing exactly which topics have lost some. */
     public void shrinkTo(long maxBytes) {
-        while (bytes() > maxBytes && size > 0) {
+        evictTo(maxBytes);
+        while (isInherited && bytes() > maxBytes) {
+            topics.shrinkTo(Math.max(0, maxBytes - messageBytes()));
+            if (size == 0) {
+                return;
+            }
+            if (bytes() > maxBytes) {
+                // A few idle topics are not worth the search.
+                evictTo(messageBytes() - 1);
+            }
+        }
+    }
+
+    private void evictTo(long maxBytes) {
+        while (messageBytes() > maxBytes && size > 0) {
             Batch batch = eviction.next();
             displacedThrough = Math.max(displacedThrough, batch.lastNumber(batch.firstRun));
             removeRun(batch);
@@ -112,9 +137,10 @@ public final class OriginLog {
     /**
      * The same, but the log can still tell for each topic whether it has lost messages above a lower number.
      *
-     * @param oldestFloor the number after which a subscription that has missed nothing may read
+     * @param floor the number after which a subscription that has missed nothing may read
      */
-    public void removeThrough(long number, long oldestFloor) {
+    public void removeThrough(long number, long floor) {
+        oldestFloor = floor;
         for (Batch batch = batches.oldest(); batch != null; batch = batches.oldest()) {
             long first = Records.number(batch.array, batch.start);
             if (first > number) {
@@ -140,6 +166,7 @@ public final class OriginLog {
         topics.forgetLog();
         highestEvicted = 0;
         displacedThrough = 0;
+        oldestFloor = 0;
     }
 
     private void removeRun(Batch batch) {
@@ -187,32 +214,40 @@ public final class OriginLog {
         return highest;
     }
 
-    /** The whole log in parts of about the given size. Each is copied when it is due, and the last one says what has been evicted by then. */
+    /** The whole log in parts of about the given size. Each is copied when it is due, and the last ones say what has been evicted by then. */
     public Iterator<Bequest> parts(int partBytes, LongSupplier nowNs) {
         return new Iterator<>() {
             private long after;
-            private boolean isComplete;
+
+            // Null until all messages are copied.
+            private Iterator<Map.Entry<String, Long>> evicted;
 
             @Override
             public boolean hasNext() {
-                return !isComplete;
+                return evicted == null || evicted.hasNext();
             }
 
             @Override
             public Bequest next() {
-                if (isComplete) {
+                if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
-                LogPage page = new LogPage(store, after, partBytes);
-                page.fillWithAll();
-                isComplete = page.isLast();
-                after = page.nextNumber() - 1;
-                Map<String, Long> evicted = isComplete ? topics.evictedNumbers() : Map.of();
-                return Bequest.newBuilder()
-                        .setOrigin(store.origin)
-                        .addAllBlocks(PackedCodec.encode(page.messages(), nowNs.getAsLong()))
-                        .putAllEvicted(evicted)
-                        .build();
+                Bequest.Builder part = Bequest.newBuilder().setOrigin(store.origin);
+                if (evicted == null) {
+                    LogPage page = new LogPage(store, after, partBytes);
+                    page.fillWithAll();
+                    after = page.nextNumber() - 1;
+                    part.addAllBlocks(PackedCodec.encode(page.messages(), nowNs.getAsLong()));
+                    evicted = page.isLast()
+                            ? topics.evictedNumbers(oldestFloor).entrySet().iterator()
+                            : null;
+                }
+                for (int bytes = 0; evicted != null && evicted.hasNext() && bytes < partBytes; ) {
+                    Map.Entry<String, Long> loss = evicted.next();
+                    part.putEvicted(loss.getKey(), loss.getValue());
+                    bytes += loss.getKey().length() + 2 * Long.BYTES;
+                }
+                return part.build();
             }
         };
     }
@@ -229,6 +264,10 @@ public final class OriginLog {
 
     /** The memory of the messages and of their topics. */
     public long bytes() {
+        return messageBytes() + (isInherited ? topics.bytes() : 0);
+    }
+
+    private long messageBytes() {
         return batches.bytes() + topics.loggedBytes();
     }
 

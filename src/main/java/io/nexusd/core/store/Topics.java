@@ -4,6 +4,7 @@ import io.nexusd.model.Topic;
 import io.nexusd.model.TopicCover;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,12 @@ final class Topics {
     /** Sets the limit of {@link #bytes}, and removes idle topics above it. */
     void setLimit(long limitBytes) {
         maxBytes = limitBytes;
-        while (isFull() && hasIdle()) {
+        shrinkTo(limitBytes);
+    }
+
+    /** Removes idle topics while {@link #bytes} exceeds a size. */
+    void shrinkTo(long limitBytes) {
+        while (bytes() > limitBytes && hasIdle()) {
             removeIdle(CHECKED_FOR_NEW, any -> true);
         }
     }
@@ -187,14 +193,20 @@ final class Topics {
         }
     }
 
-    /** What the log has lost on all topics, by filter. */
-    Map<String, Long> evictedNumbers() {
-        TopicCover all = new TopicCover(EVICTED_TOPICS);
-        evicted.numbers().forEach(all::add);
-        all().stream()
-                .filter(topic -> topic.evictedThrough > 0)
-                .forEach(topic -> all.add(topic.name, topic.evictedThrough));
-        return all.numbers();
+    /** What the log has lost on all topics, by filter. A loss above a number is stated for its topic alone. */
+    Map<String, Long> evictedNumbers(long coarseThrough) {
+        TopicCover older = new TopicCover(EVICTED_TOPICS);
+        evicted.numbers().forEach(older::add);
+        Map<String, Long> numbers = new HashMap<>();
+        for (StoredTopic topic : all()) {
+            if (topic.evictedThrough > coarseThrough) {
+                numbers.put(topic.name, topic.evictedThrough);
+            } else if (topic.evictedThrough > 0) {
+                older.add(topic.name, topic.evictedThrough);
+            }
+        }
+        older.numbers().forEach((filter, number) -> numbers.merge(filter, number, Math::max));
+        return numbers;
     }
 
     Collection<StoredTopic> all() {

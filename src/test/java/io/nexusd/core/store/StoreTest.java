@@ -161,6 +161,24 @@ class StoreTest {
                 .isEqualTo(read(log, "t/7", 0, 1).evictedThrough());
     }
 
+    @Test
+    void shouldHandOverWhatEachOfManyTopicsHasLostWhileThereIsRoom() {
+        for (int i = 0; i < 6000; i++) {
+            publish("t/" + i, 10, 8 * MIB);
+        }
+        log.removeThrough(number, 0);
+        OriginLog heir = new OriginLog(new Store("n"));
+
+        log.parts(10_000, () -> 0).forEachRemaining(part -> heir.inherit(part, 0, 8 * MIB, 0));
+
+        assertThat(read(heir, "t/quiet", 0, 1).evictedThrough()).isZero();
+        assertThat(read(heir, "t/5000", 0, 1).evictedThrough()).isEqualTo(5001);
+        assertThat(heir.bytes()).isGreaterThan(6000 * 100);
+        heir.shrinkTo(0);
+        assertThat(heir.bytes()).isZero();
+        assertThat(read(heir, "t/5000", 0, 1).evictedThrough()).isGreaterThanOrEqualTo(5001);
+    }
+
     private Envelope publish(String topic, int bytes, long logBytes) {
         Envelope message = message("n", topic, bytes, Envelope.NEVER);
         log.append(message, logBytes);
