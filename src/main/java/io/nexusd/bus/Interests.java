@@ -88,7 +88,7 @@ public final class Interests {
      * @param whenFull the policy that it has chosen
      * @param spreads whether a member wants no preference over those of other nodes, because its publishers are not beside it
      * @param id names it in warnings
-     * @param isStored whether it belongs to a stored session, whose commits the other nodes await
+     * @param storedKey the key of its stored session, whose commits the other nodes await; empty for none
      */
     public record Subscribe(
             long handle,
@@ -99,14 +99,14 @@ public final class Interests {
             Optional<Settings.BackpressurePolicy> whenFull,
             boolean spreads,
             String id,
-            boolean isStored) {
+            String storedKey) {
         public Subscribe {
             filters = List.copyOf(filters);
         }
 
         /** A subscription without acknowledgements. */
         public Subscribe(long handle, List<String> filters, String group, boolean wantsRetained) {
-            this(handle, filters, group, wantsRetained, Optional.empty(), Optional.empty(), false, "", false);
+            this(handle, filters, group, wantsRetained, Optional.empty(), Optional.empty(), false, "", "");
         }
 
         public boolean acknowledges() {

@@ -54,9 +54,16 @@ public final class Recovery {
      *
      * @param awayNs for how long the log has been out of reach; 0 while the subscription holds back other messages for it
      * @param isFromStart whether {@code after} is the clock of the mesh when the subscription began, which the origin may not have shared
+     * @param isStored whether it is for a stored session
      */
     public record Read(
-            String origin, List<String> filters, long after, int maxBytes, long awayNs, boolean isFromStart) {
+            String origin,
+            List<String> filters,
+            long after,
+            int maxBytes,
+            long awayNs,
+            boolean isFromStart,
+            boolean isStored) {
         public Read {
             filters = List.copyOf(filters);
         }

@@ -7,6 +7,8 @@ import static io.nexusd.bus.Component.FRONTEND_GRPC;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.admin.DismissNodeRequest;
+import io.nexusd.proto.admin.DismissNodeResponse;
 import io.nexusd.proto.admin.GetDurablesResponse;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
 import io.nexusd.proto.notes.Wire.BacklogPage;
@@ -104,9 +106,13 @@ public final class Roaming {
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
     public static final Query<Void, Void> STORED = Query.patient("roaming.stored");
 
-    /** Whether no stored session has yet to read messages from the log of this origin. */
+    /** Those of some stored sessions that have yet to read messages from a log. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
-    public static final Query<NodeId, Boolean> CAUGHT_UP = Query.patient("roaming.caught-up");
+    public static final Query<Readers, Readers> BEHIND = Query.patient("roaming.behind");
+
+    /** An operator has stated that the node with this name will not return. The reply is whether sessions have waited for it. */
+    @Flow(from = FRONTEND_ADMIN, to = CORE_ROUTING)
+    public static final Query<DismissNodeRequest, DismissNodeResponse> DISMISS = new Query<>("roaming.dismiss");
 
     /** This node has no disk, and stores its sessions at a node of a higher rank from now on. Sent again when the room there changes. */
     @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
@@ -157,6 +163,13 @@ public final class Roaming {
     public static final Query<RollCall, Roll> CLIENTS = new Query<>("roaming.clients");
 
     private Roaming() {}
+
+    /** The keys of sessions, and the origin of a log. Without one, each log in reach counts. */
+    public record Readers(Optional<NodeId> origin, List<String> keys) {
+        public Readers {
+            keys = List.copyOf(keys);
+        }
+    }
 
     /** Pages without their session. The serial differs each time that a page is left. */
     public record LeftPages(List<StoredPage> pages, long serial) {

@@ -83,6 +83,8 @@ public final class Storage {
         SESSION_REPLICAS(21),
         /** The rows of {@link #SESSIONS} of other servers. Each key begins with the id of a mirror. */
         SESSION_MIRRORS(27),
+        /** The ended processes whose sessions have a successor, and the last process of this directory that had sessions. */
+        SUCCESSIONS(35),
         /** The heads of the segments of jobs, by series and index. The key of a series is its name, a space and its group. */
         SEGMENTS(22),
         /** By series, the segments whose jobs have all ended. */

@@ -74,10 +74,11 @@ public final class NoteRules {
                 note.getFullSessions().getFullList().forEach(full -> filters(List.of(full.getFilter())));
             case SEEK -> nodes(note.getSeek().getSilentHoldersList());
             case AWAIT_SESSIONS -> {
-                if (!note.getAwaitSessions().getEnded().isEmpty()) {
-                    node(note.getAwaitSessions().getEnded());
-                }
+                nodeIfAny(note.getAwaitSessions().getEnded());
+                note.getAwaitSessions().getTopicsList().forEach(NoteRules::topic);
             }
+            case SESSIONS_CONTINUED -> nodeIfAny(note.getSessionsContinued().getSuccessor());
+            case ABSENT_HOLDERS -> absentHolders(note.getAbsentHolders());
             case CONTACTS -> nodes(note.getContacts().getNodesList());
             case UNREACHABLE -> unreachable(note.getUnreachable());
             case STATUS -> note.getStatus().getFactsList().forEach(NoteRules::fact);
@@ -201,26 +202,40 @@ public final class NoteRules {
         for (Wire.SessionChanges.Row row : changes.getPutsList()) {
             require(!row.getKey().contains("/") && row.getNumber() >= 0, "the key or number of a row is invalid");
             if (!row.getKey().isEmpty() && row.getNumber() == SessionRowCodec.HEAD) {
-                SessionRowCodec.shownName(SessionRowCodec.head(
-                        row.getKey(), Bytes.wrap(row.getState().toByteArray())));
+                SessionRowCodec.Head head = SessionRowCodec.head(
+                        row.getKey(), Bytes.wrap(row.getState().toByteArray()));
+                SessionRowCodec.shownName(head);
+                filters(head.filters());
             }
+        }
+    }
+
+    private static void absentHolders(Wire.AbsentHolders news) {
+        for (Wire.AbsentHolders.Holder holder : news.getHoldersList()) {
+            node(holder.getNode());
+            require(holder.getEndedAgoMs() >= 0, "the end of a holder is in the future");
+        }
+        nodes(news.getWantedList());
+        nodeIfAny(news.getFiltersOf());
+        filters(news.getFiltersList());
+    }
+
+    private static void nodeIfAny(String id) {
+        if (!id.isEmpty()) {
+            node(id);
         }
     }
 
     private static void unreachable(Wire.Unreachable report) {
         node(report.getTo());
-        if (!report.getFrom().isEmpty()) {
-            node(report.getFrom());
-        }
+        nodeIfAny(report.getFrom());
         filters(report.getPublishedMap().keySet());
         filters(report.getInterestList());
     }
 
     private static void sought(Wire.Sought sought) {
         nodes(sought.getStoredForList());
-        if (!sought.getMovedTo().isEmpty()) {
-            node(sought.getMovedTo());
-        }
+        nodeIfAny(sought.getMovedTo());
         if (sought.hasSpare()) {
             node(sought.getSpareHolder());
         }

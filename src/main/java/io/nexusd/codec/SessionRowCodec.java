@@ -43,7 +43,12 @@ public final class SessionRowCodec {
             long memoryLimitBytes) {}
 
     /** A session without its messages and parts. */
-    public record Head(Title epoch, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state) {}
+    public record Head(
+            Title epoch, long writtenAtMs, long uptimeMs, boolean isConnected, Bytes state, List<String> filters) {
+        public Head {
+            filters = List.copyOf(filters);
+        }
+    }
 
     /** The position of a session, and whether it may lack messages from before the floor of its node. */
     public record Progress(Position position, boolean isBehind) {}
@@ -100,6 +105,7 @@ public final class SessionRowCodec {
                 .setWrittenAtMs(head.writtenAtMs())
                 .setConnected(head.isConnected())
                 .setUptimeMs(head.uptimeMs())
+                .addAllFilters(head.filters())
                 .setState(UnsafeByteOperations.unsafeWrap(state.array(), state.offset(), state.size())));
     }
 
@@ -137,7 +143,8 @@ public final class SessionRowCodec {
                 row.getWrittenAtMs(),
                 row.getUptimeMs(),
                 row.getConnected(),
-                Bytes.wrap(row.getState().toByteArray()));
+                Bytes.wrap(row.getState().toByteArray()),
+                row.getFiltersList());
     }
 
     /** The name of a subscription, or the client id of an MQTT session. */

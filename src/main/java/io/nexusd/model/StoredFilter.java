@@ -21,6 +21,15 @@ public final class StoredFilter {
         return mark;
     }
 
+    public static List<String> marksOf(List<String> filters) {
+        return filters.stream().map(StoredFilter::markOf).toList();
+    }
+
+    /** The filter that a mark stands for. */
+    public static String markedBy(String mark) {
+        return mark.substring(PREFIX.length());
+    }
+
     public static boolean isMark(String interest) {
         return interest.startsWith(PREFIX) && interest.length() > PREFIX.length();
     }
@@ -29,7 +38,7 @@ public final class StoredFilter {
     public static List<String> markedIn(List<String> interest) {
         return interest.stream()
                 .filter(StoredFilter::isMark)
-                .map(mark -> mark.substring(PREFIX.length()))
+                .map(StoredFilter::markedBy)
                 .toList();
     }
 

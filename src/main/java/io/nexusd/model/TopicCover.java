@@ -3,6 +3,7 @@ package io.nexusd.model;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A bounded set of filters that covers any number of topics, with the highest number noted for each. Topics are kept exactly while there
@@ -69,8 +70,9 @@ public final class TopicCover {
         return all;
     }
 
+    /** The wide ones come first, since one of them settles most comparisons with a large fleet. */
     public List<String> filters() {
-        return List.copyOf(numbers().keySet());
+        return Stream.concat(coarse.keySet().stream(), exact.keySet().stream()).toList();
     }
 
     public boolean isEmpty() {
@@ -79,7 +81,16 @@ public final class TopicCover {
 
     /** Whether a filter of a subscription may match a topic that the filters of a cover stand for. */
     public static boolean overlaps(List<String> cover, List<String> filters) {
-        return cover.stream().anyMatch(element -> filters.stream().anyMatch(filter -> overlaps(element, filter)));
+        // Without streams, since each interruption asks for each subscription.
+        for (String filter : filters) {
+            boolean isTopic = !Topic.hasWildcard(filter);
+            for (String element : cover) {
+                if ((isTopic && !element.endsWith(ALL)) ? element.equals(filter) : overlaps(element, filter)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean overlaps(String element, String filter) {

@@ -66,7 +66,7 @@ class MovedSessionSimulationTest {
 
         sim.checkNothingLost();
         assertThat(device.machines).contains(sim.node(1).ip());
-        assertThat(device.messages()).isEqualTo(publisher.confirmed());
+        assertThat(device.messages()).isEqualTo(publisher.publications());
     }
 
     @Test

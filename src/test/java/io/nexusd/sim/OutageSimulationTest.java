@@ -120,7 +120,12 @@ class OutageSimulationTest {
         Simulation sim = Visits.mesh(11, size);
         Visits visits = stoppedInOrder(sim);
         sim.up(IntStream.range(0, size - 1).toArray());
-        sim.node(size - 2).client().publishNumbers("t/a", 10, 20);
+        if (size == 2) {
+            sim.node(0).client().publishNumbers("t/a", 10, 20);
+        } else {
+            // This node has a mirror of the absent one, and so knows its sessions.
+            sim.node(1).client().publishUnconfirmed("t/a", numbers(10, 20));
+        }
         sim.run(ofMinutes(15));
 
         sim.up(size - 1).run(ofSeconds(5));

@@ -298,7 +298,7 @@ class PagedSessionsSimulationTest {
         for (int i = 0; i < devices; i++) {
             MqttDevice device = sim.mqtt(0);
             device.connect("device-" + i);
-            device.subscribe("t/" + i);
+            device.subscribe("t");
             device.disconnect();
         }
         sim.run(ofSeconds(2));
@@ -306,12 +306,12 @@ class PagedSessionsSimulationTest {
 
         sim.node(0).kill();
         sim.await("the takeover", () -> sim.node(1).metric("nexusd_mqtt_sessions") > 0);
-        for (int i = devices / 2; i < devices; i++) {
-            sim.node(2).client().publishUnconfirmed("t/" + i, List.of("x"));
-        }
+        sim.node(1).disk().stall();
+        sim.node(2).client().publishUnconfirmed("t", List.of("x"));
         sim.run(ofSeconds(15));
         assertThat(sim.node(1).metric("nexusd_mqtt_sessions")).isLessThan(devices);
         sim.node(1).disk().setLatency(ofMillis(1));
+        sim.node(1).disk().resume();
         sim.await("all sessions", () -> sim.node(1).metric("nexusd_mqtt_sessions") == devices);
 
         List<MqttDevice> fleet =

@@ -244,19 +244,6 @@ class RemoteCommitSimulationTest {
     }
 
     @Test
-    void shouldConfirmAgainWhenSuchAServerStaysAway() {
-        Simulation sim = mesh(2, 1);
-        leaveDurable(sim, 0);
-        sim.node(0).kill();
-        sim.node(1).loseDisk();
-        sim.up(1);
-
-        sim.run(ofMinutes(6));
-
-        timeOfPublish(sim, 2, "t");
-    }
-
-    @Test
     void shouldShowOperatorsNoMark() {
         Simulation sim = mesh(1, 1);
         leaveDurable(sim, 0);

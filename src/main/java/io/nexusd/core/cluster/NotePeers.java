@@ -83,12 +83,18 @@ public final class NotePeers {
     private boolean isRetiring;
     private boolean hasJobsToSend;
     private boolean isDraining;
+    private long changes;
 
     /** Creates an empty table whose notes go to {@code post}, which must not keep the bytes of their messages. */
     public NotePeers(NodeId self, MeshClock clock, BiConsumer<NodeId, Note> post) {
         this.self = self;
         this.clock = clock;
         this.post = post;
+    }
+
+    /** A number that grows whenever a member, its link or its state may have changed. */
+    public long changes() {
+        return changes;
     }
 
     public NodeId self() {
@@ -134,6 +140,7 @@ public final class NotePeers {
 
     /** Sets the failure domain of this node. */
     void locate(NodeIdentity own) {
+        changes++;
         host = own.mesh().host();
         zone = own.zone();
         ownName = own.name();
@@ -141,6 +148,7 @@ public final class NotePeers {
     }
 
     void onUp(NodeIdentity peer) {
+        changes++;
         joining.onUp(peer);
         names.put(peer.id(), peer.name());
         Peer added = new Peer(peer, clock.nowNs());
@@ -152,6 +160,7 @@ public final class NotePeers {
 
     /** Sets the neighbours. Returns the members with which this node has to {@link #start} again, because they relay for it from now on. */
     List<NodeId> setNeighbours(Gossip.Neighbours changed) {
+        changes++;
         Gossip.Neighbours before = neighbours;
         neighbours = changed;
         List<NodeId> promoted = new ArrayList<>();
@@ -263,6 +272,7 @@ public final class NotePeers {
     }
 
     void onDown(NodeId id) {
+        changes++;
         placement.onDown(id);
         peers.remove(id);
         names.remove(id);
@@ -271,11 +281,13 @@ public final class NotePeers {
 
     /** A link was closed because nothing needed it. */
     void onIdle(NodeId id) {
+        changes++;
         linked.remove(id);
     }
 
     /** A link is up, or has broken or could not be opened. */
     void setLinked(NodeId id, boolean isLinked) {
+        changes++;
         find(id).ifPresent(peer -> peer.isBroken = !isLinked);
         if (isLinked) {
             linked.add(id);
@@ -286,17 +298,20 @@ public final class NotePeers {
     }
 
     void setSuspected(NodeId id, boolean isSuspected) {
+        changes++;
         find(id).ifPresent(peer -> peer.isSuspected = isSuspected);
     }
 
     /** The member has stated all that it knows. */
     public void onGreeted(NodeId id) {
+        changes++;
         find(id).ifPresent(peer -> peer.isGreeted = true);
         joining.onGreeted();
     }
 
     /** The host of a member has refused a connection to it, or has accepted one. */
     void setRefused(NodeId id, boolean isRefused) {
+        changes++;
         find(id).ifPresent(peer -> peer.refusedNs =
                 peer.refusedNs.or(() -> Optional.of(clock.nowNs())).filter(any -> isRefused));
     }
@@ -322,12 +337,14 @@ public final class NotePeers {
 
     /** A member or this node has begun its drain. */
     public void onDraining(NodeId id) {
+        changes++;
         isDraining |= id.equals(self);
         find(id).ifPresent(peer -> peer.isDraining = true);
     }
 
     /** The data directory of this node will be deleted after its drain. */
     public void onRetiring() {
+        changes++;
         isRetiring = true;
     }
 

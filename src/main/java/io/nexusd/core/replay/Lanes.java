@@ -215,6 +215,10 @@ public final class Lanes {
         return !lanes.isEmpty() && lanes.keySet().stream().anyMatch(this::hasUnread);
     }
 
+    public boolean hasUnreadInReach() {
+        return lanes.values().stream().anyMatch(lane -> lane.state.holdsOthers() || !lane.page.isEmpty());
+    }
+
     public boolean hasUnread(String origin) {
         Lane lane = lanes.get(origin);
         return lane != null && (lane.state != State.CAUGHT_UP || !lane.page.isEmpty());

@@ -209,6 +209,7 @@ final class LogReads {
                 .setAfter(read.after())
                 .setAgeNs(read.isFromStart() ? clock.sinceNs(read.after()) : 0)
                 .setMaxBytes(read.maxBytes())
+                .setStored(read.isStored())
                 .build();
     }
 

@@ -7,6 +7,7 @@ import io.nexusd.core.store.OriginLog;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.StoredFilter;
 import io.nexusd.proto.notes.Wire;
 import io.nexusd.proto.notes.Wire.Bequest.Jump;
 import io.nexusd.proto.notes.Wire.Fetch;
@@ -99,9 +100,15 @@ final class LogStore {
         }
     }
 
+    private boolean isRouted(Request request) {
+        List<String> filters = request.fetch().getFiltersList();
+        return isRouted.test(request.from(), filters)
+                && (!request.fetch().getStored() || isRouted.test(request.from(), StoredFilter.marksOf(filters)));
+    }
+
     private boolean answer(Request request, boolean isDue) {
         boolean isOwn = request.fetch().getOrigin().equals(peers.self().value());
-        boolean isLive = !isOwn || isRouted.test(request.from(), request.fetch().getFiltersList());
+        boolean isLive = !isOwn || isRouted(request);
         if (isLive || isDue) {
             Page page = read(request.fetch(), isLive);
             Wire.Page.Builder answer = Wire.Page.newBuilder()
@@ -124,8 +131,7 @@ final class LogStore {
 
     /** The routes to a peer have changed. */
     void onInterest(NodeId peer) {
-        if (completed.removeIf(request -> request.from().equals(peer)
-                && !isRouted.test(peer, request.fetch().getFiltersList()))) {
+        if (completed.removeIf(request -> request.from().equals(peer) && !isRouted(request))) {
             peers.send(peer, Note.newBuilder().setHole(true));
         }
         waiting.removeIf(request -> request.from().equals(peer) && answer(request, false));
@@ -146,7 +152,7 @@ final class LogStore {
         }
         inherited.forEach((origin, log) -> {
             if (!keepsAge.test(origin)) {
-                log.removeThrough(agedThrough(origin, limits));
+                log.removeThrough(agedThrough(origin, limits), clock.ago(limits.positionAgeNs()));
             }
         });
         shrink(limits);

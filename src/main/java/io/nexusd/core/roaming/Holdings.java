@@ -6,7 +6,6 @@ import io.nexusd.bus.Roaming.Release;
 import io.nexusd.bus.Roaming.Released;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Transfer;
-import io.nexusd.model.BoundedMap;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
 import io.nexusd.model.SessionEpochs;
@@ -26,15 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The sessions that this node holds, and those on their way from it. Does no I/O. Not thread-safe. */
 final class Holdings implements Transfer.Cargo<Parcel> {
-    /** A search that has begun before a session moved asks for it within the time in which this many others move. */
-    private static final int REMEMBERED_MOVES = 65_536;
-
-    /** More than the windows of several senders. */
-    private static final int REMEMBERED_ARRIVALS = 4096;
-
     private static final long DIAL_NS = 2_000_000_000L;
 
     private final NotePeers peers;
@@ -51,11 +45,14 @@ final class Holdings implements Transfer.Cargo<Parcel> {
     /** The held sessions that came from the disk, and whose clients have not connected since. */
     private final Set<String> restored = new HashSet<>();
     /** The wills that wait for the answer to the node that has taken their client id. */
-    private final Map<String, Testament> wills = new BoundedMap<>(REMEMBERED_MOVES);
+    private final RecentRecords<Testament> wills;
 
-    private final Map<String, NodeId> moved = new BoundedMap<>(REMEMBERED_MOVES);
+    /** For the searches that have begun before a session moved. */
+    private final RecentRecords<NodeId> moved;
     /** A parcel comes again if its confirmation was lost. */
-    private final Map<String, Title> adopted = new BoundedMap<>(REMEMBERED_ARRIVALS);
+    private final RecentRecords<Title> adopted;
+
+    private final ParcelMemory outgoing = new ParcelMemory();
     /** The sessions of a draining node that wait for an heir, by key. A partition can leave several copies. */
     private final Map<String, Deque<Parcel>> orphans = new LinkedHashMap<>();
     /** The subscriptions that have the streams of held names. */
@@ -77,6 +74,9 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         this.peers = peers;
         this.frontend = frontend;
         transfers = new Transfer<>(peers, this);
+        wills = new RecentRecords<>(peers.clock(), Testament::getSerializedSize);
+        moved = new RecentRecords<>(peers.clock(), holder -> 0);
+        adopted = new RecentRecords<>(peers.clock(), Title::getSerializedSize);
     }
 
     Transfer<Parcel> transfers() {
@@ -90,6 +90,23 @@ final class Holdings implements Transfer.Cargo<Parcel> {
 
     List<Title> epochs() {
         return List.copyOf(held.values());
+    }
+
+    int size() {
+        return held.size();
+    }
+
+    /** To be called about once a second. */
+    void forgetOld() {
+        Stream.of(wills, moved, adopted).forEach(RecentRecords::forgetOld);
+    }
+
+    long recordBytes() {
+        return wills.bytes() + moved.bytes() + adopted.bytes();
+    }
+
+    long parcelBytes() {
+        return outgoing.bytes();
     }
 
     boolean isLeaving(String key) {
@@ -232,6 +249,7 @@ final class Holdings implements Transfer.Cargo<Parcel> {
             leaving.remove(key);
             onGone.accept(released.epoch());
         } else if (receiver.isPresent()) {
+            outgoing.add(released.parcel().get());
             transfers.send(receiver.get(), released.parcel().get());
         } else {
             onReturned(released.parcel().get());
@@ -270,18 +288,24 @@ final class Holdings implements Transfer.Cargo<Parcel> {
         leaving.remove(parcel.epoch().getKey());
         moved.put(parcel.epoch().getKey(), to);
         onGone.accept(parcel.epoch());
+        outgoing.remove(parcel);
         frontend.onPlaced(parcel.epoch());
+        if (parcel.isStored()) {
+            frontend.onStoredPlaced(parcel.epoch(), to);
+        }
     }
 
     @Override
     public void onReturned(Parcel parcel) {
         if (peers.isDraining(peers.self())) {
             leaving.put(parcel.epoch().getKey(), Optional.empty());
+            outgoing.add(parcel);
             lastOrphan = parcel;
             orphans.computeIfAbsent(parcel.epoch().getKey(), first -> new ArrayDeque<>(1))
                     .add(parcel);
         } else {
             leaving.remove(parcel.epoch().getKey());
+            outgoing.remove(parcel);
             adopt(parcel);
         }
     }

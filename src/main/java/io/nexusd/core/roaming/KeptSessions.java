@@ -13,6 +13,7 @@ import io.nexusd.core.memory.MemoryBudget;
 import io.nexusd.core.session.storage.RecoveredSession;
 import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire.AbsentHolders;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.SessionChanges;
 import io.nexusd.proto.notes.Wire.Testament;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +99,16 @@ final class KeptSessions {
                             Table.SESSIONS, row.key().substring(slash + 1), row.number(), row.state(), row.message()));
                 })
                 .onSuccess(v -> charge());
+    }
+
+    /** Passes on the holders of the replicas, each with the filters of its sessions. */
+    void forEachHolder(BiConsumer<AbsentHolders.Holder, List<String>> consumer) {
+        replicas.forEach((holder, replica) -> consumer.accept(
+                AbsentHolders.Holder.newBuilder()
+                        .setNode(holder.value())
+                        .setName(holder.value())
+                        .build(),
+                replica.image.filters()));
     }
 
     void onChanges(NodeId holder, SessionChanges note) {

@@ -16,6 +16,8 @@ import io.nexusd.core.session.storage.Pages;
 import io.nexusd.core.session.storage.SessionImage;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.Topic;
+import io.nexusd.model.TopicTrie;
 import io.nexusd.proto.notes.Wire.MirrorRow;
 import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.proto.notes.Wire.Title;
@@ -25,17 +27,19 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The rows of the sessions of another server, on the disk of this one. Memory has only the key and the owner of each session. The key of
+ * The rows of the sessions of another server, on the disk of this one. Memory has only the key, the owner and the filters of each session. The key of
  * each row begins with the id of the mirror and a slash. A row under the id alone marks a mirror whose snapshot is complete. Not thread-safe.
  */
 final class Mirror {
@@ -43,14 +47,23 @@ final class Mirror {
     /** The key of the rows that all sessions share: that of the node, and one for each message. */
     private static final String SHARED = "";
 
-    private static final String NO_OWNER = "";
     private static final int KEY_BYTES = 200;
     private static final int RANGES_PER_READ = 256;
+
+    private record Head(String owner, List<String> filters) {
+        static final Head NONE = new Head("", List.of());
+    }
 
     private final Disk disk;
     private final String id;
     /** By the key of a session. During a snapshot, a key can have rows before it has a head. */
-    private final Map<String, String> owners = new LinkedHashMap<>();
+    private final Map<String, Head> heads = new LinkedHashMap<>();
+
+    /** The keys by filter. Null until a publish waits for a session. */
+    private TopicTrie<String> index;
+
+    /** As in the index. The filters alone take less than half of that. */
+    private long filterBytes;
 
     private MirrorRow source;
     private long commits;
@@ -67,17 +80,17 @@ final class Mirror {
         List<Mirror> complete = new ArrayList<>();
         return disk.count(TABLE, "")
                 .compose(extents -> {
-                    List<Range> heads = new ArrayList<>();
+                    List<Range> headRows = new ArrayList<>();
                     for (Storage.Extent extent : extents) {
                         String[] parts = extent.key().split("/", 2);
                         Mirror mirror = byId.computeIfAbsent(
                                 parts[0], id -> new Mirror(disk, id, MirrorRow.getDefaultInstance()));
                         if (parts.length == 2 && isSession(parts[1])) {
-                            mirror.owners.put(parts[1], NO_OWNER);
+                            mirror.heads.put(parts[1], Head.NONE);
                         }
-                        heads.add(new Range(TABLE, extent.key(), SessionRowCodec.HEAD, SessionRowCodec.HEAD));
+                        headRows.add(new Range(TABLE, extent.key(), SessionRowCodec.HEAD, SessionRowCodec.HEAD));
                     }
-                    return select(disk, heads, row -> {
+                    return select(disk, headRows, row -> {
                         String[] parts = row.key().split("/", 2);
                         Mirror mirror = byId.get(parts[0]);
                         if (parts.length == 2) {
@@ -128,34 +141,56 @@ final class Mirror {
     }
 
     boolean has(Title session) {
-        return session.getOwner().equals(owners.get(session.getKey()));
+        return has(session.getKey()) && heads.get(session.getKey()).owner().equals(session.getOwner());
     }
 
     boolean has(String key) {
-        return owners.containsKey(key);
+        return heads.containsKey(key);
     }
 
-    boolean hasAny(Predicate<String> condition) {
-        return owners.keySet().stream().anyMatch(condition);
+    List<String> filters() {
+        return heads.values().stream().flatMap(head -> head.filters().stream()).toList();
+    }
+
+    /** The sessions that want a topic. */
+    Set<String> match(String topic) {
+        if (index == null) {
+            index = new TopicTrie<>();
+            heads.forEach((key, head) -> head.filters().forEach(filter -> index.add(filter, key)));
+        }
+        Set<String> keys = new LinkedHashSet<>();
+        index.match(topic, keys);
+        return keys;
+    }
+
+    /** Replaces the head of a session, or deletes it for null. */
+    private void setHead(String key, Head head) {
+        Head before = Objects.requireNonNullElse(head == null ? heads.remove(key) : heads.put(key, head), Head.NONE);
+        List<String> filters = head == null ? List.of() : head.filters();
+        filterBytes += Topic.memoryOfFilters(filters) - Topic.memoryOfFilters(before.filters());
+        if (index != null) {
+            before.filters().forEach(filter -> index.remove(filter, key));
+            filters.forEach(filter -> index.add(filter, key));
+        }
     }
 
     List<String> sessions() {
-        return List.copyOf(owners.keySet());
+        return List.copyOf(heads.keySet());
     }
 
     boolean isEmpty() {
-        return owners.isEmpty();
+        return heads.isEmpty();
     }
 
     long heldBytes() {
-        return (long) KEY_BYTES * (owners.size() + 1);
+        return (long) KEY_BYTES * (heads.size() + 1) + (index == null ? filterBytes / 2 : filterBytes);
     }
 
     void apply(Changes changes) {
         for (Range range : changes.deletes()) {
             disk.delete(TABLE, diskKey(range.key()), range.from(), range.to());
             if (range.from() == SessionRowCodec.HEAD) {
-                owners.remove(range.key());
+                setHead(range.key(), null);
             }
         }
         changes.puts().forEach(this::put);
@@ -174,9 +209,10 @@ final class Mirror {
             return;
         }
         if (row.number() == SessionRowCodec.HEAD) {
-            owners.put(key, SessionRowCodec.head(key, row.state()).epoch().getOwner());
+            SessionRowCodec.Head head = SessionRowCodec.head(key, row.state());
+            setHead(key, new Head(head.epoch().getOwner(), head.filters()));
         } else {
-            owners.putIfAbsent(key, NO_OWNER);
+            heads.putIfAbsent(key, Head.NONE);
         }
     }
 
@@ -186,7 +222,7 @@ final class Mirror {
 
     /** Deletes one session. Its messages stay until {@link #erase}, because other sessions may share them. */
     void remove(String key) {
-        owners.remove(key);
+        setHead(key, null);
         disk.delete(TABLE, diskKey(key), 0, Long.MAX_VALUE);
     }
 

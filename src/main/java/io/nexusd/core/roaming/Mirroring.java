@@ -3,7 +3,6 @@ package io.nexusd.core.roaming;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Storage;
-import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Standby;
 import io.nexusd.core.disk.Disk;
@@ -25,7 +24,7 @@ final class Mirroring {
     private static final int REPEAT_TICKS = 3;
 
     private final Bus bus;
-    private final NoteExchange notes;
+    private final Turns turns;
     private final NotePeers peers;
     private final Disk disk;
     private final Supplier<String> directory;
@@ -39,13 +38,20 @@ final class Mirroring {
     private long loadedCommits;
     private long waitingTicks;
 
-    Mirroring(Bus bus, Meters meters, NoteExchange notes, Disk disk, Supplier<String> directory, Mirrors mirrors) {
+    Mirroring(
+            Bus bus,
+            Meters meters,
+            NotePeers peers,
+            Turns turns,
+            Disk disk,
+            Supplier<String> directory,
+            Mirrors mirrors) {
         this.bus = bus;
-        this.notes = notes;
+        this.turns = turns;
         this.disk = disk;
         this.directory = directory;
         this.mirrors = mirrors;
-        peers = notes.peers();
+        this.peers = peers;
         sender = new MirrorSender(peers, this::page, directory);
         receiver = new MirrorReceiver(peers, disk, bus.memory(), mirrors);
         meters.gauge(MeterId.SESSIONS_SINGLE_DISK, singleDisk);
@@ -55,18 +61,22 @@ final class Mirroring {
         return bus.request(
                         Storage.READ, new Storage.Read(Storage.Table.SESSIONS, key, number, false, Standby.NOTE_BYTES))
                 .map(Storage.Page::rows)
-                .andThen(any -> notes.wake());
+                .andThen(any -> turns.wake());
     }
 
     void listen() {
         bus.on(Roaming.COMMITTING, changes -> {
             sender.onCommitting(changes);
+            turns.onInput();
             if (sender.hasUnsent()) {
-                notes.wake();
+                turns.wake();
             }
         });
-        bus.answer(Roaming.COMMITTED, () -> notes.<Void>ask(reply -> sender.onCommitted(() -> reply.accept(null))));
-        bus.on(Storage.REPAIRED, repaired -> receiver.onRepaired());
+        bus.answer(Roaming.COMMITTED, () -> turns.<Void>ask(reply -> sender.onCommitted(() -> reply.accept(null))));
+        bus.on(Storage.REPAIRED, repaired -> {
+            receiver.onRepaired();
+            turns.onInput();
+        });
     }
 
     /** The sessions of this node are loaded, so it can be the keeper of others. */

@@ -5,20 +5,23 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SessionEpochs;
+import io.nexusd.proto.notes.Wire.AbsentHolders.Holder;
 import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +38,7 @@ final class Mirrors {
     private static final long LOST_NS = TimeUnit.DAYS.toNanos(1);
 
     /** The sessions that are read together, and then share a commit. */
-    private static final int MAX_READS = 32;
+    private static final int MAX_READS = 128;
 
     private static final long RETRY_NS = 10_000_000_000L;
 
@@ -49,7 +52,7 @@ final class Mirrors {
     private static final class Kept {
         private final Mirror mirror;
         private final MirrorPages pages;
-        private final Deque<String> due = new ArrayDeque<>();
+        private final SequencedSet<String> due = new LinkedHashSet<>();
         /** The sessions that are being read. */
         private final Set<String> reading = new HashSet<>();
         /** The sessions that continue here, and wait for their first commit. */
@@ -81,6 +84,7 @@ final class Mirrors {
     private final RoamingNode node;
     private final RoamingNode.Frontend frontend;
     private final PageSender pageSender;
+    private final Successions successions;
     private final Runnable wake;
     private final Map<NodeId, Kept> byHolder = new LinkedHashMap<>();
     private int reads;
@@ -92,8 +96,10 @@ final class Mirrors {
             RoamingNode node,
             RoamingNode.Frontend frontend,
             PageSender pageSender,
+            Successions successions,
             Runnable wake) {
         this.pageSender = pageSender;
+        this.successions = successions;
         this.peers = peers;
         this.disk = disk;
         this.node = node;
@@ -106,6 +112,28 @@ final class Mirrors {
                 .onSuccess(found ->
                         found.forEach(mirror -> add(mirror, State.OUTDATED).downMs = OptionalLong.of(disk.awayMs())))
                 .mapEmpty();
+    }
+
+    /** Passes on the holders of the mirrors, each with the filters of its sessions. */
+    void forEachHolder(BiConsumer<Holder, List<String>> consumer) {
+        byHolder.forEach((holder, kept) -> consumer.accept(
+                Holder.newBuilder()
+                        .setNode(holder.value())
+                        .setName(kept.mirror.holderName())
+                        .setHasDisk(true)
+                        .build(),
+                kept.mirror.filters()));
+    }
+
+    /** An operator has stated that the directory of a server is lost. Returns whether a mirror has waited for it. */
+    boolean dismiss(String name) {
+        List<Kept> lost = byHolder.values().stream()
+                .filter(kept -> kept.state == State.OUTDATED
+                        && kept.mirror.holderName().equals(name)
+                        && !peers.isMember(kept.mirror.holder()))
+                .toList();
+        lost.forEach(kept -> change(kept, State.ORPHANED));
+        return !lost.isEmpty();
     }
 
     private Kept add(Mirror mirror, State state) {
@@ -173,6 +201,7 @@ final class Mirrors {
             }
             boolean isSame = mirror.directory().equals(directory);
             if (isSame && commits >= mirror.commits()) {
+                successions.onReturned(mirror.holder(), member);
                 release(mirror.holder());
             } else if (isSame && kept.state != State.ORPHANED) {
                 change(kept, State.ORPHANED);
@@ -188,7 +217,7 @@ final class Mirrors {
         kept.state = next;
         kept.sinceNs = peers.clock().nowNs();
         if (next == State.ORPHANED) {
-            frontend.onTakingOver(kept.mirror.holder());
+            successions.add(kept.mirror.holder());
             freeze(kept);
         }
         if (next == State.ORPHANED && !kept.mirror.isEmpty()) {
@@ -235,7 +264,7 @@ final class Mirrors {
     void advance() {
         for (Kept kept : List.copyOf(byHolder.values())) {
             while (reads < MAX_READS && !kept.due.isEmpty() && !peers.isDraining(peers.self())) {
-                read(kept, kept.due.remove(), false);
+                read(kept, kept.due.removeFirst(), false);
             }
             if (kept.state == State.ORPHANED && kept.mirror.isEmpty() && kept.pages.isEmpty()) {
                 release(kept.mirror.holder());
@@ -312,12 +341,52 @@ final class Mirrors {
         readBytes -= read.bytes;
     }
 
-    /** Whether sessions of a holder are to continue here, and have no commit of their own yet. A name without room continues from its replica. */
-    boolean hasWaitingSessions(NodeId holder) {
-        Kept kept = byHolder.get(holder);
-        return kept != null
-                && kept.state != State.OUTDATED
-                && kept.mirror.hasAny(key -> !(kept.postponed.containsKey(key) && SessionEpochs.isName(key)));
+    /** The mirrors whose sessions continue here, or probably will. Another node may know before this one that a holder has ended. */
+    private Stream<Kept> continuing(Optional<NodeId> ended) {
+        return byHolder.values().stream()
+                .filter(kept -> kept.state == State.ORPHANED
+                        || (kept.state == State.CURRENT
+                                && (ended.equals(Optional.of(kept.mirror.holder()))
+                                        || !peers.isReachable(kept.mirror.holder()))));
+    }
+
+    /** A name without room continues from its replica. */
+    private static boolean isWaiting(Kept kept, String key) {
+        return kept.mirror.has(key) && !(kept.postponed.containsKey(key) && SessionEpochs.isName(key));
+    }
+
+    /** Whether a session is to continue here, and has no commit of its own yet. */
+    boolean isWaiting(Optional<NodeId> ended, String key) {
+        return continuing(ended).anyMatch(kept -> isWaiting(kept, key));
+    }
+
+    /** All such sessions. */
+    List<String> waiting(Optional<NodeId> ended) {
+        return continuing(ended)
+                .flatMap(kept -> kept.mirror.sessions().stream())
+                .toList();
+    }
+
+    /** Adds such sessions that want a topic. */
+    void match(Optional<NodeId> ended, String topic, Set<String> keys) {
+        continuing(ended)
+                .forEach(kept -> kept.mirror.match(topic).stream()
+                        .filter(key -> isWaiting(kept, key))
+                        .forEach(keys::add));
+    }
+
+    /** Continues a waiting session before the others. Returns false if it lacks the memory. */
+    boolean hurry(String key) {
+        boolean hasRoom = true;
+        for (Kept kept : byHolder.values()) {
+            if (kept.postponed.containsKey(key) && !frontend.hasRoom(kept.postponed.get(key), false)) {
+                hasRoom = false;
+            } else if (kept.due.contains(key) || (kept.state == State.ORPHANED && kept.postponed.containsKey(key))) {
+                kept.due.addFirst(key);
+                wake.run();
+            }
+        }
+        return hasRoom;
     }
 
     /** Whether a mirror has sessions that may run on no node. */

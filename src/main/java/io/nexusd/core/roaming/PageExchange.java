@@ -5,7 +5,6 @@ import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.codec.SessionRowCodec;
-import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.session.storage.Pages;
@@ -25,7 +24,7 @@ import java.util.function.BooleanSupplier;
 final class PageExchange {
 
     private final Bus bus;
-    private final NoteExchange notes;
+    private final Turns turns;
     private final NotePeers peers;
     private final RoamingNode node;
     private final BooleanSupplier isKept;
@@ -36,12 +35,12 @@ final class PageExchange {
     private final Deque<Note> local = new ArrayDeque<>();
 
     /** Creates the exchange. {@code isKept} tells whether the last commit of the sessions has reached a disk. */
-    PageExchange(Bus bus, NoteExchange notes, Disk disk, RoamingNode node, BooleanSupplier isKept) {
+    PageExchange(Bus bus, NotePeers peers, Turns turns, Disk disk, RoamingNode node, BooleanSupplier isKept) {
         this.bus = bus;
-        this.notes = notes;
+        this.turns = turns;
         this.node = node;
         this.isKept = isKept;
-        peers = notes.peers();
+        this.peers = peers;
         sender = new PageSender(peers, this::send);
         ownDisk = new PageSender.Source() {
             @Override
@@ -63,13 +62,13 @@ final class PageExchange {
 
     void onLeft(Roaming.LeftPages left) {
         sender.add(left.pages(), left.serial(), ownDisk);
-        notes.wake();
+        turns.wake();
     }
 
     private void send(NodeId to, Note note) {
         if (to.equals(peers.self())) {
             local.add(note);
-            notes.wake();
+            turns.wake();
         } else {
             peers.send(to, note);
         }

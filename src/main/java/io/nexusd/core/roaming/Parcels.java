@@ -8,7 +8,6 @@ import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.cluster.Transfer;
 import io.nexusd.core.memory.Heap;
-import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
@@ -18,9 +17,11 @@ import io.nexusd.proto.notes.Wire.Piece;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /** Cuts the parcel of a session into pieces, and puts those of other nodes together. Does no I/O. Not thread-safe. */
 final class Parcels {
@@ -38,11 +39,14 @@ final class Parcels {
     private final Map<NodeId, List<Envelope>> incoming = new HashMap<>();
 
     /** Sessions that have shared a message on the sender share it here too. It is cleared regularly, because it does not limit their size. */
-    private final Map<String, Envelope> shared = new BoundedMap<>(SHARED_MESSAGES);
+    private final SequencedMap<String, Envelope> shared = new LinkedHashMap<>();
+
+    private final ParcelMemory memory;
 
     private long clearedNs;
 
-    Parcels(NotePeers peers) {
+    Parcels(NotePeers peers, ParcelMemory memory) {
+        this.memory = memory;
         this.peers = peers;
         clearedNs = peers.clock().nowNs();
     }
@@ -98,40 +102,57 @@ final class Parcels {
 
     /** Takes a piece, and returns the parcel that it completes, which the caller confirms. A draining node takes none, and its sender learns why. */
     Optional<Parcel> onPiece(NodeId from, Piece piece) {
-        List<Envelope> messages = piece.getOffset() == 0 ? new ArrayList<>() : incoming.get(from);
-        incoming.remove(from);
+        if (piece.getOffset() == 0) {
+            discard(from);
+            incoming.put(from, new ArrayList<>());
+        }
+        List<Envelope> messages = incoming.get(from);
         if (messages == null
                 || messages.size() != piece.getOffset()
                 || !peers.isMember(from)
                 || peers.isDraining(peers.self())) {
+            discard(from);
             return Optional.empty();
         }
         for (Packed packed :
                 PackedCodec.decode(piece.getMessagesList(), peers.clock().nowNs())) {
-            Envelope message = unpack(packed);
-            messages.add(shared.computeIfAbsent(
-                    (peers.isRestricted(from) ? from.value() : "") + message.messageId() + "#" + message.topic(),
-                    id -> piece.getStoredBytes() > 0 ? EnvelopeEncoder.withHead(message) : message));
+            messages.add(share(from, unpack(packed), piece.getStoredBytes() > 0));
+            memory.add(messages.getLast());
         }
         if (!piece.getLast()) {
             peers.send(from, Note.newBuilder().setTaken(piece.getSerial()));
-            incoming.put(from, messages);
             return Optional.empty();
         }
+        discard(from);
         Bytes state = Bytes.wrap(piece.getState().toByteArray());
         boolean isStored = !piece.getPassed().isEmpty();
         Bytes passed = Bytes.wrap((isStored ? piece.getPassed() : piece.getPassedUnstored()).toByteArray());
         return Optional.of(new Parcel(piece.getTitle(), state, messages, passed, isStored));
     }
 
+    private Envelope share(NodeId from, Envelope message, boolean isStored) {
+        String id = (peers.isRestricted(from) ? from.value() : "") + message.messageId() + "#" + message.topic();
+        Envelope known = shared.get(id);
+        if (known == null) {
+            known = isStored ? EnvelopeEncoder.withHead(message) : message;
+            shared.put(id, known);
+            memory.add(known);
+        }
+        if (shared.size() > SHARED_MESSAGES) {
+            memory.remove(shared.pollFirstEntry().getValue());
+        }
+        return known;
+    }
+
     /** Forgets the pieces of the parcel that a member is sending. */
     void discard(NodeId peer) {
-        incoming.remove(peer);
+        Optional.ofNullable(incoming.remove(peer)).ifPresent(messages -> messages.forEach(memory::remove));
     }
 
     void trim() {
         if (peers.clock().nowNs() - clearedNs > NotePeers.PATIENCE_NS) {
             clearedNs = peers.clock().nowNs();
+            shared.values().forEach(memory::remove);
             shared.clear();
         }
     }

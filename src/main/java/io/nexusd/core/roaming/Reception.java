@@ -25,6 +25,7 @@ final class Reception {
     private final RoamingNode.Frontend frontend;
     private final Holdings holdings;
     private final SessionReplication nameCopies;
+    private final ParcelMemory memory = new ParcelMemory();
     private final Parcels parcels;
     /** They wait until another copy has left this node, whose rows they would replace, or for a greeting. The windows of their senders bound them. */
     private final List<Received> waiting = new ArrayList<>();
@@ -36,7 +37,7 @@ final class Reception {
         this.frontend = frontend;
         this.holdings = holdings;
         this.nameCopies = nameCopies;
-        parcels = new Parcels(peers);
+        parcels = new Parcels(peers, memory);
     }
 
     /** Takes a piece, given whether a client of this node waits for its session. */
@@ -57,7 +58,10 @@ final class Reception {
                         skipsDisk,
                         peers.clock().nowNs()))
                 .filter(received -> !adopt(received))
-                .ifPresent(waiting::add);
+                .ifPresent(received -> {
+                    waiting.add(received);
+                    memory.add(received.parcel());
+                });
     }
 
     private boolean hasRoom(Piece piece) {
@@ -118,6 +122,10 @@ final class Reception {
                 && peers.clock().nowNs() - received.atNs() < WAIT_NS;
     }
 
+    long parcelBytes() {
+        return memory.bytes();
+    }
+
     void onDown(NodeId peer) {
         parcels.discard(peer);
     }
@@ -127,7 +135,13 @@ final class Reception {
         parcels.trim();
         unconfirmed.removeIf(
                 one -> confirmIfSafe(one.received()) || peers.clock().nowNs() - one.sinceNs() > NotePeers.PATIENCE_NS);
-        waiting.removeIf(received -> peers.isDraining(peers.self()) || adopt(received) || declineIfOverdue(received));
+        waiting.removeIf(received -> {
+            boolean isOver = peers.isDraining(peers.self()) || adopt(received) || declineIfOverdue(received);
+            if (isOver) {
+                memory.remove(received.parcel());
+            }
+            return isOver;
+        });
         return !unconfirmed.isEmpty();
     }
 

@@ -122,6 +122,9 @@ public final class RoamingNode {
         /** Another node has taken a session. */
         default void onPlaced(Title epoch) {}
 
+        /** That node is known, for a session that is stored. */
+        default void onStoredPlaced(Title epoch, NodeId holder) {}
+
         /** The number of members to expect after a restart has changed. */
         default void onMembers(Roaming.Members members) {}
 
@@ -389,7 +392,18 @@ public final class RoamingNode {
         return copies.heldBytes() + wills.heldBytes() + nameCopies.heldBytes() + names.heldBytes() + endings.bytes();
     }
 
-    public void onNote(NodeId from, Note note) {
+    /** The memory of what this node remembers of sessions that have left or arrived. */
+    long recordBytes() {
+        return holdings.recordBytes();
+    }
+
+    /** The memory of the sessions that are on their way from this node, and that of the ones on their way to it. */
+    long parcelBytes() {
+        return holdings.parcelBytes() + reception.parcelBytes();
+    }
+
+    /** Returns whether the note is of a kind that concerns it. */
+    public boolean onNote(NodeId from, Note note) {
         switch (note.getKindCase()) {
             case SEEK -> onSeek(from, note.getSeek());
             case SOUGHT -> onSought(from, note.getSought());
@@ -407,8 +421,11 @@ public final class RoamingNode {
             case WILLS_COPIED -> copies.standby().onVerdict(from, note.getWillsCopied());
             case NAMES_COPIED -> nameCopies.standby().onVerdict(from, note.getNamesCopied());
             case EXECUTED -> wills.onExecuted(note.getExecuted());
-            default -> {}
+            default -> {
+                return false;
+            }
         }
+        return true;
     }
 
     private void onSeek(NodeId from, Seek seek) {
@@ -544,6 +561,9 @@ public final class RoamingNode {
             nameCopies.standby().reconsider();
         }
         rivals.tick();
+        if (fallbacks.isEmpty()) {
+            holdings.forgetOld();
+        }
         if (++ticks % MOVE_UP_TICKS == 0 && searches.isEmpty()) {
             holdings.moveUp();
         }
@@ -612,7 +632,7 @@ public final class RoamingNode {
 
     /** The number of sessions that this node holds or is passing on. */
     public int sessions() {
-        return holdings.epochs().size() + holdings.leaving();
+        return holdings.size() + holdings.leaving();
     }
 
     /** The number of sessions that have left the frontend and have reached no other node. */

@@ -14,11 +14,12 @@ import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.MemoryBudget;
-import io.nexusd.model.BoundedMap;
+import io.nexusd.model.DrainPhase;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.admin.GetMqttClientsResponse;
+import io.nexusd.proto.notes.Wire.AbsentHolders;
 import io.nexusd.proto.notes.Wire.AwaitSessions;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.RollCall;
@@ -29,15 +30,17 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the {@link RoamingNode} to the frontend and the drain. Lives on the event loop of the router. */
-public final class RoamingService implements NoteExchange.Protocol, RoamingNode.Frontend, Drainable {
+public final class RoamingService
+        implements NoteExchange.Protocol, RoamingNode.Frontend, SessionInquiries.Sessions, Drainable {
     private static final Logger LOG = LoggerFactory.getLogger(RoamingService.class);
     private static final String NO_KEEPER =
             "no server has room for the MQTT sessions and durable subscriptions of this node; delete unused ones, or give the servers more memory or a higher data.max-bytes";
@@ -46,7 +49,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private static final String NO_SERVER = "the sidecar reaches no server; start a server";
     private static final String NO_ROOM = "no server has room for its sessions; check the servers";
 
-    private static final int REMEMBERED_TAKEOVERS = 1024;
+    /** The part of the memory limit that the open questions of other nodes may take. */
+    private static final int INQUIRIES_DIVISOR = 16;
 
     private final Bus bus;
     private final Disk disk;
@@ -64,10 +68,18 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     private final Mirrors mirrors;
     private final Mirroring mirroring;
     private final FullFilters full;
-    private final Set<NodeId> takenOver = BoundedMap.newSet(REMEMBERED_TAKEOVERS);
+    private final Turns turns;
+    private final SessionRoutes routes;
+    private final Successions successions;
+    private final Moves moves;
+    private final SessionInquiries inquiries;
+    private final Account parcelMemory;
 
     /** Whether this node drains, and has given up a session that continues elsewhere. */
-    private boolean haveSessionsLeft;
+    private boolean hasHandedOver;
+
+    /** Whether the members have been told that the drain leaves sessions on the disk. */
+    private boolean doSessionsStay;
 
     private boolean isStarted;
     private boolean isDeclined;
@@ -79,8 +91,24 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     private boolean isStored;
 
-    /** Creates the service. The id of the data directory is known before {@link #restore}. */
-    public RoamingService(Bus bus, Meters meters, NoteExchange notes, Disk disk, Supplier<String> directory) {
+    /**
+     * Creates the service.
+     *
+     * @param directory the id of the data directory, which is known before {@link #restore}
+     * @param isAwaited whether a node has ended, and its sessions are not known to run again
+     */
+    public RoamingService(
+            Bus bus,
+            Meters meters,
+            NoteExchange notes,
+            Disk disk,
+            Supplier<String> directory,
+            SessionRoutes routes,
+            Predicate<NodeId> isAwaited) {
+        this.routes = routes;
+        turns = new Turns(notes);
+        successions = new Successions(notes.peers(), disk);
+        parcelMemory = bus.memory().open(Holder.QUEUES);
         this.disk = disk;
         endings = new EndingRows(disk);
         this.bus = bus;
@@ -90,9 +118,11 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         placement = notes.peers().placement();
         journal = new RemoteJournal(notes.peers());
         kept = new KeptSessions(notes.peers(), disk, bus.memory(), node, this);
-        pages = new PageExchange(bus, notes, disk, node, journal::isStored);
-        mirrors = new Mirrors(notes.peers(), disk, node, this, pages.sender(), notes::wake);
-        mirroring = new Mirroring(bus, meters, notes, disk, directory, mirrors);
+        pages = new PageExchange(bus, notes.peers(), turns, disk, node, journal::isStored);
+        mirrors = new Mirrors(notes.peers(), disk, node, this, pages.sender(), successions, turns::wake);
+        mirroring = new Mirroring(bus, meters, notes.peers(), turns, disk, directory, mirrors);
+        moves = new Moves(notes.peers(), routes, node::isLeaving, isAwaited, this::askHolder);
+        inquiries = new SessionInquiries(bus, notes.peers(), this, routes, mirrors, moves, successions);
         full = new FullFilters(notes.peers());
         census = new ClientCensus(
                 notes.peers(),
@@ -107,7 +137,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                                 : Future.succeededFuture(clients))
                         .onSuccess(clients -> {
                             reply.accept(clients);
-                            notes.wake();
+                            turns.wake();
                         }));
     }
 
@@ -115,56 +145,64 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         mirroring.listen();
         bus.on(Roaming.CLAIM, claim -> {
             node.onClaim(claim);
-            notes.wake();
+            turns.wake();
         });
         bus.on(Lifecycle.STARTED, () -> {
             isStarted = true;
+            turns.onInput();
             storeRemotelyIfOutranked();
         });
         bus.answer(
                 Roaming.COMMIT,
-                changes -> notes.<Void>ask(reply -> journal.commit(changes, () -> {
+                changes -> turns.<Void>ask(reply -> journal.commit(changes, () -> {
                     reportRoom();
                     reply.accept(null);
                 })));
-        bus.on(Roaming.RESTORED, node::onRestored);
-        bus.on(Roaming.ENDED, node::onEnded);
+        bus.on(Roaming.RESTORED, input(node::onRestored));
+        bus.on(Roaming.ENDED, input(node::onEnded));
         bus.on(Roaming.PAGES_LEFT, left -> {
             mirroring.onPagesLeft();
             pages.onLeft(left);
         });
         bus.on(Roaming.FULL, own -> {
             full.setOwn(own.getFullList());
-            notes.wake();
+            turns.wake();
         });
         bus.on(Roaming.LOADED, loaded -> {
             hasDisk = true;
             node.onLoaded(loaded);
             mirroring.onLoaded(node.sessions() > 0, loaded.commits());
-            notes.wake();
+            turns.wake();
         });
-        bus.on(Roaming.PROTECTION, node::onProtection);
-        bus.on(Roaming.WILL_POSTPONED, node::onWillPostponed);
+        bus.on(Roaming.PROTECTION, input(node::onProtection));
+        bus.on(Roaming.WILL_POSTPONED, input(node::onWillPostponed));
         bus.on(Roaming.WILL_CHANGED, will -> {
             node.onWillChanged(will);
-            notes.wake();
+            turns.wake();
         });
         bus.on(Roaming.NAME_CHANGED, state -> {
             node.onNameChanged(state);
-            notes.wake();
+            turns.wake();
         });
         bus.answer(Roaming.CENSUS, this::count);
         bus.answer(Roaming.DURABLES, selection -> count(selection).map(ClientCensus::durables));
         bus.on(Roaming.RELEASED, released -> {
-            haveSessionsLeft |= released.parcel().isPresent()
+            hasHandedOver |= released.parcel().isPresent()
                     && notes.peers().isDraining(notes.peers().self());
             node.onReleased(released);
-            notes.wake();
+            turns.wake();
         });
     }
 
+    private <T> Consumer<T> input(Consumer<T> handler) {
+        return event -> {
+            handler.accept(event);
+            turns.onInput();
+        };
+    }
+
     private Future<GetMqttClientsResponse> count(RollCall selection) {
-        return notes.ask(reply -> census.take(selection, reply));
+        return turns.ask(reply -> census.take(selection, reply));
     }
 
     /** Why a publish is refused; empty unless a full session of the mesh wants it. */
@@ -172,39 +210,61 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         return full.refusal(message);
     }
 
-    /** Completes when the sessions have committed all earlier deliveries on a disk. */
+    @Override
     public Future<Void> committed() {
         return bus.request(Roaming.STORED)
                 .compose(v -> whyInMemory().map(Future::<Void>failedFuture).orElseGet(Future::succeededFuture));
     }
 
-    /** Whether this node drains, and a commit no longer covers all sessions that it has announced. */
+    @Override
     public boolean haveSessionsLeft() {
-        return haveSessionsLeft;
+        // A drain ends the routes of the sessions before it passes them on.
+        return hasHandedOver || (notes.peers().isDraining(notes.peers().self()) && node.sessions() > 0);
     }
 
-    /** Answers the node of a publisher, whose messages wait for sessions that have changed their node. */
+    /** Whether a commit may not cover all sessions that this node has announced. */
+    public boolean mayLackDeliveries() {
+        return haveSessionsLeft() || !moves.isEmpty();
+    }
+
+    @Override
+    public boolean areInTransit(Optional<NodeId> ended) {
+        return !isStarted
+                || (haveSessionsLeft() && node.sessions() > 0)
+                || ended.filter(kept::hasOf).isPresent();
+    }
+
+    @Override
+    public boolean hasRoomForQuestion() {
+        return inquiries.heldBytes() < bus.memory().limit() / INQUIRIES_DIVISOR;
+    }
+
+    /** Answers a node that waits for sessions which have changed their holder. */
     public Future<SessionsContinued> continued(NodeId origin, AwaitSessions question) {
-        Optional<NodeId> ended =
-                Optional.of(question.getEnded()).filter(id -> !id.isEmpty()).map(NodeId::new);
-        SessionsContinued.Builder answer = SessionsContinued.newBuilder()
-                .setSerial(question.getSerial())
-                .setTookOver(ended.filter(takenOver::contains).isPresent());
-        boolean areOnTheirWay = (haveSessionsLeft && node.undelivered() > 0)
-                || ended.filter(holder -> mirrors.hasWaitingSessions(holder) || kept.hasOf(holder))
-                        .isPresent();
-        if (areOnTheirWay || !isStarted) {
-            return Future.succeededFuture(answer.build());
+        return inquiries.answer(origin, question);
+    }
+
+    private void askHolder(NodeId holder, AwaitSessions question) {
+        if (holder.equals(notes.peers().self())) {
+            continued(holder, question).onSuccess(answer -> moves.onAnswer(holder, answer));
+        } else {
+            notes.peers().send(holder, Note.newBuilder().setAwaitSessions(question));
         }
-        return bus.request(Roaming.CAUGHT_UP, origin)
-                .compose(haveRead -> haveRead ? committed().map(true) : Future.succeededFuture(false))
-                .otherwise(false)
-                .map(isDone -> answer.setDone(isDone).build());
+    }
+
+    public Successions successions() {
+        return successions;
     }
 
     @Override
     public void onTakingOver(NodeId holder) {
-        takenOver.add(holder);
+        successions.add(holder);
+    }
+
+    /** An operator has stated that the directory of a server is lost. Returns whether a mirror has waited for it. */
+    public boolean dismiss(String name) {
+        turns.wake();
+        return mirrors.dismiss(name);
     }
 
     /** Why the last commit of the sessions of a sidecar is only in its memory; empty if a server has it. */
@@ -214,13 +274,19 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
                 : Optional.of(journal.isDeclined() ? NO_ROOM : NO_SERVER);
     }
 
-    /** Reads what the earlier processes have left. */
-    public Future<Void> restore() {
+    /** Reads what the earlier processes have left, and passes on the nodes of whose sessions they had copies, each with the filters. */
+    public Future<Void> restore(BiConsumer<AbsentHolders.Holder, List<String>> onHolder) {
         return !disk.isOn()
                 ? Future.succeededFuture()
                 : endings.load().compose(stored -> {
                     node.restoreEndings(stored, bus.memory().limit());
-                    return kept.load().compose(v -> mirrors.load());
+                    return kept.load()
+                            .compose(v -> mirrors.load())
+                            .compose(v -> successions.load())
+                            .onSuccess(v -> {
+                                kept.forEachHolder(onHolder);
+                                mirrors.forEachHolder(onHolder);
+                            });
                 });
     }
 
@@ -304,7 +370,8 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     @Override
     public boolean hasRoom(long bytes, boolean isMerged) {
         MemoryBudget budget = bus.memory();
-        long held = budget.held(Holder.QUEUES);
+        // The queues are about to be charged for the same messages, or have been until now.
+        long held = budget.held(Holder.QUEUES) - parcelMemory.bytes();
         boolean isNearlyEmpty = held < budget.limit() / 16;
         return held + bytes <= budget.allowance(Holder.QUEUES) / 8 * 7
                 && (isMerged
@@ -316,6 +383,20 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
     public void handOver(int withinMs) {
         node.handOver();
         whenStored(() -> {});
+        turns.onInput();
+    }
+
+    @Override
+    public void proceed(DrainPhase phase) {
+        if (phase == DrainPhase.LAST_ATTEMPT
+                && !node.isRemote()
+                && hasDisk
+                && doSessionsStay != (node.sessions() > 0)) {
+            doSessionsStay = !doSessionsStay;
+            notes.peers()
+                    .waves()
+                    .tell(Note.newBuilder().setSessionsStay(doSessionsStay).build());
+        }
     }
 
     @Override
@@ -323,6 +404,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         NotePeers peers = notes.peers();
         if (node.isMoving()
                 || committing > 0
+                || (moves.awaitsSidecar() && !placement.lacksServer())
                 || (mayGetHeir && undelivered() > 0)
                 || (peers.isRetiring() && remaining() > 0)) {
             return Optional.of("a server with a data directory and free memory for the sessions");
@@ -378,7 +460,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             committing--;
             isStored = commit.succeeded();
             action.accept(isStored);
-            notes.wake();
+            turns.wake();
         });
     }
 
@@ -389,6 +471,11 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             // A drain waits for the deletion, or the session would return.
             whenStored(() -> {});
         }
+    }
+
+    @Override
+    public void onStoredPlaced(Title epoch, NodeId holder) {
+        moves.onPlaced(epoch.getKey(), holder);
     }
 
     @Override
@@ -403,11 +490,15 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
 
     @Override
     public void release(Roaming.Release release) {
+        if (release.moves()) {
+            moves.onLeaving(release.epoch().getKey());
+        }
         bus.publish(Roaming.RELEASE, release);
     }
 
     @Override
     public void onArrived(Parcel parcel) {
+        moves.onArrived(parcel.epoch().getKey());
         bus.publish(Roaming.ARRIVED, parcel);
     }
 
@@ -437,13 +528,20 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
             case PAGE_OFFERS, PAGE_ANSWER -> pages.onNote(from, note);
             case SESSIONS_WAIT -> notes.peers().joining().onSessionsWait();
             case FULL_SESSIONS -> full.onNote(from, note.getFullSessions());
-            default -> node.onNote(from, note);
+            case SESSIONS_CONTINUED -> moves.onAnswer(from, note.getSessionsContinued());
+            default -> {
+                if (!node.onNote(from, note)) {
+                    return;
+                }
+            }
         }
+        turns.onInput();
     }
 
     @Override
     public void onUp(NodeIdentity peer) {
         node.onUp(peer);
+        successions.remove(peer.id());
         mirroring.onUp(peer.id());
         storeRemotelyIfOutranked();
     }
@@ -455,6 +553,7 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         kept.onReset(peer);
         mirroring.onReset(peer);
         full.onReset(peer);
+        turns.onInput();
     }
 
     @Override
@@ -463,33 +562,52 @@ public final class RoamingService implements NoteExchange.Protocol, RoamingNode.
         node.onDown(down.id(), down.reason());
         kept.onDown(down.id());
         full.onDown(down.id());
+        successions.onDown(down.id());
     }
 
     @Override
     public boolean advance() {
-        boolean isCounting = census.advance();
-        boolean isWaiting = journal.advance();
+        if (!turns.takeDue()) {
+            return false;
+        }
+        boolean isWaiting = census.advance();
+        isWaiting |= journal.advance();
         reportRoom();
         node.setHasKeeper(journal.standby().exists());
         isWaiting |= kept.advance();
         isWaiting |= mirroring.advance();
         node.setMirrorKeeper(mirroring.keeper());
         isWaiting |= node.advance();
+        isWaiting |= moves.advance();
         pages.advance();
+        if (!routes.keys().isEmpty() && !node.isRemote()) {
+            successions.onOwnSession();
+        }
         charge();
-        return isWaiting || isCounting;
+        if (isWaiting) {
+            turns.onInput();
+        }
+        return isWaiting;
     }
 
     private void charge() {
         memory.set(node.willBytes()
                 + journal.heldBytes()
+                + node.recordBytes()
+                + successions.heldBytes()
+                + moves.heldBytes()
+                + inquiries.heldBytes()
                 + full.heldBytes()
                 + mirroring.heldBytes()
                 + pages.sender().heldBytes());
+        parcelMemory.set(node.parcelBytes());
     }
 
     @Override
     public void tick() {
+        turns.onInput();
+        successions.tick();
+        inquiries.tick();
         node.tick();
         kept.tick();
         pages.sender().tick();

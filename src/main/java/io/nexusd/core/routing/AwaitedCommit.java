@@ -2,12 +2,18 @@ package io.nexusd.core.routing;
 
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Sender;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** The publishes of a burst that the stored sessions of one other node want. */
+/** The publishes of a burst that the stored sessions of one node want. */
 final class AwaitedCommit {
     private final BitSet refusable = new BitSet();
+
+    /** By index in the burst; null for the other publishes. */
+    private final List<String> topics = new ArrayList<>();
+
     private long lastNumber;
 
     /** Whether a publisher can be told of a failure. An MQTT 3 device would repeat the message for ever, and send no other. */
@@ -15,8 +21,13 @@ final class AwaitedCommit {
         return message.sender().retaining() == Sender.Retaining.OR_REFUSE;
     }
 
+    /** Adds a publish. The indexes ascend. */
     void add(int index, Envelope message, boolean isForwarded) {
         refusable.set(index, isRefusable(message));
+        while (topics.size() < index) {
+            topics.add(null);
+        }
+        topics.add(message.topic());
         if (isForwarded) {
             lastNumber = message.number();
         }
@@ -27,8 +38,14 @@ final class AwaitedCommit {
         return lastNumber;
     }
 
-    /** The indexes of those whose publishers can be told of a failure. */
-    Stream<Integer> refusable() {
-        return refusable.stream().boxed();
+    Stream<String> topics() {
+        return topics.stream().flatMap(Stream::ofNullable);
+    }
+
+    /** The indexes of those that a failure concerns, and whose publishers can be told of it. */
+    Stream<Integer> refusable(Unconfirmed failure) {
+        return refusable.stream()
+                .filter(index -> failure.concerns(topics.get(index)))
+                .boxed();
     }
 }

@@ -82,7 +82,7 @@ final class CommitReports implements NoteExchange.Protocol {
                             .setCommitted(Committed.newBuilder()
                                     .setNumber(number)
                                     .setProblem(problem)
-                                    .setSessionsLeft(sessions.haveSessionsLeft())));
+                                    .setSessionsLeft(sessions.mayLackDeliveries())));
             origin.isCommitting = false;
             report(peer, origin);
         });

@@ -274,7 +274,7 @@ final class DispatchBatch implements JobBatch {
                         .filter(delivery -> AwaitedCommit.isRefusable(
                                 deliveries.get(delivery).envelope()))
                         .map(delivery -> deliveryIndexes[delivery]),
-                RemoteCommits.unconfirmed("this node", cause),
+                Unconfirmed.text("this node", cause),
                 Routing.Refused.Cause.UNAVAILABLE));
         if (!delivered.unstored().isEmpty()) {
             fail(
@@ -285,7 +285,7 @@ final class DispatchBatch implements JobBatch {
         return byMessageOfDeliveries(delivered.overflows());
     }
 
-    /** The publishes that the stored sessions of another node want. */
+    /** The publishes that the stored sessions of a node want. */
     AwaitedCommit commitsAt(NodeId peer) {
         commits = commits.isEmpty() ? new LinkedHashMap<>() : commits;
         return commits.computeIfAbsent(peer, first -> new AwaitedCommit());
@@ -298,11 +298,10 @@ final class DispatchBatch implements JobBatch {
         }
         Future<?> all = others;
         for (Map.Entry<NodeId, AwaitedCommit> awaited : commits.entrySet()) {
-            Future<Optional<String>> outcome =
-                    remote.await(awaited.getKey(), awaited.getValue().lastNumber());
+            Future<Optional<Unconfirmed>> outcome = remote.await(awaited.getKey(), awaited.getValue());
             all = all.compose(v -> outcome).map(problem -> {
-                problem.ifPresent(
-                        text -> fail(awaited.getValue().refusable(), text, Routing.Refused.Cause.UNAVAILABLE));
+                problem.ifPresent(failure -> fail(
+                        awaited.getValue().refusable(failure), failure.reason(), Routing.Refused.Cause.UNAVAILABLE));
                 return null;
             });
         }

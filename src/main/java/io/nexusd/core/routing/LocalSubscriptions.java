@@ -8,19 +8,17 @@ import io.nexusd.bus.Lifecycle;
 import io.nexusd.core.jobs.service.JobService;
 import io.nexusd.core.retained.RetainedMessages;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Position;
 import io.nexusd.model.SharedFilter;
-import io.nexusd.model.StoredFilter;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -40,8 +38,7 @@ final class LocalSubscriptions {
     /** For each subscription that waits for retained messages, its last request for them. */
     private final Map<Long, Future<Void>> scanning = new HashMap<>();
 
-    /** The handles of the subscriptions of stored sessions. */
-    private final Set<Long> stored = new HashSet<>();
+    private final StoredInterest stored;
 
     /** Read by metrics scrapes on other threads. */
     private final AtomicInteger filters = new AtomicInteger();
@@ -51,6 +48,7 @@ final class LocalSubscriptions {
     LocalSubscriptions(
             Vertx vertx,
             Bus bus,
+            NodeId self,
             Meters meters,
             RouteTable routes,
             RetainedMessages retained,
@@ -62,6 +60,7 @@ final class LocalSubscriptions {
         this.bus = bus;
         this.routes = routes;
         this.retained = retained;
+        stored = new StoredInterest(self, routes, this::changeInterest);
         meters.gauge(MeterId.ACTIVE_TOPICS, filters);
     }
 
@@ -87,6 +86,10 @@ final class LocalSubscriptions {
         return interest;
     }
 
+    StoredInterest stored() {
+        return stored;
+    }
+
     private Future<Subscribed> onSubscribe(Subscribe subscribe) {
         boolean isMember = !subscribe.group().isEmpty();
         List<String> added = isMember
@@ -101,8 +104,8 @@ final class LocalSubscriptions {
             }
             jobs.onJoined(subscribe, added);
         }
-        if (subscribe.isStored()) {
-            stored.add(subscribe.handle());
+        if (!subscribe.storedKey().isEmpty()) {
+            stored.add(subscribe.handle(), subscribe.storedKey());
         }
         changeInterest(subscribe.handle(), added, List.of());
         Position position = start.get();
@@ -155,15 +158,9 @@ final class LocalSubscriptions {
         stored.remove(handle);
     }
 
-    private static List<String> marks(List<String> filters) {
-        return filters.stream().map(StoredFilter::markOf).toList();
-    }
-
     private void changeInterest(long handle, List<String> added, List<String> removed) {
         changeInterest(added, removed);
-        if (stored.contains(handle)) {
-            changeInterest(marks(added), marks(removed));
-        }
+        stored.onChanged(handle, added, removed);
     }
 
     private void changeInterest(List<String> added, List<String> removed) {

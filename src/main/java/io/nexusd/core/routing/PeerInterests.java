@@ -39,7 +39,7 @@ final class PeerInterests {
     private final NoteExchange notes;
     private final ReplayNode replay;
     private final JobService jobs;
-    private final RemoteCommits commits;
+    private final Takeovers takeovers;
     private final Account memory;
     /** The members with an origin log whose interest is not applied yet. They get no message before the greeting. */
     private final Set<NodeId> unrouted = new HashSet<>();
@@ -65,7 +65,7 @@ final class PeerInterests {
             NoteExchange notes,
             ReplayNode replay,
             JobService jobs,
-            RemoteCommits commits) {
+            Takeovers takeovers) {
         this.bus = bus;
         this.meters = meters;
         this.routes = routes;
@@ -74,7 +74,7 @@ final class PeerInterests {
         this.notes = notes;
         this.replay = replay;
         this.jobs = jobs;
-        this.commits = commits;
+        this.takeovers = takeovers;
         memory = bus.memory().open(Holder.SUBSCRIPTIONS);
     }
 
@@ -101,7 +101,7 @@ final class PeerInterests {
             if (notes.gate().isRestricted(changed.id())) {
                 announced.put(changed.id(), filters);
             }
-            commits.onFilters(
+            takeovers.onFilters(
                     changed.id(),
                     StoredFilter.markedIn(changed.filters()).stream()
                             .filter(filter -> notes.gate().mayRead(changed.id(), filter))

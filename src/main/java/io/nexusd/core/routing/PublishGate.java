@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Holds the publishes of a starting node, in order, until it knows the groups of its mesh or has tried for long enough. The windows of the
+ * Holds the publishes of a starting node, in order, until it knows the groups and the stored sessions of its mesh or has tried for long enough. The windows of the
  * publishing calls bound them. Lives on the event loop of the router.
  */
 final class PublishGate {
@@ -20,12 +20,13 @@ final class PublishGate {
     private final List<Promise<Void>> held = new ArrayList<>();
     private boolean isOpen;
 
-    PublishGate(Bus bus, NoteExchange notes, Settings settings) {
+    PublishGate(Bus bus, NoteExchange notes, HolderNews holders, Settings settings) {
         this.bus = bus;
         if (settings.peers().staticPeers().isEmpty() && settings.peers().dns().isEmpty() && !settings.multicastOn()) {
             open();
         } else {
-            notes.when(() -> notes.peers().joining().isSettled(false)).onSuccess(v -> open());
+            notes.when(() -> notes.peers().joining().isSettled(false) && !holders.isLearning())
+                    .onSuccess(v -> open());
             // The drain waits for the mesh instead.
             bus.on(Lifecycle.DRAINING, draining -> open());
         }

@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.service.JobRoutes;
 import io.nexusd.core.store.Store;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
+import io.nexusd.model.StoredFilter;
 import io.nexusd.model.Topic;
 import io.nexusd.model.TopicTrie;
 import io.nexusd.model.Utf8Order;
@@ -198,6 +199,26 @@ public final class RouteTable implements JobRoutes {
         invalidate(storing.set(id, filters));
     }
 
+    List<String> storedFiltersOf(NodeId id) {
+        return storing.of(id);
+    }
+
+    boolean isStored(NodeId id, String filter) {
+        return Collections.binarySearch(storing.of(id), filter, Utf8Order.INSTANCE) >= 0;
+    }
+
+    /** Replaces the filters of a stored session that is leaving this node, so that publishes on them wait for this node. */
+    void changeLeaving(NodeId self, String key, List<String> added, List<String> removed) {
+        storing.changeLeaving(self, key, added, removed);
+        invalidate(added);
+        invalidate(removed);
+    }
+
+    /** Adds the keys of such sessions that want a topic. */
+    void matchLeaving(String topic, Set<String> keys) {
+        storing.matchLeaving(topic, keys);
+    }
+
     void removePeer(NodeId id) {
         List<String> filters = interestByPeer.remove(id);
         if (filters != null) {
@@ -238,12 +259,24 @@ public final class RouteTable implements JobRoutes {
     @Override
     public boolean isRouted(NodeId id, List<String> filters) {
         List<String> interest = interestOf(id);
-        return filters.stream().allMatch(filter -> Collections.binarySearch(interest, filter, Utf8Order.INSTANCE) >= 0);
+        for (String filter : filters) {
+            if (StoredFilter.isMark(filter)
+                    ? !isStored(id, StoredFilter.markedBy(filter))
+                    : Collections.binarySearch(interest, filter, Utf8Order.INSTANCE) < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The memory of the filters of all peers. */
     long peerInterestBytes() {
-        return peerInterestBytes + storing.bytes();
+        return peerInterestBytes;
+    }
+
+    /** The memory of the filters for whose stored sessions publishes wait. */
+    long storedFilterBytes() {
+        return storing.bytes();
     }
 
     int subscriptionCount() {

@@ -7,6 +7,7 @@ import io.nexusd.bus.Links;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Retention;
 import io.nexusd.bus.Retirement;
+import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Routing.Confirmed;
 import io.nexusd.bus.Routing.NodeReceipt;
@@ -42,6 +43,7 @@ import io.nexusd.core.store.Store;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
+import io.nexusd.proto.admin.DismissNodeResponse;
 import io.nexusd.proto.admin.RetireResponse;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
@@ -85,6 +87,7 @@ public final class RouterVerticle extends VerticleBase {
     private HeldPublishes held;
     private RetainedDrain retainedDrain;
     private RoamingService roaming;
+    private Takeovers takeovers;
     private RemoteCommits commits;
     private CommitReports commitReports;
 
@@ -159,16 +162,29 @@ public final class RouterVerticle extends VerticleBase {
                 job -> onRouted(job, true, 1, 0));
         jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings);
         LocalSubscriptions subscriptions =
-                new LocalSubscriptions(vertx, bus, meters, routes, retained, replay.node()::start, jobs);
+                new LocalSubscriptions(vertx, bus, self, meters, routes, retained, replay.node()::start, jobs);
         UnreachablePeers unreachable = new UnreachablePeers(
                 notes.peers(), new UnreachableReports(meters, replay.node(), subscriptions.interest()));
         roaming = new RoamingService(
-                bus, meters, notes, disk, jobs.node().replication().servers()::directory);
+                bus,
+                meters,
+                notes,
+                disk,
+                jobs.node().replication().servers()::directory,
+                subscriptions.stored(),
+                holder -> takeovers.isAwaited(holder));
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
-        commits = new RemoteCommits(
-                notes.peers(), routes::setStoredFilters, question -> roaming.continued(self, question), notes::wake);
+        takeovers = new Takeovers(
+                notes.peers(),
+                routes,
+                roaming.successions(),
+                question -> roaming.continued(self, question),
+                notes::wake);
+        HolderNews holders = new HolderNews(notes.peers(), takeovers);
+        commits = new RemoteCommits(notes.peers(), takeovers, bus.memory().open(Holder.SUBSCRIPTIONS));
         commitReports = new CommitReports(notes.peers(), roaming);
         notes.listen(List.of(
+                holders,
                 jobs,
                 replay,
                 roaming,
@@ -201,7 +217,7 @@ public final class RouterVerticle extends VerticleBase {
                 bus,
                 forwarder,
                 confirmations);
-        gate = new PublishGate(bus, notes, settings);
+        gate = new PublishGate(bus, notes, holders, settings);
         held = new HeldPublishes(vertx);
         listenToMessages();
         listenToMembership();
@@ -214,7 +230,7 @@ public final class RouterVerticle extends VerticleBase {
         listenToDrain();
         reaper = new AlignedTimer(vertx, this::reap);
         reaper.every(settings.delivery().ttlReaperIntervalMs());
-        return notes.whileRestoring(() -> jobs.restore().compose(v -> roaming.restore()))
+        return notes.whileRestoring(() -> jobs.restore().compose(v -> roaming.restore(takeovers::onStored)))
                 .compose(v -> retained.load(
                         disk, () -> notes.when(() -> notes.peers().joining().isSettled(false))));
     }
@@ -285,8 +301,14 @@ public final class RouterVerticle extends VerticleBase {
 
     private void listenToMembership() {
         PeerInterests interests =
-                new PeerInterests(bus, meters, routes, startupReplay, forwarder, notes, replay.node(), jobs, commits);
+                new PeerInterests(bus, meters, routes, startupReplay, forwarder, notes, replay.node(), jobs, takeovers);
         interests.listen();
+        bus.answer(Roaming.DISMISS, request -> {
+            boolean hasMirror = roaming.dismiss(request.getName());
+            return Future.succeededFuture(DismissNodeResponse.newBuilder()
+                    .setFound(takeovers.dismiss(request.getName()) || hasMirror)
+                    .build());
+        });
         bus.on(Lifecycle.CONFIG_CHANGED, changed -> {
             if (sidecars.apply(changed.security().access())) {
                 notes.retryRefused();

@@ -2,84 +2,88 @@ package io.nexusd.core.routing;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
-import io.nexusd.proto.notes.Wire.AwaitSessions;
 import io.nexusd.proto.notes.Wire.SessionsContinued;
+import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
- * The wait of this node's publishes for the stored sessions of a node that drains or has ended. Those sessions have no route until they continue
- * on a server, where they read the origin log. A <em>round</em> asks their holder until no session is on its way from it, and then each server
- * until its sessions have read and committed the log of this node. Does no I/O. Not thread-safe.
+ * The wait of this node's publishes for the stored sessions that have left one node: they follow their clients, or their node drains or has ended.
+ * Such a session has no route until it continues elsewhere, where it reads the origin log. A fleet takes long to continue, so publishes wait only
+ * for the sessions that want their topics. Does no I/O. Not thread-safe.
  */
 final class Takeover {
     /** How long publishes wait for sessions that another server can continue. It exceeds a drain, and is below the timeout of the clients. */
     static final long WAIT_NS = 20_000_000_000L;
 
-    /** The pause between two questions while publishes wait, and otherwise. */
-    private static final long URGENT_NS = 100_000_000L;
+    /** A round takes no further burst when its topics have this many characters. */
+    private static final int ROUND_CHARS = 256 * 1024;
 
-    private static final long CALM_NS = 1_000_000_000L;
-
-    private enum Step {
-        IDLE,
-        HOLDER,
-        SERVERS
-    }
+    private record Wait(AwaitedCommit publishes, long sinceNs, Promise<Optional<Unconfirmed>> outcome) {}
 
     private final NotePeers peers;
     private final NodeId holder;
     private final String name;
     private final boolean hasDisk;
-    private final LongSupplier serials;
-    private final BiConsumer<NodeId, AwaitSessions> ask;
+    private final SessionRound.Questions questions;
 
-    /** The publishes that the present round covers, and those that have come since its start. */
-    private final List<Promise<Boolean>> covered = new ArrayList<>();
+    /** The bursts that the present round covers, and those that wait for the next one. */
+    private final Deque<Wait> covered = new ArrayDeque<>();
 
-    private final List<Promise<Boolean>> later = new ArrayList<>();
+    private final Deque<Wait> later = new ArrayDeque<>();
 
-    /** The nodes that have answered in this step that they are done, and those whose answer is open. */
-    private final Set<NodeId> done = new HashSet<>();
+    /** The topics of the present round for which a node has reported a problem. */
+    private final Set<String> lacking = new HashSet<>();
 
-    private final Set<NodeId> asked = new HashSet<>();
+    /** Null while no publish waits. */
+    private SessionRound ofPublishes;
 
-    private Step step = Step.IDLE;
-    private long serial;
-    private long beganNs;
-    private long askedNs;
-    private boolean isDue;
+    /** Finds out when all sessions have their routes again. Null unless the holder has ended. */
+    private SessionRound ofAll;
+
+    private String problem = "";
+    private long endedNs;
     private boolean hasEnded;
     private boolean isOver;
 
     /** Whether the holder has handed over its sessions, or a server has their copies. Otherwise they are only on the disk of the holder. */
     private boolean hasSuccessor;
 
-    /** Creates the wait for the sessions of a member. {@code ask} also reaches this node. */
-    Takeover(NotePeers peers, NodeId holder, LongSupplier serials, BiConsumer<NodeId, AwaitSessions> ask) {
+    /** Creates the wait for the sessions of a node, given whether that is a server which can return with them. */
+    Takeover(NotePeers peers, NodeId holder, String name, boolean hasDisk, SessionRound.Questions questions) {
         this.peers = peers;
         this.holder = holder;
-        this.serials = serials;
-        this.ask = ask;
-        name = peers.name(holder);
-        hasDisk = peers.placement().hasDisk(holder) && !peers.placement().isSidecar(holder);
+        this.name = name;
+        this.hasDisk = hasDisk;
+        this.questions = questions;
     }
 
     String name() {
         return name;
     }
 
-    /** Whether the holder is a server that can return with its sessions. */
     boolean hasDisk() {
         return hasDisk;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** The time since the holder has ended. */
+    long ageNs() {
+        return peers.clock().nowNs() - endedNs;
+    }
+
+    boolean hasSuccessor() {
+        return hasSuccessor;
     }
 
     /** Whether the holder has ended, and all its sessions have their routes again. */
@@ -87,137 +91,167 @@ final class Takeover {
         return isOver;
     }
 
-    /** The number of bursts that wait. */
-    int size() {
-        return covered.size() + later.size();
+    boolean hasWaits() {
+        return !covered.isEmpty() || !later.isEmpty();
     }
 
-    /** Completes with whether the sessions have all that this node has published so far. Publishers wait only once for a slow takeover. */
-    Future<Boolean> await() {
-        Promise<Boolean> outcome = Promise.promise();
-        later.add(outcome);
-        begin();
-        return outcome.future();
+    /** Completes when the sessions that want some publishes have them, or else with the reason. */
+    Future<Optional<Unconfirmed>> await(AwaitedCommit publishes) {
+        Wait wait = new Wait(publishes, peers.clock().nowNs(), Promise.promise());
+        later.add(wait);
+        watch();
+        return wait.outcome().future();
     }
 
-    /** Begins a round, unless one runs. */
-    void begin() {
-        if (step == Step.IDLE) {
-            beganNs = peers.clock().nowNs();
-            covered.addAll(later);
-            later.clear();
-            enter(hasEnded ? Step.SERVERS : Step.HOLDER);
+    /** Begins to ask for all sessions, if the holder has ended. */
+    void watch() {
+        if (hasEnded && ofAll == null) {
+            ofAll = new SessionRound(peers, holder, true, List.of(), questions);
         }
     }
 
-    private void enter(Step next) {
-        step = next;
-        serial = serials.getAsLong();
-        done.clear();
-        asked.clear();
-        isDue = true;
+    boolean isWatching() {
+        return ofAll != null;
     }
 
-    /** The holder was removed, or is a member again. */
-    void setEnded(boolean ended, boolean hasHandedOver) {
-        hasEnded = ended;
+    void onEnded(long agoNs, boolean hasHandedOver) {
+        hasEnded = true;
+        endedNs = peers.clock().nowNs() - agoNs;
         hasSuccessor = hasHandedOver;
-        if (step != Step.IDLE) {
-            enter(hasEnded ? Step.SERVERS : Step.HOLDER);
+        abandonRounds();
+    }
+
+    /** The holder is a member again. */
+    void onReturned() {
+        hasEnded = false;
+        hasSuccessor = false;
+        abandonRounds();
+    }
+
+    private void abandonRounds() {
+        ofAll = null;
+        ofPublishes = null;
+        while (!covered.isEmpty()) {
+            later.addFirst(covered.removeLast());
+        }
+    }
+
+    /** Nobody will bring further sessions of the holder. */
+    void onDismissed() {
+        hasSuccessor = true;
+        watch();
+    }
+
+    /** A server has ended, to which sessions of the holder may have gone. */
+    void onServerDown() {
+        if (ofAll != null) {
+            ofAll.restart();
+        }
+        if (ofPublishes != null) {
+            ofPublishes.restart();
         }
     }
 
     void onAnswer(NodeId from, SessionsContinued answer) {
-        if (step != Step.IDLE && answer.getSerial() == serial) {
-            asked.remove(from);
-            hasSuccessor |= answer.getTookOver() || (hasDisk && name.equals(peers.name(from)));
-            if (answer.getDone()) {
-                done.add(from);
-            }
+        boolean isForPublishes = ofPublishes != null && ofPublishes.onAnswer(from, answer);
+        if (isForPublishes || (ofAll != null && ofAll.onAnswer(from, answer))) {
+            hasSuccessor |= hasEnded && (answer.getTookOver() || (hasDisk && name.equals(peers.name(from))));
+        }
+        if (isForPublishes && answer.getLackingCount() > 0) {
+            lacking.addAll(answer.getLackingList());
+            problem = "the node '" + peers.name(from) + "' reports: " + SafeText.of(answer.getProblem());
         }
     }
 
     /** Returns whether publishes wait. */
     boolean advance() {
-        if (step == Step.HOLDER && done.contains(holder)) {
-            enter(Step.SERVERS);
+        if (ofAll != null) {
+            advanceAll();
         }
-        if (step == Step.SERVERS && undone().isEmpty()) {
-            if (hasEnded && !hasSuccessor) {
-                // The holder may be restarting, or a keeper may not have removed it yet.
-                done.clear();
-            } else {
-                end();
-            }
+        if (ofPublishes != null && ofPublishes.isComplete()) {
+            onRoundComplete();
         }
-        if (step != Step.IDLE) {
-            askIfDue();
-            if (peers.clock().nowNs() - beganNs > WAIT_NS) {
-                giveUp();
-            }
+        endOverdue(covered);
+        endOverdue(later);
+        if (covered.isEmpty()) {
+            ofPublishes = later.isEmpty() ? null : nextRound();
         }
-        return size() > 0;
+        if (ofPublishes != null) {
+            ofPublishes.askIfDue();
+        }
+        return hasWaits();
     }
 
-    private List<NodeId> undone() {
-        Stream<NodeId> nodes = step == Step.HOLDER
-                ? Stream.of(holder)
-                : Stream.concat(
-                                Stream.of(peers.self()),
-                                peers.members().stream().filter(this::mayAnswer))
-                        .filter(node ->
-                                !node.equals(holder) && !peers.placement().isSidecar(node));
-        return nodes.filter(node -> !done.contains(node)).toList();
-    }
-
-    /** A node of the previous release ignores the question. */
-    private boolean mayAnswer(NodeId member) {
-        return !peers.isRefused(member) && !isOfPreviousRelease(member);
-    }
-
-    private boolean isOfPreviousRelease(NodeId member) {
-        return peers.identity(member).orElseThrow().protocolVersion() <= NodeIdentity.OLDEST_PROTOCOL_VERSION;
-    }
-
-    private void askIfDue() {
-        long pauseNs = peers.clock().nowNs() - askedNs;
-        if (pauseNs >= CALM_NS) {
-            // A note may have been lost.
-            asked.clear();
+    private void advanceAll() {
+        // A server of the previous release continues the sessions of a sidecar too, and cannot say so.
+        hasSuccessor |=
+                !hasDisk && peers.members().stream().anyMatch(member -> SessionRound.ignoresQuestions(peers, member));
+        if (ofAll.isComplete() && hasSuccessor) {
+            isOver = true;
+            complete(covered, Optional.empty());
+            complete(later, Optional.empty());
+            return;
         }
-        if (isDue || pauseNs >= (size() > 0 && asked.isEmpty() ? URGENT_NS : CALM_NS)) {
-            isDue = false;
-            askedNs = peers.clock().nowNs();
-            AwaitSessions question = AwaitSessions.newBuilder()
-                    .setSerial(serial)
-                    .setEnded(hasEnded ? holder.value() : "")
-                    .build();
-            // Such a server continues the sessions of a sidecar too, and cannot say so.
-            hasSuccessor |= !hasDisk && peers.members().stream().anyMatch(this::isOfPreviousRelease);
-            undone().stream().filter(asked::add).forEach(node -> ask.accept(node, question));
+        if (ofAll.isComplete()) {
+            // The holder may be restarting, or a keeper may not have removed it yet.
+            ofAll.repeat();
+        }
+        ofAll.askIfDue();
+    }
+
+    private void onRoundComplete() {
+        if (!hasEnded || hasSuccessor) {
+            complete(
+                    covered,
+                    Optional.of(Unconfirmed.at(name, problem).onlyFor(lacking)).filter(any -> !lacking.isEmpty()));
+        } else if (ageNs() > WAIT_NS) {
+            complete(covered, Optional.of(overdue()));
+        } else {
+            ofPublishes.repeat();
         }
     }
 
-    private void end() {
-        step = Step.IDLE;
-        isOver = hasEnded;
-        complete(covered, true);
-        if (isOver) {
-            complete(later, true);
-        } else if (!later.isEmpty()) {
-            begin();
+    private SessionRound nextRound() {
+        lacking.clear();
+        Set<String> topics = new LinkedHashSet<>();
+        for (int chars = 0; chars < ROUND_CHARS && !later.isEmpty(); ) {
+            chars += later.element()
+                    .publishes()
+                    .topics()
+                    .mapToInt(topic -> topics.add(topic) ? topic.length() : 0)
+                    .sum();
+            covered.add(later.remove());
+        }
+        return new SessionRound(peers, holder, hasEnded, List.copyOf(topics), questions);
+    }
+
+    private void endOverdue(Deque<Wait> waits) {
+        while (!waits.isEmpty() && peers.clock().nowNs() - waits.element().sinceNs() > WAIT_NS) {
+            waits.remove().outcome().complete(Optional.of(overdue()));
         }
     }
 
-    /** Reports the waiting publishes as unconfirmed. The round continues. */
-    void giveUp() {
-        complete(covered, false);
-        complete(later, false);
+    private Unconfirmed overdue() {
+        return Unconfirmed.at(
+                name,
+                hasEnded && !hasSuccessor
+                        ? "no server has a current copy of that session; start the nodes that have stopped or, if their data is lost, run"
+                                + " `nexusd-cli CALL DismissNode '{\"name\": \"" + name + "\"}'`"
+                        : Takeovers.NO_TAKEOVER);
     }
 
-    private static void complete(List<Promise<Boolean>> waits, boolean isStored) {
-        List<Promise<Boolean>> ended = List.copyOf(waits);
+    /** Reports the waiting publishes as unconfirmed. */
+    void giveUp(String cause) {
+        if (hasWaits()) {
+            Optional<Unconfirmed> failure = Optional.of(Unconfirmed.at(name, cause));
+            complete(covered, failure);
+            complete(later, failure);
+        }
+    }
+
+    private static void complete(Deque<Wait> waits, Optional<Unconfirmed> outcome) {
+        List<Wait> ended = List.copyOf(waits);
         waits.clear();
-        ended.forEach(wait -> wait.complete(isStored));
+        ended.forEach(wait -> wait.outcome().complete(outcome));
     }
 }

@@ -49,6 +49,11 @@ final class ClientFilters {
         return Stream.concat(own.all().stream(), shared.values().stream()).toList();
     }
 
+    /** The filters that are not shared, under their names in the mesh. */
+    List<String> unshared() {
+        return own.topics();
+    }
+
     boolean hasNoLocal() {
         return own.hasNoLocal();
     }

@@ -4,6 +4,7 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.core.session.storage.Pages;
 import io.nexusd.model.Bytes;
 import io.nexusd.proto.notes.Wire.Title;
+import java.util.List;
 
 /** A session as its journal writes it. Each open exchange is a part of its own, so that a message does not rewrite the session. */
 record SessionSource(ClientSession session) implements Journal.Source {
@@ -27,6 +28,11 @@ record SessionSource(ClientSession session) implements Journal.Source {
     @Override
     public Bytes head() {
         return SessionCodec.head(session, System.nanoTime());
+    }
+
+    @Override
+    public List<String> filters() {
+        return session.filters().unshared();
     }
 
     @Override

@@ -84,6 +84,8 @@ final class NoteRights {
         rule(KindCase.PAGE_OFFERS, REFUSE, SessionNotes::offersTo);
         rule(KindCase.PAGE_ANSWER, SessionNotes::pageAnswerFrom, IGNORE);
         rule(KindCase.SESSIONS_WAIT, REFUSE, PASS);
+        rule(KindCase.SESSIONS_STAY, REFUSE, PASS);
+        rule(KindCase.ABSENT_HOLDERS, (sidecar, note) -> SessionNotes.holdersFrom(note), SessionNotes::holdersTo);
         rule(KindCase.AWAIT_COMMIT, PASS, PASS);
         rule(KindCase.COMMITTED, PASS, PASS);
         rule(KindCase.AWAIT_SESSIONS, PASS, PASS);

@@ -138,6 +138,23 @@ final class SessionNotes {
         return Optional.of(Note.newBuilder().setFullSessions(concerning).build());
     }
 
+    /** A sidecar may only ask. What it tells would keep the publishers of any topic waiting. */
+    static Optional<Note> holdersFrom(Note note) {
+        return Optional.of(Note.newBuilder()
+                .setAbsentHolders(Wire.AbsentHolders.newBuilder()
+                        .addAllWanted(note.getAbsentHolders().getWantedList()))
+                .build());
+    }
+
+    static Optional<Note> holdersTo(Sidecar sidecar, Note note) {
+        Wire.AbsentHolders news = note.getAbsentHolders();
+        return Optional.of(Note.newBuilder()
+                .setAbsentHolders(news.toBuilder()
+                        .clearFilters()
+                        .addAllFilters(Sidecar.only(news.getFiltersList(), sidecar.rights()::mayPublishWithin)))
+                .build());
+    }
+
     static Optional<Note> titlesFrom(Sidecar sidecar, Note note) {
         return Optional.of(
                 Note.newBuilder().setTitles(own(sidecar, note.getTitles())).build());

@@ -537,8 +537,13 @@ public final class NamedSubscription implements NameSink.Owner, Journal.Source {
     }
 
     @Override
+    public List<String> filters() {
+        return subscription == null ? List.of() : subscription.options().filters();
+    }
+
+    @Override
     public long filtersDigest() {
-        return subscription == null ? 0 : Pages.digest(subscription.options().filters().stream());
+        return Pages.digest(filters().stream());
     }
 
     @Override

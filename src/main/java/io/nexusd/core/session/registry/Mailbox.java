@@ -278,8 +278,9 @@ public final class Mailbox {
         return catchUp.isIncomplete();
     }
 
-    boolean mayLack(String origin) {
-        return catchUp.mayLack(origin);
+    /** A session that may drop messages reads at the pace of its subscriber, for which no publisher waits. */
+    boolean mayLack(Optional<String> origin) {
+        return catchUp.mayLack(origin) && (isLossless() || catchUp.size() == 0);
     }
 
     // Live messages and their producers
@@ -434,8 +435,9 @@ public final class Mailbox {
         catchUp.setOptions(subscriber.options());
     }
 
-    public void onInterrupted(Interrupted event, long nowNs) {
-        catchUp.onInterrupted(event, nowNs);
+    /** Returns whether the subscription has something to do. */
+    public boolean onInterrupted(Interrupted event, long nowNs) {
+        return catchUp.onInterrupted(event, nowNs);
     }
 
     public void onFloor(Position floor) {

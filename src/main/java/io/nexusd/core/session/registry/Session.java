@@ -266,8 +266,8 @@ public final class Session {
         }
     }
 
-    /** Whether the log of an origin may have messages that the session has yet to take in. */
-    boolean mayLack(String origin) {
+    /** Whether the log of an origin, or without one any log in reach, may have messages that the session has yet to take in. */
+    boolean mayLack(Optional<String> origin) {
         return state instanceof SessionState.Attaching
                 || state instanceof SessionState.Resuming
                 || mailbox.mayLack(origin);

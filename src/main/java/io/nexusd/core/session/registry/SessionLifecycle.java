@@ -129,7 +129,9 @@ public final class SessionLifecycle {
                                 options.backpressure(),
                                 registry.isHeld(session),
                                 session.id(),
-                                session.mailbox().journal().isOn()))
+                                session.mailbox().journal().isOn()
+                                        ? session.mailbox().journal().key()
+                                        : ""))
                 .andThen(added -> {
                     if (added.succeeded()) {
                         session.mailbox().begin(added.result().start());

@@ -6,15 +6,18 @@ import io.nexusd.core.session.BacklogOwner;
 import io.nexusd.core.session.SubscriberSink;
 import io.nexusd.core.session.storage.BacklogRoom;
 import io.nexusd.core.session.storage.SessionStore;
+import io.nexusd.model.NodeId;
 import io.nexusd.model.Settings;
 import io.nexusd.proto.notes.Wire.FullSessions;
 import io.nexusd.telemetry.MeterId;
 import io.nexusd.telemetry.Meters;
 import io.vertx.core.Vertx;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.DoubleAccumulator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -38,6 +41,7 @@ public final class StoredBacklogs {
     private final PageReads reads;
     private final Supplier<Settings> settings;
     private final Map<Session, BacklogOwner> owners = new LinkedHashMap<>();
+    private final Map<String, Session> byKey = new HashMap<>();
     private final DoubleAccumulator fill = new DoubleAccumulator((before, latest) -> latest, 0);
 
     private List<FullSessions.Filter> announced = List.of();
@@ -59,19 +63,26 @@ public final class StoredBacklogs {
     /** Adds a session that is stored. */
     public void add(Session session, SubscriberSink sink) {
         owners.put(session, sink.backlogOwner());
+        byKey.put(session.mailbox().journal().key(), session);
         session.mailbox().pageWith(reads, sink);
     }
 
     void remove(Session session) {
+        byKey.remove(session.mailbox().journal().key(), session);
         // The session may be opened again in this turn, so the review waits for its end.
         if (owners.remove(session) != null && fill.get() > 0) {
             reviewSoon();
         }
     }
 
-    /** Whether each stored session has its route, and all earlier messages from the log of an origin. */
-    public boolean haveRead(String origin) {
-        return owners.keySet().stream().noneMatch(session -> session.mayLack(origin));
+    /** Those of some sessions that lack their route, or earlier messages from a log. */
+    public Roaming.Readers behind(Roaming.Readers readers) {
+        Optional<String> origin = readers.origin().map(NodeId::value);
+        return new Roaming.Readers(
+                readers.origin(),
+                readers.keys().stream()
+                        .filter(key -> byKey.containsKey(key) && byKey.get(key).mayLack(origin))
+                        .toList());
     }
 
     /** A stored session has got messages. Returns whether it is near enough to a refusal that its publishers should rather wait. */

@@ -31,6 +31,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -209,11 +210,13 @@ public final class CatchUp {
         }
     }
 
-    public void onInterrupted(Interrupted event, long nowNs) {
+    /** Returns whether there is a log to read or a position to write. */
+    public boolean onInterrupted(Interrupted event, long nowNs) {
         if (cursor == null || isStopped || !cursor.isConcerned(event)) {
-            return;
+            return false;
         }
-        hasNewPosition |= !node.is(Position.Flag.MESHED);
+        boolean wasAlone = !node.is(Position.Flag.MESHED);
+        hasNewPosition |= wasAlone;
         node = node.with(Position.Flag.MESHED);
         boolean isYoung = resumedNs.isPresent() && nowNs - resumedNs.getAsLong() < YOUNG_NS;
         // A cut can delay the news of a topic for any time, so the age of what is unread counts too.
@@ -222,13 +225,15 @@ public final class CatchUp {
                 ? mayBePassedOver && TopicCover.overlaps(event.topics(), options.filters())
                 : isYoung || lanes.has(event.origin()) || TopicCover.overlaps(event.topics(), options.filters())) {
             readMissed(event.origin(), cursor.from(event));
-            if (TopicCover.overlaps(event.topics(), options.filters())) {
+            if (!event.unheard().isEmpty() && TopicCover.overlaps(event.topics(), options.filters())) {
                 event.unheard().forEach(this::onUnheard);
             }
             if (event.absentSince() == 0 && !state.lacksSurvey()) {
                 lanes.markStranger(event.origin());
             }
+            return true;
         }
+        return wasAlone;
     }
 
     private void readMissed(String origin, long after) {
@@ -286,7 +291,8 @@ public final class CatchUp {
                         after,
                         outlet.pageBytes(lanes.size()),
                         awayNs,
-                        isFromStart(origin, after)),
+                        isFromStart(origin, after),
+                        journal.isOn()),
                 found -> {
                     // Unless it repeats the question, such an answer ends at the clock of the origin.
                     boolean hasClock = found.progress() == Progress.LIVE && found.through() != after;
@@ -689,9 +695,9 @@ public final class CatchUp {
         return state.lacksSurvey() || lanes.hasUnread();
     }
 
-    /** Whether the log of an origin may have messages that are not merged yet. */
-    public boolean mayLack(String origin) {
-        return state.lacksSurvey() || lanes.hasUnread(origin);
+    /** Whether the log of an origin, or without one any log in reach, may have messages that are not merged yet. */
+    public boolean mayLack(Optional<String> origin) {
+        return state.lacksSurvey() || (origin.isPresent() ? lanes.hasUnread(origin.get()) : lanes.hasUnreadInReach());
     }
 
     /** The position after everything that was written. */

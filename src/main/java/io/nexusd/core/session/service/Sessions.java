@@ -127,8 +127,8 @@ public final class Sessions {
         StoredDeliveries stored = new StoredDeliveries(registry, store);
         bus.answer(Routing.DELIVER, deliver -> store.isEmpty() ? registry.deliver(deliver) : stored.deliver(deliver));
         bus.answer(
-                Roaming.CAUGHT_UP,
-                origin -> Future.succeededFuture(registry.backlogs().haveRead(origin.value())));
+                Roaming.BEHIND,
+                readers -> Future.succeededFuture(registry.backlogs().behind(readers)));
         names.listen();
         bus.on(Lifecycle.SEALED, names::seal);
         bus.on(Jobs.LEASED, registry::onLeased);
@@ -138,8 +138,9 @@ public final class Sessions {
         bus.on(Recovery.INTERRUPTED, event -> {
             long nowNs = System.nanoTime();
             for (Session session : List.copyOf(registry.all())) {
-                session.mailbox().onInterrupted(event, nowNs);
-                session.flush(nowNs);
+                if (session.mailbox().onInterrupted(event, nowNs)) {
+                    session.flush(nowNs);
+                }
             }
         });
         bus.on(

@@ -57,6 +57,9 @@ public final class Journal implements SessionPages.Owner {
             return Bytes.EMPTY;
         }
 
+        /** The filters of the messages that it stores. */
+        List<String> filters();
+
         /** A number that is equal for two copies of the session only if they take the same messages. */
         long filtersDigest();
 
@@ -109,6 +112,11 @@ public final class Journal implements SessionPages.Owner {
         Journal journal = new Journal(null, null, null, null, null);
         journal.notesPassed = true;
         return journal;
+    }
+
+    /** Null unless the session is or was stored. */
+    public String key() {
+        return key;
     }
 
     /** Whether the session is stored. */
@@ -402,8 +410,13 @@ public final class Journal implements SessionPages.Owner {
     /** Writes what has changed, given the time for which all processes of the directory have run. */
     void write(long uptimeMs) {
         if (source.isHeadOutdated() || isHeadChanged) {
-            Head head =
-                    new Head(source.epoch(), System.currentTimeMillis(), uptimeMs, source.isConnected(), source.head());
+            Head head = new Head(
+                    source.epoch(),
+                    System.currentTimeMillis(),
+                    uptimeMs,
+                    source.isConnected(),
+                    source.head(),
+                    source.filters());
             put(HEAD, SessionRowCodec.encode(head));
         }
         if (hasMoved) {

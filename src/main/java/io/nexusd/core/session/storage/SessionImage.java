@@ -101,7 +101,19 @@ public final class SessionImage {
 
     /** The epoch of a session that exists. */
     public Title epoch(String key) {
-        return SessionRowCodec.head(key, of(key).get(Journal.HEAD).state()).epoch();
+        return head(key).epoch();
+    }
+
+    private SessionRowCodec.Head head(String key) {
+        return SessionRowCodec.head(key, of(key).get(Journal.HEAD).state());
+    }
+
+    /** The filters of all sessions. */
+    public List<String> filters() {
+        return byKey.keySet().stream()
+                .filter(this::hasSession)
+                .flatMap(key -> head(key).filters().stream())
+                .toList();
     }
 
     /**

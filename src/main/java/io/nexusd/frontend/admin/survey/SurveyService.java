@@ -5,6 +5,7 @@ import io.nexusd.bus.Configuration;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Membership;
 import io.nexusd.bus.Membership.Peers;
+import io.nexusd.bus.Roaming;
 import io.nexusd.bus.Surveys;
 import io.nexusd.bus.Surveys.Result;
 import io.nexusd.frontend.admin.inspect.OwnSummary;
@@ -50,9 +51,11 @@ public final class SurveyService {
         bus.answer(Surveys.TAKE, this::take);
         bus.answer(Surveys.DISMISS, request -> {
             shared.values().removeIf(Future::isComplete);
-            return Future.succeededFuture(DismissNodeResponse.newBuilder()
-                    .setFound(lost.dismiss(request.getName()))
-                    .build());
+            boolean wasListed = lost.dismiss(request.getName());
+            return bus.request(Roaming.DISMISS, request)
+                    .map(ofSessions -> DismissNodeResponse.newBuilder()
+                            .setFound(wasListed || ofSessions.getFound())
+                            .build());
         });
         bus.answer(Surveys.ASKED, surveyor::onAsked);
     }

@@ -251,7 +251,7 @@ class JobServiceTest {
                         Optional.empty(),
                         true,
                         "s" + handle,
-                        false),
+                        ""),
                 List.of(group)));
     }
 

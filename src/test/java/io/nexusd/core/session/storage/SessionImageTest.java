@@ -18,7 +18,8 @@ class SessionImageTest {
     private final SessionImage image = new SessionImage();
 
     private void addSession(String key) {
-        SessionRowCodec.Head head = new SessionRowCodec.Head(SessionEpochs.of(key, "", 5), 0, 0, false, Bytes.EMPTY);
+        SessionRowCodec.Head head =
+                new SessionRowCodec.Head(SessionEpochs.of(key, "", 5), 0, 0, false, Bytes.EMPTY, List.of());
         image.put(new Row(Table.SESSIONS, key, Journal.HEAD, SessionRowCodec.encode(head), Optional.empty()));
         image.put(new Row(Table.SESSIONS, key, Journal.FIRST_MESSAGE + 1, Bytes.EMPTY, Optional.empty()));
     }
