@@ -32,7 +32,8 @@ var (
 	ErrNoResponders = errors.New("nexusd: no responders")
 	// ErrResponderFailed means that the responder has returned an error, or that its reply was refused.
 	ErrResponderFailed = errors.New("nexusd: the responder has failed")
-	// ErrUnreadable means that no delivery of a message can succeed. If a handler returns it, the message is given up.
+	// ErrUnreadable means that no delivery of a message can succeed. If a handler returns it, the message is given up,
+	// unless a [Durable] subscription would lose it.
 	// The exception is the error of [Delivery.JSON] for valid JSON that does not fit the type, which is retried.
 	ErrUnreadable = errors.New("nexusd: unreadable message")
 	// ErrTimeLimit is the [context.Cause] of a handler that has reached its time limit.

@@ -61,6 +61,8 @@ type leases struct {
 	concurrency int32
 	isInGroup   bool
 	isImplicit  bool
+	// A durable subscription has no failed state, so giving up without a dead letter would drop the message.
+	hasOnlyCopy bool
 	rules       timeLimit
 	// The parent of the contexts of handlers.
 	work context.Context
@@ -91,6 +93,7 @@ func newLeases(b *inbox, options *subscribeOptions) *leases {
 		concurrency:       options.concurrency,
 		isInGroup:         options.request.Group != "",
 		isImplicit:        options.isImplicit,
+		hasOnlyCopy:       options.request.Durable != "" && options.request.DeadLetterTopic == "",
 		rules:             newTimeLimit(options),
 		held:              map[string]*lease{},
 		received:          map[string]*lease{},

@@ -340,7 +340,7 @@ func (s *Subscription) conclude(message *Delivery, err error) {
 			return
 		case s.isImplicit() && s.work.Err() != nil:
 			// Closing has interrupted it, so the successor gets the message.
-		case givesUp || isHopeless(err):
+		case givesUp || (isHopeless(err) && !s.inbox.leases.hasOnlyCopy):
 			message.report(GivenUp, 0, cause)
 		default:
 			message.report(Rejected, retryDelay(message.Count), cause)

@@ -158,7 +158,7 @@ export class Message {
     return this.payload.toString('utf8');
   }
 
-  /** The payload as JSON. If the error for another payload ends a handler, the message is given up. */
+  /** The payload as JSON. If the error for another payload ends a handler, the message is given up, unless a durable subscription would lose it. */
   json(): unknown {
     try {
       return JSON.parse(this.text());

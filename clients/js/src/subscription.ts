@@ -137,6 +137,8 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   };
   readonly #deliveries: Deliveries;
   readonly #sendsErrors: boolean;
+  /** A durable subscription has no failed state, so giving up without a dead letter would drop the message. */
+  readonly #hasOnlyCopy: boolean;
   /** A name without `acknowledge`. */
   readonly #isImplicit: boolean;
   /** The deliveries that loops have passed over; undefined once they have reported one. */
@@ -173,6 +175,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
     this.#defaults = { ...options };
     const rules = rulesOf(options);
     this.#deliveries = new Deliveries(this.#inbox, Boolean(options.group), options.concurrency ?? 1, rules && new TimeLimit(rules));
+    this.#hasOnlyCopy = Boolean(options.durable) && !options.group && !rules?.deadLetterTopic;
     this.#isImplicit = options.durable !== undefined && !options.acknowledge;
     this.#feed = new Feed(connector, canCredentialsChange, request, this.#deliveries, this.#listener(lifecycle));
     void this.#feed.run();
@@ -369,7 +372,7 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
       const timeout = message.run?.timeout;
       const error = timeout ?? thrown;
       const reported = timeout ?? (this.#sendsErrors ? error : undefined);
-      if (timeout ? message.run?.givesUp : message.isUnreadable(error)) {
+      if (timeout ? message.run?.givesUp : message.isUnreadable(error) && !this.#hasOnlyCopy) {
         message.settle('given-up', 0, false, reported);
       }
       message.settle('rejected', delayMs ?? retryDelayMs(message.deliveryCount), false, reported);

@@ -69,6 +69,8 @@ class Consumer:
         self.on_overdue: Callable[[], object] = lambda: None
         self.closed = Latch()
         self._sends_errors = options.get("send_errors") is not False
+        # A durable subscription has no failed state, so giving up without a dead letter would drop the message.
+        self._has_only_copy = bool(request.durable) and not request.dead_letter_topic
         self._connector = connector
         self._interest_s = request.await_interest_ms / 1000
         self._on_closed = on_closed
@@ -181,7 +183,8 @@ class Consumer:
     def fail(self, message: Message, error: BaseException) -> None:
         """Ends the work of a handler that has raised an error. The report comes first, since a logger may block."""
         text = error_text(error) if self._sends_errors else ""
-        self.finish(message, "given_up" if is_unreadable(message, error) else "rejected", text)
+        gives_up = is_unreadable(message, error) and not self._has_only_copy
+        self.finish(message, "given_up" if gives_up else "rejected", text)
         if not _is_job_cancelled(message):
             log.error("the handler of %r has failed for message %s", message.topic, message.id, exc_info=error)
 

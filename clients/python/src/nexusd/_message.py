@@ -221,7 +221,10 @@ class Message:
         return self._raw.payload.decode()
 
     def json(self) -> Any:  # noqa: ANN401
-        """If the error for a payload that is not JSON ends a handler, the message is given up."""
+        """If the error for a payload that is not JSON ends a handler, the message is given up.
+
+        A durable subscription without a dead letter topic delivers it again instead.
+        """
         try:
             return json.loads(self._raw.payload)
         except (json.JSONDecodeError, UnicodeDecodeError) as error:

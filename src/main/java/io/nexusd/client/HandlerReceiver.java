@@ -79,7 +79,9 @@ final class HandlerReceiver implements Handover.Receiver {
 
     private void onFailure(ReceivedMessage message, Throwable failure) {
         String error = options.sendsErrors() ? ErrorTexts.of(failure) : "";
-        if (failure instanceof UnreadableMessageException unreadable && !unreadable.isRetried()) {
+        // A durable subscription has no failed state, so giving up without a dead letter would drop the message.
+        boolean hasOnlyCopy = options.isNamed() && options.deadLetterTopic().isEmpty();
+        if (failure instanceof UnreadableMessageException unreadable && !unreadable.isRetried() && !hasOnlyCopy) {
             message.giveUp(error);
         } else if (options.isAcknowledged()
                 && (options.acknowledgement() != Acknowledgement.MANUAL

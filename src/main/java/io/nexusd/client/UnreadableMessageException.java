@@ -6,7 +6,8 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import java.io.IOException;
 
 /**
- * A payload cannot be read. If this ends a handler, an acknowledged message is given up at once. The exception is valid JSON that does not fit
+ * A payload cannot be read. If this ends a handler, an acknowledged message is given up at once, unless a durable subscription would
+ * lose it. Another exception is valid JSON that does not fit
  * the type of a codec: that is retried, because a newer worker may read it.
  */
 public final class UnreadableMessageException extends RuntimeException {

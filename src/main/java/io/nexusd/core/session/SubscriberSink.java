@@ -51,6 +51,11 @@ public interface SubscriberSink {
         return false;
     }
 
+    /** Whether it is the sink of a subscription with a name, which keeps a message that has failed. */
+    default boolean isNamed() {
+        return false;
+    }
+
     /** Only for the sink of a subscription that is stored. */
     default BacklogOwner backlogOwner() {
         return List::of;

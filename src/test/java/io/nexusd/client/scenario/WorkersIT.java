@@ -83,6 +83,7 @@ class WorkersIT {
         inEachClient("a job that is postponed for long", this::delayedByItsHandler);
         inEachClient("a loop that passes over a job", this::passingLoop);
         inEachClient("a durable subscription whose handler fails", this::failingDurable);
+        inEachClient("a durable subscription with a payload that is not JSON", this::unreadableDurable);
         inEachClient("a member without acknowledgements", this::carelessMember);
         inEachClient("a publish right after subscribing", this::newSubscriptions);
         inEachClient("a concurrency above the default window", this::concurrent);
@@ -297,6 +298,15 @@ class WorkersIT {
         queue.publish(1, "fail 100");
         worker.awaitEvents("done", 1);
         assertThat(worker.events("started")).hasSizeGreaterThan(1);
+    }
+
+    private void unreadableDurable(JobQueue queue) {
+        Role reader = queue.durable(mesh.at(1));
+        queue.publish(1, "json 0");
+        queue.publish(1, "sleep 0");
+        reader.awaitEvents("done", 1);
+        reader.awaitEvents("started", 4);
+        assertThat(reader.events("started")).containsOnlyOnce("1");
     }
 
     private void failingDurable(JobQueue queue) {

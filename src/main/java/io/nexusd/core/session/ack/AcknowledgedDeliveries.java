@@ -268,7 +268,7 @@ public abstract class AcknowledgedDeliveries {
         DeliveryFailure failure = handlers.haveTimedOut()
                 ? DeliveryFailure.timedOut(report.error())
                 : DeliveryFailure.rejected(report.error());
-        if (report.givesUp()) {
+        if (report.givesUp() && !(handlers.haveTimedOut() && hasOnlyCopy())) {
             rejected.forEach(message -> giveUp(message, failure));
             rejected.clear();
         }
@@ -386,6 +386,11 @@ public abstract class AcknowledgedDeliveries {
     /** Whether a message was delivered as often as the subscription allows. */
     final boolean isExhausted(QueuedMessage message) {
         return rules.maxDeliveries() > 0 && message.deliveries() >= rules.maxDeliveries();
+    }
+
+    /** Whether giving up would drop a message that is promised to stay. A time limit that nobody has set is no reason for that. */
+    boolean hasOnlyCopy() {
+        return false;
     }
 
     void giveUp(QueuedMessage message, DeliveryFailure failure) {

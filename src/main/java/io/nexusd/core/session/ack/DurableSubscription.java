@@ -1,5 +1,6 @@
 package io.nexusd.core.session.ack;
 
+import io.nexusd.core.session.queue.DeliveryFailure;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.Subscriber;
@@ -14,6 +15,11 @@ import java.util.List;
  * Lives on the event loop of the sessions.
  */
 public final class DurableSubscription extends AcknowledgedDeliveries {
+    /** A message whose dead letter has found no receiver is delivered again after this time. */
+    private static final long DEAD_LETTER_WAIT_NS = 30_000_000_000L;
+
+    private boolean isNamed;
+
     public DurableSubscription(Subscriber subscriber, Sources sources, Meters meters, SessionOutlet outlet) {
         super(subscriber, sources, meters, outlet);
     }
@@ -39,11 +45,32 @@ public final class DurableSubscription extends AcknowledgedDeliveries {
 
     @Override
     QueuedMessage putInFlight(SubscriberSink to, QueuedMessage message, long nowNs) {
+        isNamed = to.isNamed();
         if (to.isAway()) {
             inFlight.park(message);
             return message;
         }
         return super.putInFlight(to, message, nowNs);
+    }
+
+    @Override
+    boolean hasOnlyCopy() {
+        return isNamed && rules.deadLetterTopic().isEmpty();
+    }
+
+    /** Under a name, the message stays until its dead letter is confirmed, so that neither a refusal nor a kill loses both. */
+    @Override
+    void giveUp(QueuedMessage message, DeliveryFailure failure) {
+        if (!isNamed || rules.deadLetterTopic().isEmpty()) {
+            super.giveUp(message, failure);
+            return;
+        }
+        inFlight.redeliver(message, outlet.nowNs() + DEAD_LETTER_WAIT_NS);
+        outlet.publishDeadLetter(subscriber, message, failure).onSuccess(hasReceiver -> {
+            if (hasReceiver && inFlight.removeWaiting(message.envelope().messageId()) != null) {
+                settled(message, false);
+            }
+        });
     }
 
     @Override

@@ -351,14 +351,23 @@ public final class InFlightMessages {
                 : overdue.keySet().stream().filter(id -> id <= deliveryId).toList();
     }
 
-    /** Removes a message that waits for another delivery or has got one, because it was acknowledged late; null if there is none. */
-    QueuedMessage removeRepetition(String messageId) {
+    /** Removes a message that waits for another delivery; null if there is none. */
+    QueuedMessage removeWaiting(String messageId) {
         for (Again waiting : again) {
             if (waiting.message().envelope().messageId().equals(messageId)) {
                 again.remove(waiting);
                 uncount(waiting.message());
                 return waiting.message();
             }
+        }
+        return null;
+    }
+
+    /** Removes a message that waits for another delivery or has got one, because it was acknowledged late; null if there is none. */
+    QueuedMessage removeRepetition(String messageId) {
+        QueuedMessage waiting = removeWaiting(messageId);
+        if (waiting != null) {
+            return waiting;
         }
         return delivered.values().stream()
                 .map(Delivery::message)

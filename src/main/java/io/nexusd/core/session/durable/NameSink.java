@@ -147,6 +147,11 @@ public final class NameSink implements SubscriberSink {
     }
 
     @Override
+    public boolean isNamed() {
+        return true;
+    }
+
+    @Override
     public boolean collects() {
         return stream == null;
     }

@@ -94,8 +94,12 @@ public final class DeadLetters {
         return access.rights(caller).flatMap(rights -> Access.publishing(caller, rights, topic, false));
     }
 
-    /** Publishes a message of a session on its dead letter topic, if it has one, and counts the outcome. The result is what becomes of a job. */
-    Future<Result> giveUp(Subscriber subscriber, QueuedMessage message, DeliveryFailure failure) {
+    /**
+     * Publishes a message of a session on its dead letter topic, if it has one, and counts the outcome. The result is what becomes of a job.
+     *
+     * @param isKept whether the message stays if its dead letter has no receiver
+     */
+    Future<Result> giveUp(Subscriber subscriber, QueuedMessage message, DeliveryFailure failure, boolean isKept) {
         String topic = subscriber
                 .options()
                 .acknowledgement()
@@ -118,7 +122,7 @@ public final class DeadLetters {
                 ? Optional.of("it has failed on this topic before")
                 : Optional.empty();
         if (topic.isEmpty()) {
-            if (message.lease() == 0) {
+            if (!isKept) {
                 meters.dropped(Dropped.UNDELIVERABLE, message.topic(), 1);
             }
             return Future.succeededFuture(Result.FAILED);
@@ -126,7 +130,7 @@ public final class DeadLetters {
         problem = problem.or(
                 () -> publisher.refusalOfDeadLetter(subscriber.caller(), letter).map(PublishRefusal::text));
         if (problem.isPresent()) {
-            onLost(message, topic, problem.get());
+            onLost(message, isKept, topic, problem.get());
             return Future.succeededFuture(Result.FAILED);
         }
         return publisher
@@ -135,14 +139,14 @@ public final class DeadLetters {
                         letter,
                         envelope -> bus.request(Routing.PUBLISH, new Routing.Publish(List.of(envelope))))
                 .map(published -> published.refused().isEmpty()
-                        ? onPublished(message, topic, published)
-                        : onRefused(message, topic, published.refused().get(0)))
-                .otherwise(e -> onRefused(message, topic, "the node is stopping"));
+                        ? onPublished(message, isKept, topic, published)
+                        : onRefused(message, isKept, topic, published.refused().get(0)))
+                .otherwise(e -> onRefused(message, isKept, topic, "the node is stopping"));
     }
 
-    private Result onPublished(QueuedMessage message, String topic, Routing.Published published) {
+    private Result onPublished(QueuedMessage message, boolean isKept, String topic, Routing.Published published) {
         if (published.receivers().get(0) == 0) {
-            onLost(message, topic, "nobody subscribes to its topic; declare a group for it in jobs.groups");
+            onLost(message, isKept, topic, "nobody subscribes to its topic; declare a group for it in jobs.groups");
             return Result.FAILED;
         }
         meters.deadLettered(message.topic());
@@ -155,19 +159,19 @@ public final class DeadLetters {
     }
 
     /** A full group may stay so for days, during which the job would block its own group and could not be repaired. */
-    private Result onRefused(QueuedMessage message, String topic, Routing.Refused refusal) {
+    private Result onRefused(QueuedMessage message, boolean isKept, String topic, Routing.Refused refusal) {
         if (refusal.cause() == Routing.Refused.Cause.UNAVAILABLE
                 || refusal.cause() == Routing.Refused.Cause.POSTPONED
                 || refusal.cause() == Routing.Refused.Cause.SHUT_OUT) {
-            return onRefused(message, topic, refusal.reason());
+            return onRefused(message, isKept, topic, refusal.reason());
         }
-        onLost(message, topic, refusal.reason());
+        onLost(message, isKept, topic, refusal.reason());
         return Result.FAILED;
     }
 
-    private Result onRefused(QueuedMessage message, String topic, String why) {
+    private Result onRefused(QueuedMessage message, boolean isKept, String topic, String why) {
         if (message.lease() == 0) {
-            onLost(message, topic, why);
+            onLost(message, isKept, topic, why);
         } else if (lossLog.tryAcquire()) {
             LOG.warn(
                     "dead letter refused, its job stays topic={} dead_letter_topic={}: {}",
@@ -178,11 +182,12 @@ public final class DeadLetters {
         return Result.RETURNED;
     }
 
-    private void onLost(QueuedMessage message, String topic, String why) {
-        if (message.lease() != 0) {
+    private void onLost(QueuedMessage message, boolean isKept, String topic, String why) {
+        if (isKept) {
             if (lossLog.tryAcquire()) {
                 LOG.warn(
-                        "dead letter not delivered, its job stays as failed topic={} dead_letter_topic={}: {}",
+                        "dead letter not delivered, {} topic={} dead_letter_topic={}: {}",
+                        message.lease() == 0 ? "its message is delivered again" : "its job stays as failed",
                         SafeText.excerpt(message.topic()),
                         topic,
                         why);

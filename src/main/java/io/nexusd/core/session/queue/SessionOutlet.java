@@ -1,5 +1,6 @@
 package io.nexusd.core.session.queue;
 
+import io.vertx.core.Future;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery;
@@ -68,11 +69,16 @@ public class SessionOutlet {
     /** The session has delivered the message as often as its subscription allows. Counts the outcome of the message. */
     public void giveUp(Subscriber subscriber, QueuedMessage message, DeliveryFailure failure) {
         // The lease outlasts the publish, so that a kill in between loses neither the job nor its dead letter.
-        deadLetters.giveUp(subscriber, message, failure).onSuccess(result -> {
+        deadLetters.giveUp(subscriber, message, failure, message.lease() != 0).onSuccess(result -> {
             if (message.lease() != 0) {
                 leaseEnded(message, result, result == Result.RETURNED ? DEAD_LETTER_RETRY_MS : 0, failure.error());
             }
         });
+    }
+
+    /** Publishes the dead letter of a message that its session still keeps. The result is whether the letter has a receiver. */
+    public Future<Boolean> publishDeadLetter(Subscriber subscriber, QueuedMessage message, DeliveryFailure failure) {
+        return deadLetters.giveUp(subscriber, message, failure, true).map(result -> result == Result.GIVEN_UP);
     }
 
     public final void leaseEnded(QueuedMessage job, Result result, long delayMs) {
