@@ -3534,6 +3534,98 @@ func (x *AnnounceResponse) GetMessageId() string {
 }
 
 // Extension.
+type ListDurablesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The beginning of the names; at most 200 characters. Empty: all.
+	Prefix        string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListDurablesRequest) Reset() {
+	*x = ListDurablesRequest{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListDurablesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListDurablesRequest) ProtoMessage() {}
+
+func (x *ListDurablesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListDurablesRequest.ProtoReflect.Descriptor instead.
+func (*ListDurablesRequest) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *ListDurablesRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+// Extension.
+type ListDurablesResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// At most 1000, each cut after 200 characters. Those without a stream come first, and of these the one that had a stream last.
+	Names         []string `protobuf:"bytes,1,rep,name=names,proto3" json:"names,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListDurablesResponse) Reset() {
+	*x = ListDurablesResponse{}
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListDurablesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListDurablesResponse) ProtoMessage() {}
+
+func (x *ListDurablesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListDurablesResponse.ProtoReflect.Descriptor instead.
+func (*ListDurablesResponse) Descriptor() ([]byte, []int) {
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *ListDurablesResponse) GetNames() []string {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
+// Extension.
 type BacklogRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Group string                 `protobuf:"bytes,1,opt,name=group,proto3" json:"group,omitempty"`
@@ -3545,7 +3637,7 @@ type BacklogRequest struct {
 
 func (x *BacklogRequest) Reset() {
 	*x = BacklogRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[40]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3557,7 +3649,7 @@ func (x *BacklogRequest) String() string {
 func (*BacklogRequest) ProtoMessage() {}
 
 func (x *BacklogRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[40]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3570,7 +3662,7 @@ func (x *BacklogRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BacklogRequest.ProtoReflect.Descriptor instead.
 func (*BacklogRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{40}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *BacklogRequest) GetGroup() string {
@@ -3607,7 +3699,7 @@ type BacklogResponse struct {
 
 func (x *BacklogResponse) Reset() {
 	*x = BacklogResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[41]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3619,7 +3711,7 @@ func (x *BacklogResponse) String() string {
 func (*BacklogResponse) ProtoMessage() {}
 
 func (x *BacklogResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[41]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3632,7 +3724,7 @@ func (x *BacklogResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BacklogResponse.ProtoReflect.Descriptor instead.
 func (*BacklogResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{41}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *BacklogResponse) GetWaiting() int64 {
@@ -3688,7 +3780,7 @@ type JobRequest struct {
 
 func (x *JobRequest) Reset() {
 	*x = JobRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[42]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3700,7 +3792,7 @@ func (x *JobRequest) String() string {
 func (*JobRequest) ProtoMessage() {}
 
 func (x *JobRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[42]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3713,7 +3805,7 @@ func (x *JobRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JobRequest.ProtoReflect.Descriptor instead.
 func (*JobRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{42}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *JobRequest) GetId() string {
@@ -3756,7 +3848,7 @@ type TrackedJob struct {
 
 func (x *TrackedJob) Reset() {
 	*x = TrackedJob{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[43]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3768,7 +3860,7 @@ func (x *TrackedJob) String() string {
 func (*TrackedJob) ProtoMessage() {}
 
 func (x *TrackedJob) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[43]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3781,7 +3873,7 @@ func (x *TrackedJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrackedJob.ProtoReflect.Descriptor instead.
 func (*TrackedJob) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{43}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *TrackedJob) GetId() string {
@@ -3894,7 +3986,7 @@ type WatchJobsRequest struct {
 
 func (x *WatchJobsRequest) Reset() {
 	*x = WatchJobsRequest{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[44]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3906,7 +3998,7 @@ func (x *WatchJobsRequest) String() string {
 func (*WatchJobsRequest) ProtoMessage() {}
 
 func (x *WatchJobsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[44]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3919,7 +4011,7 @@ func (x *WatchJobsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchJobsRequest.ProtoReflect.Descriptor instead.
 func (*WatchJobsRequest) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{44}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *WatchJobsRequest) GetAdd() []string {
@@ -3946,7 +4038,7 @@ type WatchJobsResponse struct {
 
 func (x *WatchJobsResponse) Reset() {
 	*x = WatchJobsResponse{}
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[45]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3958,7 +4050,7 @@ func (x *WatchJobsResponse) String() string {
 func (*WatchJobsResponse) ProtoMessage() {}
 
 func (x *WatchJobsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_nexusd_generated_sidecar_proto_msgTypes[45]
+	mi := &file_nexusd_generated_sidecar_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3971,7 +4063,7 @@ func (x *WatchJobsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchJobsResponse.ProtoReflect.Descriptor instead.
 func (*WatchJobsResponse) Descriptor() ([]byte, []int) {
-	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{45}
+	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *WatchJobsResponse) GetJobs() []*TrackedJob {
@@ -4252,7 +4344,11 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"1\n" +
 	"\x10AnnounceResponse\x12\x1d\n" +
 	"\n" +
-	"message_id\x18\x01 \x01(\tR\tmessageId\">\n" +
+	"message_id\x18\x01 \x01(\tR\tmessageId\"-\n" +
+	"\x13ListDurablesRequest\x12\x16\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\",\n" +
+	"\x14ListDurablesResponse\x12\x14\n" +
+	"\x05names\x18\x01 \x03(\tR\x05names\">\n" +
 	"\x0eBacklogRequest\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
 	"\x06filter\x18\x02 \x01(\tR\x06filter\"\xab\x01\n" +
@@ -4324,7 +4420,7 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\bJOB_DONE\x10\x05\x12\x11\n" +
 	"\rJOB_CANCELLED\x10\x06\x12\x0f\n" +
 	"\vJOB_DELETED\x10\a\x12\x0f\n" +
-	"\vJOB_EXPIRED\x10\b2\xad\r\n" +
+	"\vJOB_EXPIRED\x10\b2\x86\x0e\n" +
 	"\x0eSidecarService\x12H\n" +
 	"\aPublish\x12\x1d.nexusd.client.PublishRequest\x1a\x1e.nexusd.client.PublishResponse\x12K\n" +
 	"\tSubscribe\x12\x1f.nexusd.client.SubscribeRequest\x1a\x1b.nexusd.client.MessageEvent0\x01\x12W\n" +
@@ -4345,7 +4441,8 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\bAnnounce\x12\x1e.nexusd.client.AnnounceRequest\x1a\x1f.nexusd.client.AnnounceResponse0\x01\x12K\n" +
 	"\n" +
 	"GetBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponse\x12M\n" +
-	"\fPurgeBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponse\x12>\n" +
+	"\fPurgeBacklog\x12\x1d.nexusd.client.BacklogRequest\x1a\x1e.nexusd.client.BacklogResponse\x12W\n" +
+	"\fListDurables\x12\".nexusd.client.ListDurablesRequest\x1a#.nexusd.client.ListDurablesResponse\x12>\n" +
 	"\x06GetJob\x12\x19.nexusd.client.JobRequest\x1a\x19.nexusd.client.TrackedJob\x12A\n" +
 	"\tCancelJob\x12\x19.nexusd.client.JobRequest\x1a\x19.nexusd.client.TrackedJob\x12R\n" +
 	"\tWatchJobs\x12\x1f.nexusd.client.WatchJobsRequest\x1a .nexusd.client.WatchJobsResponse(\x010\x01B\x1b\n" +
@@ -4364,7 +4461,7 @@ func file_nexusd_generated_sidecar_proto_rawDescGZIP() []byte {
 }
 
 var file_nexusd_generated_sidecar_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 51)
+var file_nexusd_generated_sidecar_proto_msgTypes = make([]protoimpl.MessageInfo, 53)
 var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(WaitFor)(0),                   // 0: nexusd.client.WaitFor
 	(ReceiptOutcome)(0),            // 1: nexusd.client.ReceiptOutcome
@@ -4412,27 +4509,29 @@ var file_nexusd_generated_sidecar_proto_goTypes = []any{
 	(*RetainedChange)(nil),         // 43: nexusd.client.RetainedChange
 	(*AnnounceRequest)(nil),        // 44: nexusd.client.AnnounceRequest
 	(*AnnounceResponse)(nil),       // 45: nexusd.client.AnnounceResponse
-	(*BacklogRequest)(nil),         // 46: nexusd.client.BacklogRequest
-	(*BacklogResponse)(nil),        // 47: nexusd.client.BacklogResponse
-	(*JobRequest)(nil),             // 48: nexusd.client.JobRequest
-	(*TrackedJob)(nil),             // 49: nexusd.client.TrackedJob
-	(*WatchJobsRequest)(nil),       // 50: nexusd.client.WatchJobsRequest
-	(*WatchJobsResponse)(nil),      // 51: nexusd.client.WatchJobsResponse
-	nil,                            // 52: nexusd.client.PublishRequest.HeadersEntry
-	nil,                            // 53: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
-	nil,                            // 54: nexusd.client.Message.HeadersEntry
-	nil,                            // 55: nexusd.client.GetTopicsResponse.TopicsEntry
-	nil,                            // 56: nexusd.client.AnnounceRequest.HeadersEntry
+	(*ListDurablesRequest)(nil),    // 46: nexusd.client.ListDurablesRequest
+	(*ListDurablesResponse)(nil),   // 47: nexusd.client.ListDurablesResponse
+	(*BacklogRequest)(nil),         // 48: nexusd.client.BacklogRequest
+	(*BacklogResponse)(nil),        // 49: nexusd.client.BacklogResponse
+	(*JobRequest)(nil),             // 50: nexusd.client.JobRequest
+	(*TrackedJob)(nil),             // 51: nexusd.client.TrackedJob
+	(*WatchJobsRequest)(nil),       // 52: nexusd.client.WatchJobsRequest
+	(*WatchJobsResponse)(nil),      // 53: nexusd.client.WatchJobsResponse
+	nil,                            // 54: nexusd.client.PublishRequest.HeadersEntry
+	nil,                            // 55: nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	nil,                            // 56: nexusd.client.Message.HeadersEntry
+	nil,                            // 57: nexusd.client.GetTopicsResponse.TopicsEntry
+	nil,                            // 58: nexusd.client.AnnounceRequest.HeadersEntry
 }
 var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
-	52, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
+	54, // 0: nexusd.client.PublishRequest.headers:type_name -> nexusd.client.PublishRequest.HeadersEntry
 	0,  // 1: nexusd.client.PublishRequest.wait_for:type_name -> nexusd.client.WaitFor
 	1,  // 2: nexusd.client.NodeReceipt.outcome:type_name -> nexusd.client.ReceiptOutcome
 	9,  // 3: nexusd.client.PublishResponse.receipts:type_name -> nexusd.client.NodeReceipt
 	2,  // 4: nexusd.client.SubscribeRequest.ack_mode:type_name -> nexusd.client.AckMode
 	3,  // 5: nexusd.client.SubscribeRequest.backpressure:type_name -> nexusd.client.Backpressure
 	11, // 6: nexusd.client.ResumeSubscribeRequest.options:type_name -> nexusd.client.SubscribeRequest
-	53, // 7: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
+	55, // 7: nexusd.client.ResumeSubscribeRequest.last_sequence_per_source:type_name -> nexusd.client.ResumeSubscribeRequest.LastSequencePerSourceEntry
 	14, // 8: nexusd.client.MessageEvent.subscription_info:type_name -> nexusd.client.SubscriptionInfo
 	15, // 9: nexusd.client.MessageEvent.message:type_name -> nexusd.client.Message
 	15, // 10: nexusd.client.MessageEvent.retained_message:type_name -> nexusd.client.Message
@@ -4443,7 +4542,7 @@ var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
 	28, // 15: nexusd.client.MessageEvent.gap:type_name -> nexusd.client.Gap
 	21, // 16: nexusd.client.MessageEvent.cancelled_jobs:type_name -> nexusd.client.CancelledJobs
 	28, // 17: nexusd.client.SubscriptionInfo.gaps:type_name -> nexusd.client.Gap
-	54, // 18: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
+	56, // 18: nexusd.client.Message.headers:type_name -> nexusd.client.Message.HeadersEntry
 	15, // 19: nexusd.client.RestoreRequest.messages:type_name -> nexusd.client.Message
 	18, // 20: nexusd.client.RestoreResponse.versions:type_name -> nexusd.client.RetainedVersion
 	22, // 21: nexusd.client.AckRequest.claims:type_name -> nexusd.client.JobClaim
@@ -4452,18 +4551,18 @@ var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
 	8,  // 24: nexusd.client.PublishBatch.requests:type_name -> nexusd.client.PublishRequest
 	10, // 25: nexusd.client.PublishBatchResponse.responses:type_name -> nexusd.client.PublishResponse
 	15, // 26: nexusd.client.MessageBatch.messages:type_name -> nexusd.client.Message
-	55, // 27: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
+	57, // 27: nexusd.client.GetTopicsResponse.topics:type_name -> nexusd.client.GetTopicsResponse.TopicsEntry
 	36, // 28: nexusd.client.GetPeersResponse.peers:type_name -> nexusd.client.PeerInfo
 	15, // 29: nexusd.client.GetRetainedResponse.message:type_name -> nexusd.client.Message
 	15, // 30: nexusd.client.ListRetainedResponse.messages:type_name -> nexusd.client.Message
 	43, // 31: nexusd.client.WatchRetainedResponse.changes:type_name -> nexusd.client.RetainedChange
 	4,  // 32: nexusd.client.RetainedChange.kind:type_name -> nexusd.client.ChangeKind
 	15, // 33: nexusd.client.RetainedChange.message:type_name -> nexusd.client.Message
-	56, // 34: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
+	58, // 34: nexusd.client.AnnounceRequest.headers:type_name -> nexusd.client.AnnounceRequest.HeadersEntry
 	5,  // 35: nexusd.client.TrackedJob.state:type_name -> nexusd.client.JobStage
 	20, // 36: nexusd.client.TrackedJob.progress:type_name -> nexusd.client.JobOutput
 	20, // 37: nexusd.client.TrackedJob.result:type_name -> nexusd.client.JobOutput
-	49, // 38: nexusd.client.WatchJobsResponse.jobs:type_name -> nexusd.client.TrackedJob
+	51, // 38: nexusd.client.WatchJobsResponse.jobs:type_name -> nexusd.client.TrackedJob
 	8,  // 39: nexusd.client.SidecarService.Publish:input_type -> nexusd.client.PublishRequest
 	11, // 40: nexusd.client.SidecarService.Subscribe:input_type -> nexusd.client.SubscribeRequest
 	12, // 41: nexusd.client.SidecarService.ResumeSubscribe:input_type -> nexusd.client.ResumeSubscribeRequest
@@ -4480,34 +4579,36 @@ var file_nexusd_generated_sidecar_proto_depIdxs = []int32{
 	39, // 52: nexusd.client.SidecarService.ListRetained:input_type -> nexusd.client.ListRetainedRequest
 	41, // 53: nexusd.client.SidecarService.WatchRetained:input_type -> nexusd.client.WatchRetainedRequest
 	44, // 54: nexusd.client.SidecarService.Announce:input_type -> nexusd.client.AnnounceRequest
-	46, // 55: nexusd.client.SidecarService.GetBacklog:input_type -> nexusd.client.BacklogRequest
-	46, // 56: nexusd.client.SidecarService.PurgeBacklog:input_type -> nexusd.client.BacklogRequest
-	48, // 57: nexusd.client.SidecarService.GetJob:input_type -> nexusd.client.JobRequest
-	48, // 58: nexusd.client.SidecarService.CancelJob:input_type -> nexusd.client.JobRequest
-	50, // 59: nexusd.client.SidecarService.WatchJobs:input_type -> nexusd.client.WatchJobsRequest
-	10, // 60: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
-	13, // 61: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
-	13, // 62: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
-	31, // 63: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
-	33, // 64: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
-	35, // 65: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
-	10, // 66: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
-	25, // 67: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
-	23, // 68: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
-	23, // 69: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
-	17, // 70: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
-	7,  // 71: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
-	38, // 72: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
-	40, // 73: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
-	42, // 74: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
-	45, // 75: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
-	47, // 76: nexusd.client.SidecarService.GetBacklog:output_type -> nexusd.client.BacklogResponse
-	47, // 77: nexusd.client.SidecarService.PurgeBacklog:output_type -> nexusd.client.BacklogResponse
-	49, // 78: nexusd.client.SidecarService.GetJob:output_type -> nexusd.client.TrackedJob
-	49, // 79: nexusd.client.SidecarService.CancelJob:output_type -> nexusd.client.TrackedJob
-	51, // 80: nexusd.client.SidecarService.WatchJobs:output_type -> nexusd.client.WatchJobsResponse
-	60, // [60:81] is the sub-list for method output_type
-	39, // [39:60] is the sub-list for method input_type
+	48, // 55: nexusd.client.SidecarService.GetBacklog:input_type -> nexusd.client.BacklogRequest
+	48, // 56: nexusd.client.SidecarService.PurgeBacklog:input_type -> nexusd.client.BacklogRequest
+	46, // 57: nexusd.client.SidecarService.ListDurables:input_type -> nexusd.client.ListDurablesRequest
+	50, // 58: nexusd.client.SidecarService.GetJob:input_type -> nexusd.client.JobRequest
+	50, // 59: nexusd.client.SidecarService.CancelJob:input_type -> nexusd.client.JobRequest
+	52, // 60: nexusd.client.SidecarService.WatchJobs:input_type -> nexusd.client.WatchJobsRequest
+	10, // 61: nexusd.client.SidecarService.Publish:output_type -> nexusd.client.PublishResponse
+	13, // 62: nexusd.client.SidecarService.Subscribe:output_type -> nexusd.client.MessageEvent
+	13, // 63: nexusd.client.SidecarService.ResumeSubscribe:output_type -> nexusd.client.MessageEvent
+	31, // 64: nexusd.client.SidecarService.Unsubscribe:output_type -> nexusd.client.UnsubscribeResponse
+	33, // 65: nexusd.client.SidecarService.GetTopics:output_type -> nexusd.client.GetTopicsResponse
+	35, // 66: nexusd.client.SidecarService.GetPeers:output_type -> nexusd.client.GetPeersResponse
+	10, // 67: nexusd.client.SidecarService.PublishStream:output_type -> nexusd.client.PublishResponse
+	25, // 68: nexusd.client.SidecarService.PublishBatchStream:output_type -> nexusd.client.PublishBatchResponse
+	23, // 69: nexusd.client.SidecarService.Acknowledge:output_type -> nexusd.client.AckResponse
+	23, // 70: nexusd.client.SidecarService.AcknowledgeStream:output_type -> nexusd.client.AckResponse
+	17, // 71: nexusd.client.SidecarService.RestoreRetained:output_type -> nexusd.client.RestoreResponse
+	7,  // 72: nexusd.client.SidecarService.RenewToken:output_type -> nexusd.client.RenewTokenResponse
+	38, // 73: nexusd.client.SidecarService.GetRetained:output_type -> nexusd.client.GetRetainedResponse
+	40, // 74: nexusd.client.SidecarService.ListRetained:output_type -> nexusd.client.ListRetainedResponse
+	42, // 75: nexusd.client.SidecarService.WatchRetained:output_type -> nexusd.client.WatchRetainedResponse
+	45, // 76: nexusd.client.SidecarService.Announce:output_type -> nexusd.client.AnnounceResponse
+	49, // 77: nexusd.client.SidecarService.GetBacklog:output_type -> nexusd.client.BacklogResponse
+	49, // 78: nexusd.client.SidecarService.PurgeBacklog:output_type -> nexusd.client.BacklogResponse
+	47, // 79: nexusd.client.SidecarService.ListDurables:output_type -> nexusd.client.ListDurablesResponse
+	51, // 80: nexusd.client.SidecarService.GetJob:output_type -> nexusd.client.TrackedJob
+	51, // 81: nexusd.client.SidecarService.CancelJob:output_type -> nexusd.client.TrackedJob
+	53, // 82: nexusd.client.SidecarService.WatchJobs:output_type -> nexusd.client.WatchJobsResponse
+	61, // [61:83] is the sub-list for method output_type
+	39, // [39:61] is the sub-list for method input_type
 	39, // [39:39] is the sub-list for extension type_name
 	39, // [39:39] is the sub-list for extension extendee
 	0,  // [0:39] is the sub-list for field type_name
@@ -4537,7 +4638,7 @@ func file_nexusd_generated_sidecar_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_nexusd_generated_sidecar_proto_rawDesc), len(file_nexusd_generated_sidecar_proto_rawDesc)),
 			NumEnums:      6,
-			NumMessages:   51,
+			NumMessages:   53,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1099,6 +1099,44 @@ export namespace nexusd {
             type $Shape = nexusd.sidecar.AnnounceResponse.$Properties;
         }
 
+        interface IListDurablesRequest extends nexusd.sidecar.ListDurablesRequest.$Properties {
+        }
+
+        class ListDurablesRequest {
+            constructor(properties?: nexusd.sidecar.ListDurablesRequest.$Properties);
+            $unknowns?: Uint8Array[];
+            prefix: string;
+            static encode(message: nexusd.sidecar.ListDurablesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListDurablesRequest & nexusd.sidecar.ListDurablesRequest.$Shape;
+        }
+
+        namespace ListDurablesRequest {
+            interface $Properties {
+                prefix?: (string|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.ListDurablesRequest.$Properties;
+        }
+
+        interface IListDurablesResponse extends nexusd.sidecar.ListDurablesResponse.$Properties {
+        }
+
+        class ListDurablesResponse {
+            constructor(properties?: nexusd.sidecar.ListDurablesResponse.$Properties);
+            $unknowns?: Uint8Array[];
+            names: string[];
+            static encode(message: nexusd.sidecar.ListDurablesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListDurablesResponse & nexusd.sidecar.ListDurablesResponse.$Shape;
+        }
+
+        namespace ListDurablesResponse {
+            interface $Properties {
+                names?: (string[]|null);
+                $unknowns?: Uint8Array[];
+            }
+            type $Shape = nexusd.sidecar.ListDurablesResponse.$Properties;
+        }
+
         interface IBacklogRequest extends nexusd.sidecar.BacklogRequest.$Properties {
         }
 

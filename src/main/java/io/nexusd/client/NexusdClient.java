@@ -1,6 +1,8 @@
 package io.nexusd.client;
 
 import io.nexusd.client.NexusdException.Reason;
+import io.nexusd.proto.sidecar.ListDurablesRequest;
+import io.nexusd.proto.sidecar.ListDurablesResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -360,6 +362,18 @@ public final class NexusdClient implements AutoCloseable {
     /** The maps that are not live, and the maps and present values that have ended for good, with the reasons. Empty if all is well. */
     public Map<String, String> sharedStateProblems() {
         return retained.problems();
+    }
+
+    /**
+     * Lists the durable subscriptions of this principal whose names begin with a prefix, on the nodes that answer. Those without a subscriber
+     * come first, and of these the one that had a subscriber last.
+     */
+    public CompletionStage<List<String>> listDurablesAsync(String prefix) {
+        ListDurablesRequest request =
+                ListDurablesRequest.newBuilder().setPrefix(prefix).build();
+        return loop.stages()
+                .relay(retained.run(() -> retained.ask("ListDurables", request, ListDurablesResponse.parser())
+                        .thenApply(response -> List.copyOf(response.getNamesList()))));
     }
 
     /**

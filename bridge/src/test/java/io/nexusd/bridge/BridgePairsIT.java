@@ -114,6 +114,38 @@ class BridgePairsIT {
         }
     }
 
+    @Test
+    void shouldWriteTheBacklogOfASinkWhoseRulesAndWindowHaveChanged() {
+        String before = """
+                routes:
+                  out:
+                    topics: [{from: "load/+", to: "all.{1}"}]
+                """;
+        String after = """
+                routes:
+                  out:
+                    window-messages: 77
+                    topics: [{from: "load/+", to: "all.{1}"}, {from: "more/+", to: "all.{1}"}]
+                """;
+        try (TestDaemon daemon = TestBridge.startDaemon();
+                NexusdClient client = connect(daemon)) {
+            try (TestDaemon first =
+                    bridge("changing", daemon, "default", before).start()) {
+                first.awaitReady().kill();
+            }
+            IntStream.range(0, 100).forEach(number -> client.publish("load/0", String.valueOf(number)));
+
+            try (TestDaemon second =
+                    bridge("changing", daemon, "default", after).start()) {
+                second.awaitReady();
+                client.publish("more/0", "x");
+                await().atMost(PATIENCE).until(() -> nats.size("ALL") == 101);
+            }
+            assertThat(client.listDurablesAsync("bridge/").toCompletableFuture().join())
+                    .hasSize(1);
+        }
+    }
+
     private static void publish(NexusdClient client, int from, int to) {
         IntStream.range(from, to)
                 .mapToObj(number -> client.publishAsync(Message.of("load/" + number % 3, String.valueOf(number)))

@@ -5,6 +5,7 @@ import io.nexusd.bus.Lifecycle.ReadinessChanged;
 import io.nexusd.frontend.admin.inspect.Inspector;
 import io.nexusd.frontend.admin.operation.BacklogCalls;
 import io.nexusd.frontend.admin.operation.Operations;
+import io.nexusd.frontend.admin.operation.OwnDurables;
 import io.nexusd.proto.admin.WatchRequest;
 import io.nexusd.security.Access;
 import io.nexusd.security.Audit;
@@ -60,7 +61,11 @@ public final class AdminCalls {
         GrpcService admin = new GrpcService(ServiceNames.ADMIN, Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, false);
         Stream<GrpcMethod> operations =
                 new Operations(inspector, audit).methods().stream().map(operation -> operation.in(admin, access));
-        return Stream.concat(operations, new BacklogCalls(bus, access, audit).methods().stream())
+        return Stream.of(
+                        operations,
+                        new BacklogCalls(bus, access, audit).methods().stream(),
+                        Stream.of(new OwnDurables(bus).method()))
+                .flatMap(methods -> methods)
                 .toList();
     }
 

@@ -14,6 +14,7 @@ import io.nexusd.client.SubscriptionEvent;
 import io.nexusd.model.Crc64;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SinkRoute implements Route {
     private static final Logger LOG = LoggerFactory.getLogger(SinkRoute.class);
+    private static final String REFUSAL = "the daemon refuses the subscription: ";
 
     private final RouteSettings settings;
     private final String name;
@@ -32,7 +34,7 @@ public final class SinkRoute implements Route {
     private final RouteHealth health;
     private final NexusdClient client;
     private final RecordWriter writer;
-    private volatile CompletionStage<Subscription> subscription;
+    private volatile CompletionStage<Subscription> subscription = new CompletableFuture<>();
 
     /** Starts the route. */
     public SinkRoute(BridgeSettings bridge, RouteSettings settings, Engine engine) {
@@ -52,7 +54,40 @@ public final class SinkRoute implements Route {
                 ledger,
                 health);
         thread.execute(writer::open);
-        subscribe(options());
+        if (settings.group().isEmpty()) {
+            findSubscription();
+        } else {
+            subscribe(options().group(settings.group()));
+        }
+    }
+
+    /** The route continues its durable subscription, whatever filters and window it had when that began. */
+    private void findSubscription() {
+        String prefix = "bridge/" + name + "/";
+        client.listDurablesAsync(prefix)
+                .whenComplete((existing, failure) -> thread.execute(() -> {
+                    if (failure != null && MeshClients.isDenied(failure)) {
+                        onRefused(failure, this::findSubscription);
+                    } else {
+                        // A daemon of release 0.6 cannot list them.
+                        subscribe(options().durable(chooseName(prefix, failure == null ? existing : List.of())));
+                    }
+                }));
+    }
+
+    private String chooseName(String prefix, List<String> existing) {
+        // Release 0.6 looks only for this name, and tells two bridges with the same name and route apart by it.
+        String usual = prefix + settings.windowMessages() + "/" + Long.toHexString(Crc64.ofLines(settings.filters()));
+        String chosen = existing.isEmpty() || existing.contains(usual) ? usual : existing.getFirst();
+        if (existing.size() > 1) {
+            LOG.warn(
+                    "the route has further durable subscriptions, which collect messages route={} used={} all={}; unless"
+                            + " another bridge reads them, remove them with DURABLES DELETE",
+                    name,
+                    chosen,
+                    existing);
+        }
+        return chosen;
     }
 
     private void subscribe(Subscribe options) {
@@ -61,15 +96,11 @@ public final class SinkRoute implements Route {
     }
 
     private void onSubscribed(Subscribe options, Throwable failure) {
-        String refusal = "the daemon refuses the subscription: ";
         if (failure != null) {
-            health.blocked(refusal + failure.getMessage());
-            if (MeshClients.isDenied(failure)) {
-                thread.schedule(MeshClients.DENIED_RETRY_MS, () -> subscribe(options));
-            }
+            onRefused(failure, () -> subscribe(options));
             return;
         }
-        if (health.state().problem().startsWith(refusal)) {
+        if (health.state().problem().startsWith(REFUSAL)) {
             health.running();
         }
         if (!settings.group().isEmpty()) {
@@ -78,17 +109,18 @@ public final class SinkRoute implements Route {
         }
     }
 
+    private void onRefused(Throwable failure, Runnable retry) {
+        health.blocked(REFUSAL + failure.getMessage());
+        if (MeshClients.isDenied(failure)) {
+            thread.schedule(MeshClients.DENIED_RETRY_MS, retry);
+        }
+    }
+
     private Subscribe options() {
-        String[] filters = settings.filters().toArray(String[]::new);
-        Subscribe options = Subscribe.to(filters)
+        return Subscribe.to(settings.filters().toArray(String[]::new))
                 .manual()
                 .inFlight(settings.windowMessages(), Duration.ZERO)
                 .onEvent(this::onEvent);
-        // Existing subscriptions have these names, so the format must not change.
-        return settings.group().isEmpty()
-                ? options.durable("bridge/" + name + "/" + settings.windowMessages() + "/"
-                        + Long.toHexString(Crc64.ofLines(List.of(filters))))
-                : options.group(settings.group());
     }
 
     private void onMessage(ReceivedMessage received) {
@@ -112,7 +144,7 @@ public final class SinkRoute implements Route {
                     "another bridge has the same name and route; continuing without a named subscription route={}",
                     name);
             ledger.gap();
-            subscribe(options().durable(""));
+            subscribe(options());
         } else if (event instanceof SubscriptionEvent.Ended ended) {
             health.blocked("the subscription has ended: " + ended.failure().getMessage());
         }

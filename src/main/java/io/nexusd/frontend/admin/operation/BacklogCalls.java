@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  */
 public final class BacklogCalls {
     private static final int MAX_REQUEST_BYTES = 64 * 1024;
-    private static final GrpcService SERVICE =
+    static final GrpcService SERVICE =
             new GrpcService(ServiceNames.SIDECAR, GrpcService.Loop.CONNECTION, settings -> MAX_REQUEST_BYTES, true);
 
     private final Bus bus;
