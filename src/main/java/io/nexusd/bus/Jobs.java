@@ -19,6 +19,7 @@ import io.nexusd.proto.notes.Wire.Figures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The jobs that the workers of this node have. A worker is a member of a group that acknowledges messages. */
 public final class Jobs {
@@ -37,6 +38,10 @@ public final class Jobs {
     /** The groups that collect jobs for members that are away, as if they were declared. Replaces the earlier ones. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
     public static final Address<Kept> KEPT = new Address<>("jobs.kept");
+
+    /** The groups in which workers may still begin have changed, because there are too many or there is room again. */
+    @Flow(from = CORE_ROUTING, to = FRONTEND_GRPC)
+    public static final Address<OpenGroups> OPEN_GROUPS = new Address<>("jobs.open-groups");
 
     /** Asks whether the groups of a resumed worker have kept their jobs. On a node that has just started, the reply waits for its peers. */
     @Flow(from = FRONTEND_GRPC, to = CORE_ROUTING)
@@ -99,6 +104,15 @@ public final class Jobs {
     public record Claimed(long handle, List<LeaseOrder> jobs) {
         public Claimed {
             jobs = List.copyOf(jobs);
+        }
+    }
+
+    /** The shared filters of the only groups that take workers; none while any group may begin. */
+    public record OpenGroups(Set<String> only) {
+        public static final OpenGroups ANY = new OpenGroups(Set.of());
+
+        public OpenGroups {
+            only = Set.copyOf(only);
         }
     }
 

@@ -85,6 +85,8 @@ public final class Storage {
         SESSION_MIRRORS(27),
         /** The ended processes whose sessions have a successor, and the last process of this directory that had sessions. */
         SUCCESSIONS(35),
+        /** The messages that a server has confirmed before it has joined its mesh, by the id of their process. */
+        EARLY_PUBLISHES(41),
         /** The heads of the segments of jobs, by series and index. The key of a series is its name, a space and its group. */
         SEGMENTS(22),
         /** By series, the segments whose jobs have all ended. */

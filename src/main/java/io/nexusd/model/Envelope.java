@@ -228,13 +228,18 @@ public record Envelope(
 
     /** The message as a plain one. Only before it is numbered. */
     public Envelope unretained() {
+        return from(source);
+    }
+
+    /** Returns it as a message of a node, which is not retained and has no number yet. */
+    public Envelope from(String node) {
         return new Envelope(
                 messageId,
                 topic,
                 payload,
                 contentType,
                 timestampMs,
-                source,
+                node,
                 false,
                 correlationId,
                 ttlMs,

@@ -14,7 +14,7 @@ final class Damage {
 
     /** No peer restores these rows. */
     private static final Set<Table> IRREPLACEABLE =
-            EnumSet.of(Table.RETAINED, Table.SESSIONS, Table.SESSION_REPLICAS, Table.ENDINGS);
+            EnumSet.of(Table.RETAINED, Table.SESSIONS, Table.SESSION_REPLICAS, Table.ENDINGS, Table.EARLY_PUBLISHES);
 
     private Damage() {}
 

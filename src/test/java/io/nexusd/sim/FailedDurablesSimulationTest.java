@@ -88,7 +88,12 @@ class FailedDurablesSimulationTest {
 
         sim.node(0).vanish();
 
-        assertThat(sim.up().node(0).client().subscribe(named("dead")).awaitMessages(1).payloads())
+        assertThat(sim.up()
+                        .node(0)
+                        .client()
+                        .subscribe(named("dead"))
+                        .awaitMessages(1)
+                        .payloads())
                 .containsExactly("m");
     }
 }

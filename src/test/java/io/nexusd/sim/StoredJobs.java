@@ -17,8 +17,12 @@ import java.util.stream.Collectors;
 /** The jobs on the disk of one machine, and the jobs that were deleted from it. Follows the rows of the disk, whatever their format. */
 final class StoredJobs implements SimDisk.Observer {
     /** Every other table that has messages has jobs. */
-    private static final Set<Integer> OTHER_MESSAGES =
-            Set.of(Table.RETAINED.id(), Table.SESSIONS.id(), Table.SESSION_REPLICAS.id(), Table.SESSION_MIRRORS.id());
+    private static final Set<Integer> OTHER_MESSAGES = Set.of(
+            Table.RETAINED.id(),
+            Table.EARLY_PUBLISHES.id(),
+            Table.SESSIONS.id(),
+            Table.SESSION_REPLICAS.id(),
+            Table.SESSION_MIRRORS.id());
 
     /** Where a row is, whatever its table. */
     record Place(String key, long number) {}

@@ -56,6 +56,7 @@ import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Outcomes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -644,5 +645,10 @@ public final class JobNode {
         return rules.isDiskACopy() || store.spilled() == 0
                 ? 0
                 : Math.min(store.spilled(), replication.whereabouts().allSingleCopies());
+    }
+
+    /** The keys of all groups if no further one may begin; otherwise none. */
+    public Set<String> groupsIfFull() {
+        return groups.keysIfFull(store::has);
     }
 }

@@ -56,6 +56,17 @@ final class Dispatch {
         Envelope number(Envelope envelope, long nowNs);
     }
 
+    /** The store of the messages that may have receivers of which this node has yet to learn. */
+    interface Early {
+        boolean isKeeping();
+
+        /** Why a message without a known receiver cannot be published; empty if it can. */
+        Optional<String> refusal(Envelope message);
+
+        /** Returns whether the message is kept, so that its confirmation has to wait for the disk. */
+        boolean keep(Envelope numbered, boolean hasReceivers);
+    }
+
     private final Backlogs backlogs;
     private final Log log;
     private final RouteTable routes;
@@ -68,6 +79,11 @@ final class Dispatch {
     private Optional<String> shutOut = Optional.empty();
 
     private Function<Envelope, Optional<String>> fullSessions = message -> Optional.empty();
+
+    private Optional<Early> early = Optional.empty();
+
+    /** Whether the messages of this burst go to that store. */
+    private boolean isEarly;
 
     Dispatch(
             RouteTable routes,
@@ -91,6 +107,10 @@ final class Dispatch {
         fullSessions = refusal;
     }
 
+    void setEarly(Early store) {
+        early = Optional.of(store);
+    }
+
     void onIsolation(Isolation isolation) {
         shutOut = isolation.isShutOut()
                 ? Optional.of("the message is not published: " + isolation.reason())
@@ -105,6 +125,7 @@ final class Dispatch {
      */
     void route(List<Envelope> accepted, DispatchBatch batch, long nowNs, Spans.Maker spans) {
         boolean refusesAll = backlogs.refusesAll();
+        isEarly = early.isPresent() && early.get().isKeeping();
         IntFunction<String> topics = i -> accepted.get(i).topic();
         for (int i = 0; i < accepted.size(); i++) {
             store.prefetch(topics, i, accepted.size());
@@ -205,6 +226,15 @@ final class Dispatch {
         Optional<Refused> refusal = plan.isEmpty() && !refusesAll && !mayNeedGroup
                 ? Optional.empty()
                 : backlogs.refusal(plan, accepted, options, index);
+        if (isEarly
+                && refusal.isEmpty()
+                && plan.takers().isEmpty()
+                && StoredPromise.covers(accepted)
+                && !backlogs.hasOtherReceivers(accepted, List.of())) {
+            return early.orElseThrow()
+                    .refusal(accepted)
+                    .map(reason -> new Refused(index, reason, Refused.Cause.POSTPONED));
+        }
         return refusal.isPresent() || !accepted.retain() || !isRefusable(accepted)
                 ? refusal
                 : retained.refusal(withoutInstructions(accepted))
@@ -250,15 +280,16 @@ final class Dispatch {
         } else {
             batch.countReceivers(known);
         }
+        if (isEarly && StoredPromise.covers(envelope) && early.orElseThrow().keep(envelope, known > 0)) {
+            batch.addEarly(index, known == 0 && AwaitedCommit.isRefusable(envelope));
+        }
         if (subscriptions > 0) {
             batch.deliver(index, new Delivery(envelope, route.subscriptions(), assignments, false));
         }
         latecomers.keep(envelope, receivers, route.sharedFilters(), nowNs);
         batch.forward(index, envelope, receivers);
         if (!route.storing().isEmpty() && StoredPromise.covers(envelope)) {
-            route.storing()
-                    .forEach(peer -> batch.commitsAt(peer)
-                            .add(index, envelope, route.peers().contains(peer)));
+            awaitCommits(index, envelope, route, batch);
         }
         if (span != null) {
             span.put("nexusd.subscriptions", subscriptions);
@@ -266,6 +297,27 @@ final class Dispatch {
             span.end();
         }
         listener.onRouted(envelope, false, subscriptions + jobs, receivers.size());
+    }
+
+    /** Publishes messages of an earlier process again, for the stored sessions of other nodes. The receivers on this node have had them. */
+    DispatchBatch repeat(List<Envelope> messages, long nowNs) {
+        DispatchBatch batch = new DispatchBatch(messages.size());
+        for (int i = 0; i < messages.size(); i++) {
+            RouteTable.Route route = routes.route(messages.get(i).topic());
+            batch.countReceivers(route.storing().size());
+            if (!route.storing().isEmpty() && !messages.get(i).expiredAt(nowNs)) {
+                Envelope envelope = log.append(messages.get(i), nowNs);
+                batch.forward(i, envelope, route.receivers());
+                awaitCommits(i, envelope, route, batch);
+            }
+        }
+        return batch;
+    }
+
+    private static void awaitCommits(int index, Envelope envelope, RouteTable.Route route, DispatchBatch batch) {
+        route.storing()
+                .forEach(peer ->
+                        batch.commitsAt(peer).add(index, envelope, route.peers().contains(peer)));
     }
 
     /** Chooses a member of each group that does not pull. Returns those on this node, and adds the nodes of the others to the peers. */

@@ -10,6 +10,7 @@ import io.nexusd.bus.Routing.Received;
 import io.nexusd.bus.Routing.Receiver;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.bus.Routing.SubscriberCount;
+import io.nexusd.core.disk.Disk;
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.core.jobs.intake.JobPlan;
 import io.nexusd.core.jobs.service.JobBatch;
@@ -68,6 +69,9 @@ final class DispatchBatch implements JobBatch {
 
     private Map<NodeId, AwaitedCommit> commits = Map.of();
     private int unstored;
+
+    /** The publishes from before the join that only the disk gets. Null unless any publish is kept for the join. */
+    private List<Integer> onlyOnDisk;
 
     private int deferredJobs;
     private Copies copies = Copies.NONE;
@@ -283,6 +287,30 @@ final class DispatchBatch implements JobBatch {
                     Routing.Refused.Cause.NO_ROOM);
         }
         return byMessageOfDeliveries(delivered.overflows());
+    }
+
+    /** Adds a publish that is kept on disk for the join. One that has no other receiver is unconfirmed if the disk fails. */
+    void addEarly(int index, boolean needsDisk) {
+        onlyOnDisk = onlyOnDisk == null ? new ArrayList<>() : onlyOnDisk;
+        if (needsDisk) {
+            onlyOnDisk.add(index);
+        }
+    }
+
+    /** Completes after {@code others}, when the publishes that are kept for the join are on disk or are reported as unconfirmed. */
+    Future<?> withEarly(Future<?> others, Disk disk) {
+        if (onlyOnDisk == null) {
+            return others;
+        }
+        Future<Void> committed = disk.committed();
+        return others.compose(v -> committed.otherwise(failure -> {
+            fail(
+                    onlyOnDisk.stream(),
+                    "the message is unconfirmed: this server has not joined its mesh, and could not store it: "
+                            + failure.getMessage(),
+                    Routing.Refused.Cause.UNAVAILABLE);
+            return null;
+        }));
     }
 
     /** The publishes that the stored sessions of a node want. */

@@ -85,6 +85,7 @@ public final class RouterVerticle extends VerticleBase {
     private JobService jobs;
     private PublishGate gate;
     private HeldPublishes held;
+    private EarlyPublishes early;
     private RetainedDrain retainedDrain;
     private RoamingService roaming;
     private Takeovers takeovers;
@@ -183,9 +184,18 @@ public final class RouterVerticle extends VerticleBase {
         HolderNews holders = new HolderNews(notes.peers(), takeovers);
         commits = new RemoteCommits(notes.peers(), takeovers, bus.memory().open(Holder.SUBSCRIPTIONS));
         commitReports = new CommitReports(notes.peers(), roaming);
+        early = new EarlyPublishes(
+                notes.peers(),
+                disk,
+                jobs,
+                bus.memory(),
+                () -> settings.history().logBytes(),
+                this::repeat);
+        outlet.setEarlyPublishes(early::matching);
         notes.listen(List.of(
                 holders,
                 jobs,
+                early,
                 replay,
                 roaming,
                 new CallService(bus, notes),
@@ -200,6 +210,7 @@ public final class RouterVerticle extends VerticleBase {
         dispatch = new Dispatch(routes, store, new OriginLog(), jobs, startupReplay, retained, this::onRouted);
 
         dispatch.setFullSessions(roaming::refusal);
+        dispatch.setEarly(early);
         subscriptions.listen();
         new RoutingInspector(vertx, routes, subscriptions.interest(), store, retainedStore, jobs, unreachable)
                 .answerOn(bus, tap);
@@ -230,7 +241,8 @@ public final class RouterVerticle extends VerticleBase {
         listenToDrain();
         reaper = new AlignedTimer(vertx, this::reap);
         reaper.every(settings.delivery().ttlReaperIntervalMs());
-        return notes.whileRestoring(() -> jobs.restore().compose(v -> roaming.restore(takeovers::onStored)))
+        return notes.whileRestoring(() ->
+                        jobs.restore().compose(v -> early.restore()).compose(v -> roaming.restore(takeovers::onStored)))
                 .compose(v -> retained.load(
                         disk, () -> notes.when(() -> notes.peers().joining().isSettled(false))));
     }
@@ -395,6 +407,13 @@ public final class RouterVerticle extends VerticleBase {
                 .compose(published -> receipts.map(all -> new Confirmed(published, all)));
     }
 
+    private Future<Published> repeat(List<Envelope> messages) {
+        DispatchBatch batch = replay.node().inBurst(() -> dispatch.repeat(messages, System.nanoTime()));
+        balanceIfDue();
+        meters.targets(batch.targets());
+        return send(batch);
+    }
+
     /** Returns the number of the publishes that are routed or refused. The others have to be held. */
     private int route(List<Envelope> envelopes, DispatchBatch batch) {
         int routed = replay.node().inBurst(() -> {
@@ -429,7 +448,7 @@ public final class RouterVerticle extends VerticleBase {
                         .otherwise(batch::failRetained)
                         .andThen(any -> meters.retainedUnstored(batch.unstored()))
                 : Future.succeededFuture();
-        Future<?> safe = batch.withCommits(replay.whenWitnessed(jobs.confirmed(batch)), commits);
+        Future<?> safe = batch.withCommits(batch.withEarly(replay.whenWitnessed(jobs.confirmed(batch)), disk), commits);
         if (safe.succeeded() && stored.succeeded() && atLinks.succeeded()) {
             return atSubscribers.map(here -> batch.published(here, atLinks.result()));
         }

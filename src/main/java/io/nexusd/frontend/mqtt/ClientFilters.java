@@ -162,6 +162,9 @@ final class ClientFilters {
         if (before == null) {
             admit(filter);
         }
+        if (filter.isShared() && filter.qos() > 0) {
+            admit(() -> session.node().sessions().admitWorker(filter.group(), List.of(filter.topics())));
+        }
         if (filter.isShared()) {
             putShared(filter, before);
         } else {
@@ -175,11 +178,15 @@ final class ClientFilters {
     }
 
     private void admit(Filter filter) {
+        if (filter.isShared() || feed == null) {
+            admit(() -> session.node().sessions().admitHeld(session.caller()));
+        }
+        admit(() -> session.node().sessions().admitFilter(filter.topics()));
+    }
+
+    private static void admit(Runnable check) {
         try {
-            if (filter.isShared() || feed == null) {
-                session.node().sessions().admitHeld(session.caller());
-            }
-            session.node().sessions().admitFilter(filter.topics());
+            check.run();
         } catch (SessionException refused) {
             throw new Violation(Reason.QUOTA_EXCEEDED, refused.getMessage());
         }

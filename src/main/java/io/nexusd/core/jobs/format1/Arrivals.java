@@ -34,8 +34,7 @@ final class Arrivals {
             store.admit(job, JobStore.Entry.UNCERTAIN, false);
             store.segments().inquire();
         } else {
-            store.admit(
-                    job, JobStore.Entry.AT_ONCE, room.spills() && (group == null || !room.fitsInMemory(group, job)));
+            store.admit(job, JobStore.Entry.AT_ONCE, room.spills() && !room.fitsInMemory(group, job));
         }
     }
 

@@ -293,7 +293,9 @@ public final class GroupMembers {
         if (!isLearned && state.getSince() != 0 && state.getSince() < group.since) {
             observer.onOlder(group, state.getSince());
         }
-        group.since = state.getSince() == 0 ? group.since : Math.min(group.since, state.getSince());
+        if (state.getSince() != 0 && state.getSince() < group.since) {
+            groups.backdate(group, state.getSince());
+        }
     }
 
     /** A declaration lasts until a node with the same name runs without it. */

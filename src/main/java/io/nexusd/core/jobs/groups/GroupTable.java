@@ -14,6 +14,7 @@ import io.nexusd.model.SharedFilter;
 import io.nexusd.proto.notes.Wire.GroupState;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,10 +24,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** The acknowledged groups of the mesh, with their workers by node. A group outlives its last worker. Does no I/O. Not thread-safe. */
 public final class GroupTable {
-    /** The messages of further groups are pushed to their members, like those of groups without acknowledgements. */
+    /** With this many groups in use, workers begin no further one. The table itself takes each group in use, or its jobs would be lost. */
     private static final int MAX_GROUPS = 16_384;
 
     /** The objects and entries of a group, without its texts. */
@@ -228,12 +230,22 @@ public final class GroupTable {
         onFull = action;
     }
 
-    /** Returns a group, which begins unless it is known; null if there are too many. */
+    /** The keys of all groups if no further one may begin; otherwise none. */
+    public Set<String> keysIfFull(Predicate<String> hasJobs) {
+        boolean isFull = groups.size() >= MAX_GROUPS
+                && groups.values().stream()
+                                .filter(group -> group.isWanted() || hasJobs.test(group.key))
+                                .count()
+                        >= MAX_GROUPS;
+        return isFull ? Collections.unmodifiableSet(groups.keySet()) : Set.of();
+    }
+
+    /** Returns a group, which begins unless it is known; null if the table is full and the group has been idle. */
     public Group obtain(String key, long since, long idleMs) {
         if (groups.size() >= MAX_GROUPS && idleMs == 0 && !groups.containsKey(key)) {
             onFull.run();
         }
-        if (!groups.containsKey(key) && groups.size() < MAX_GROUPS) {
+        if (!groups.containsKey(key) && (groups.size() < MAX_GROUPS || idleMs == 0)) {
             Group group =
                     new Group(key, Math.max(since, ended.getOrDefault(key, 0L)), clock.nowNs() - idleMs * 1_000_000);
             groups.put(key, group);
@@ -291,11 +303,18 @@ public final class GroupTable {
 
     /** Takes a row of {@link Table#GROUPS}. The group waits for its workers as if they had just left. */
     public void restore(Row row) {
+        // The rows of release 0.6 have only the policy.
+        String[] lines = row.state().toUtf8String().split("\n", -1);
         Group group = obtain(row.key(), clock.next(), 0);
-        if (group != null && group.whenFull.isEmpty()) {
-            group.whenFull = BacklogPolicy.named(row.state().toUtf8String());
-            store(group);
-        }
+        group.whenFull = group.whenFull.or(() -> BacklogPolicy.named(lines[0]));
+        group.since = lines.length > 1 ? Math.min(group.since, Long.parseLong(lines[1])) : group.since;
+        store(group);
+    }
+
+    /** A group turns out to exist since an earlier time. That is stored, so that a restart does not pass over what others published meanwhile. */
+    void backdate(Group group, long since) {
+        group.since = since;
+        store(group);
     }
 
     /** Takes a row of {@link Table#DECLARERS}, after those of the groups. */
@@ -326,7 +345,7 @@ public final class GroupTable {
                 Table.GROUPS,
                 group.key,
                 0,
-                Bytes.utf8(group.whenFull.map(BacklogPolicy::text).orElse("")),
+                Bytes.utf8(group.whenFull.map(BacklogPolicy::text).orElse("") + "\n" + group.since),
                 null);
     }
 

@@ -553,13 +553,6 @@ public final class Submitted {
                 return verdict(Verdict.Kind.DENIED, submission.getDenial());
             }
             Group group = groups.obtain(stated.group(), peers.clock().next(), 0);
-            if (group == null) {
-                return verdict(
-                        Verdict.Kind.UNAVAILABLE,
-                        "the node " + peers.name(peers.self()) + " has no memory for the group '"
-                                + note.getHolder().getGroup()
-                                + "'; publish again later, or give that node more");
-            }
             Packed message = key.isEmpty()
                     ? stated.message()
                     : OrderKey.numbered(

@@ -76,8 +76,8 @@ public final class JobChanges {
 
     private void admit(JobCopy job, Place predecessor) {
         Group group = parts.groups().obtain(job.group(), peers.clock().next(), 0);
-        Optional.ofNullable(group).ifPresent(parts.groups()::touch);
-        store.admitSuccessor(job, predecessor, room.spills() && (group == null || !room.fitsInMemory(group, job)));
+        parts.groups().touch(group);
+        store.admitSuccessor(job, predecessor, room.spills() && !room.fitsInMemory(group, job));
     }
 
     /**

@@ -308,7 +308,7 @@ public final class Servers {
     }
 
     /** Whether a server with a disk has gone within the last day, and has neither returned nor retired. It may be running behind a partition. */
-    boolean isAnyAway() {
+    public boolean isAnyAway() {
         return away(server -> peers.clock().nowNs() - server.awaySinceNs < TimeUnit.DAYS.toNanos(1))
                 .findAny()
                 .isPresent();

@@ -27,8 +27,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +69,8 @@ public final class JobOutlet implements JobEffects {
 
     /** Null unless the table of groups was full since the last log line. */
     private Integer evictedGroups;
+
+    private Function<String, List<Packed>> earlyPublishes = filter -> List.of();
 
     /** Creates the outlet. The messages of other nodes that this one first sees as jobs go to {@code onArrived}. */
     public JobOutlet(
@@ -292,7 +296,7 @@ public final class JobOutlet implements JobEffects {
         failures = 0;
         if (evictedGroups != null) {
             LOG.error(
-                    "too many groups: idle ones end early, and without any a new one gets no jobs ended={}; reuse the names of groups",
+                    "too many groups: idle ones end early, and without any the workers of a new one are refused ended={}; reuse the names of groups",
                     evictedGroups);
             evictedGroups = null;
         }
@@ -303,20 +307,35 @@ public final class JobOutlet implements JobEffects {
         receipts.onJobSettled(receipt, node, isDelivered);
     }
 
+    void announce(Jobs.OpenGroups groups) {
+        bus.publish(Jobs.OPEN_GROUPS, groups);
+    }
+
+    /** Sets what gives, for a filter, the messages that the data directory keeps until this node has joined its mesh. */
+    public void setEarlyPublishes(Function<String, List<Packed>> matching) {
+        earlyPublishes = matching;
+    }
+
     @Override
     public List<Packed> missedBy(String group, long since) {
         // If its members were known before the group was, the messages have been pushed to them.
-        return routes.hasNode(group) ? List.of() : logged(group, since);
+        return routes.hasNode(group) ? List.of() : published(group, since, Long.MAX_VALUE);
     }
 
     @Override
     public List<Packed> missedBy(String group, long since, long until) {
         long end = Math.min(until, peers.joining().joinedAt());
-        return since >= end || replay.firstNumber() > end
-                ? List.of()
-                : logged(group, since).stream()
-                        .filter(message -> message.number() <= end)
-                        .toList();
+        return since >= end ? List.of() : published(group, since, end);
+    }
+
+    /** The directory also has the messages of earlier processes, and those that the log has evicted. */
+    private List<Packed> published(String group, long since, long end) {
+        TreeMap<Long, Packed> byNumber = new TreeMap<>();
+        earlyPublishes.apply(SharedFilter.filterOf(group)).forEach(message -> byNumber.put(message.number(), message));
+        if (replay.firstNumber() <= end) {
+            logged(group, since).forEach(message -> byNumber.put(message.number(), message));
+        }
+        return List.copyOf(byNumber.subMap(since, false, end, true).values());
     }
 
     private List<Packed> logged(String group, long since) {

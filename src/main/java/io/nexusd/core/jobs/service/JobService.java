@@ -41,6 +41,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Connects the {@link JobNode} to publishers, sessions and the drain. Lives on the event loop of the router. */
 public final class JobService implements NoteExchange.Protocol, Backlogs {
@@ -81,6 +82,7 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
     private Runnable reportComplete;
 
     private List<String> kept = List.of();
+    private Jobs.OpenGroups openGroups = Jobs.OpenGroups.ANY;
 
     /** Creates the service. Jobs that no worker can pull, but other members could take, go to {@code push}. */
     public JobService(
@@ -501,6 +503,11 @@ public final class JobService implements NoteExchange.Protocol, Backlogs {
         if (reportComplete != null && node.replication().isComplete()) {
             reportComplete.run();
             reportComplete = null;
+        }
+        Set<String> onlyOpen = node.groupsIfFull();
+        if (!onlyOpen.equals(openGroups.only())) {
+            openGroups = new Jobs.OpenGroups(onlyOpen);
+            outlet.announce(openGroups);
         }
         outlet.logLosses();
         node.warnings().tick(outlet::warn);

@@ -1,11 +1,11 @@
 package io.nexusd.core.session.ack;
 
-import io.nexusd.core.session.queue.DeliveryFailure;
 import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.Subscriber;
 import io.nexusd.core.session.SubscriberEvent;
 import io.nexusd.core.session.SubscriberSink;
+import io.nexusd.core.session.queue.DeliveryFailure;
 import io.nexusd.core.session.queue.SessionOutlet;
 import io.nexusd.telemetry.Meters;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.nexusd.core.session.queue;
 
-import io.vertx.core.Future;
 import io.nexusd.bus.Bus;
 import io.nexusd.bus.Jobs;
 import io.nexusd.bus.Recovery;
@@ -9,6 +8,7 @@ import io.nexusd.bus.Routing.Redelivery;
 import io.nexusd.core.session.QueuedMessage;
 import io.nexusd.core.session.Subscriber;
 import io.nexusd.model.JobOutcome.Result;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;

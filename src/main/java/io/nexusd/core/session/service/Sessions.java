@@ -78,6 +78,8 @@ public final class Sessions {
     /** Streams that the node has ended because it is stopping, so the list does not grow for long. */
     private final List<Future<Void>> ended = new ArrayList<>();
 
+    private Jobs.OpenGroups openGroups = Jobs.OpenGroups.ANY;
+
     /**
      * Creates the subscriptions of a frontend.
      *
@@ -131,6 +133,7 @@ public final class Sessions {
                 readers -> Future.succeededFuture(registry.backlogs().behind(readers)));
         names.listen();
         bus.on(Lifecycle.SEALED, names::seal);
+        bus.on(Jobs.OPEN_GROUPS, changed -> openGroups = changed);
         bus.on(Jobs.LEASED, registry::onLeased);
         bus.on(Jobs.CANCELLED, registry::onCancelled);
         bus.on(Routing.RETAINED_FOUND, registry::onRetainedFound);
@@ -165,6 +168,9 @@ public final class Sessions {
         if (options.isNamed()) {
             names.claim(new NameHolder(caller, id, options, Optional.empty(), sink), false);
             return;
+        }
+        if (options.isShared() && options.acknowledgement().isPresent()) {
+            admitWorker(options.group(), options.filters());
         }
         Session session = lifecycle.create(caller, id, options);
         registry.noteIssued(session);
@@ -214,6 +220,15 @@ public final class Sessions {
      */
     public void admitFilter(String filter) {
         registry.subscriptionMemory().admitFilter(filter);
+    }
+
+    /**
+     * Checks that a worker may join or begin its groups.
+     *
+     * @throws SessionException if there are too many groups for a new one
+     */
+    public void admitWorker(String group, List<String> filters) {
+        SubscriptionRules.checkGroups(group, filters, openGroups.only());
     }
 
     /**
@@ -305,6 +320,7 @@ public final class Sessions {
         }
         admitHeld(caller);
         admitFilter(filter);
+        admitWorker(group, List.of(filter));
         registry.quotas().countPoll(caller, 1);
     }
 

@@ -12,6 +12,7 @@ import io.nexusd.model.Topic;
 import io.nexusd.telemetry.SafeText;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The rules for requests of subscribers. A refusal names the value, the rule and the remedy; properties have the names that they have in
@@ -110,6 +111,20 @@ final class SubscriptionRules {
             Topic.problemWithTopic(rules.deadLetterTopic()).ifPresent(problem -> {
                 throw invalid("dead_letter_topic: " + problem);
             });
+        }
+    }
+
+    /** Refuses a worker that would begin a group, if only some groups are open. */
+    static void checkGroups(String group, List<String> filters, Set<String> onlyOpen) {
+        for (String filter : onlyOpen.isEmpty() ? List.<String>of() : filters) {
+            if (!onlyOpen.contains(new SharedFilter(group, filter).interest())) {
+                throw new SessionException(
+                        Reason.LIMIT,
+                        "the group '" + SafeText.excerpt(group) + "' with the filter '" + SafeText.excerpt(filter)
+                                + "' cannot begin: the mesh has " + onlyOpen.size()
+                                + " groups, and no more may have workers or jobs; use a group that exists, or"
+                                + " stop the workers of another one and delete its jobs (GROUPS lists them)");
+            }
         }
     }
 

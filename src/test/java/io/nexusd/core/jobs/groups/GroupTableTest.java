@@ -104,4 +104,15 @@ class GroupTableTest extends JobFixture {
         assertThat(group(GROUP)).isNotNull().isSameAs(group(GROUP));
         assertThat(groups.all()).hasSize(16_384);
     }
+
+    @Test
+    void shouldTakeAGroupInUseBeyondItsLimitAndThenCountAsFull() {
+        disk.isOn = false;
+        IntStream.range(0, 16_384).forEach(i -> group("$share/g" + i + "/j"));
+        assertThat(groups.keysIfFull(key -> !key.equals("$share/g7/j"))).isEmpty();
+
+        assertThat(group(GROUP)).isNotNull();
+
+        assertThat(groups.keysIfFull(key -> true)).hasSize(16_385).contains(GROUP);
+    }
 }
