@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The part {@code kubernetes} of {@code .ci/release}, in a checkout that has no cluster beside it. */
+/** The part {@code kubernetes} of {@code .ci/release}. */
 @EnabledOnOs(OS.LINUX)
 class CiKubernetesTest {
     @TempDir
