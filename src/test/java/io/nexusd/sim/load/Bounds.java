@@ -40,6 +40,8 @@ public final class Bounds {
             "jobs/replication/SegmentSender.MERGE_BYTES",
             "jobs/segment/SegmentReader.SCAN_BYTES",
             "jobs/store/JobRetention.EVICTED_AT_ONCE",
+            "jobs/store/JobStore.VACATE_JOBS",
+            "jobs/store/Room.FIRST_PAGE_BYTES",
             "jobs/store/Room.MAX_PAGE_BYTES",
             "jobs/tracking/Answers.MAX_PUSHED_BYTES",
             "jobs/tracking/Outbox.NOTE_BYTES",

@@ -32,8 +32,10 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * The owner's side of the dispatch: offers jobs to nodes with workers, grants what they pull, and asks them what they hold when that is
@@ -146,6 +148,9 @@ public final class Grants {
                 awaitClaimsOfSilent(inquiries.keySet());
             }
             inquiries.keySet().stream().filter(this::awaitsShared).toList().forEach(this::inquire);
+            if (inquiries.isEmpty()) {
+                store.screening().onAnswered(claims::awaits);
+            }
             resolve();
         }
         for (GroupQueue queue : store.changed()) {
@@ -430,8 +435,12 @@ public final class Grants {
         isUncertain = true;
         inquiredNs = peers.clock().nowNs();
         inquiredSerial = store.lastSerial();
-        long firstNumber =
-                store.all().stream().mapToLong(job -> job.id.number()).min().orElse(0);
+        store.screening().onAsked();
+        OptionalLong firstOnDisk = store.screening().firstNumbers().min();
+        long firstNumber = LongStream.concat(
+                        store.all().stream().mapToLong(job -> job.id.number()), firstOnDisk.stream())
+                .min()
+                .orElse(0);
         inquire(peers.self(), firstNumber);
         Set<NodeId> concerned = new LinkedHashSet<>(
                 inquiries.keySet().stream().filter(this::awaitsShared).toList());
@@ -449,7 +458,9 @@ public final class Grants {
         audience.singly().forEach(node -> inquire(node, firstNumber));
         if (!audience.together().isEmpty()) {
             Set<String> sources = new HashSet<>();
-            store.all().forEach(job -> sources.add(job.id.source()));
+            if (firstOnDisk.isEmpty()) {
+                store.all().forEach(job -> sources.add(job.id.source()));
+            }
             sharedInquiry = ++lastInquiry;
             audience.together().forEach(node -> inquiries.put(node, sharedInquiry));
             Inquire.Builder note = Inquire.newBuilder()
@@ -494,8 +505,10 @@ public final class Grants {
             return;
         }
         Set<JobId> held = new HashSet<>();
-        for (JobOutcome outcome :
-                JobCodec.decodeOutcomes(holding.getOutcomesList(), peers.clock().nowNs())) {
+        List<JobOutcome> outcomes =
+                JobCodec.decodeOutcomes(holding.getOutcomesList(), peers.clock().nowNs());
+        store.screening().onNamed(outcomes.stream().map(JobOutcome::job));
+        for (JobOutcome outcome : outcomes) {
             held.add(outcome.job());
             attempts.onOutcome(from, outcome);
         }

@@ -127,6 +127,9 @@ public final class LeaseOwner {
         if (!isClaim(order) && !continuesLease(order)) {
             ids.forEach(id -> store.keyQueues().endHold(id, null, order.getAttempt()));
         }
+        if (isClaim(order)) {
+            store.screening().onNamed(ids.stream());
+        }
         boolean mayAppear = ids.stream()
                 .anyMatch(id -> whereabouts.isMoving(id.group())
                         || store.backlog().of(id.group()).doubtful() > 0);

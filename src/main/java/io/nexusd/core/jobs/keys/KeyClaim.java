@@ -38,6 +38,9 @@ public final class KeyClaim {
     boolean isLendingDue;
     long retryNs;
 
+    /** Whether this node has told an inquirer that it has keys, and owes the holder the news of their end. */
+    boolean hasStatedKeys;
+
     /** Whether a publish waits for a holder. */
     boolean isWanted;
 

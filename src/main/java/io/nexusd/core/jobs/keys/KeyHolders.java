@@ -77,6 +77,9 @@ public final class KeyHolders {
     private boolean isAnnouncementDue;
     private boolean isServingInDrain;
 
+    /** The result of {@link JobStore#vacate} in this {@link #advance}, which calls it once for all groups. */
+    private Optional<Boolean> vacating = Optional.empty();
+
     /** Whether a drain has no time left to wait for a successor. */
     private boolean isLate;
 
@@ -138,8 +141,12 @@ public final class KeyHolders {
     private void onKeysMoved(String group) {
         KeyClaim claim = attend(group);
         claim.areIdsLent = false;
+        hurry(claim);
+    }
+
+    /** Keys may have arrived for which the inquiries of this holder have waited, with growing pauses. */
+    private void hurry(KeyClaim claim) {
         if (isOwn(claim) && !claim.isComplete && !freezes.isThawing()) {
-            // These may be the keys for which its inquiries have waited, with growing pauses.
             claim.inquiries = 0;
             claim.nextInquiryNs = peers.clock().nowNs();
         }
@@ -195,6 +202,7 @@ public final class KeyHolders {
         if (note.hasInquiry()) {
             KeyState.Builder state = state(claim);
             state.setHasOrderedJobs(state.getHasOrderedJobs() || format1.awaitsOrderedJobs(claim.group));
+            claim.hasStatedKeys = state.getHasKeys() || state.getHasOrderedJobs();
             peers.waves()
                     .answer(
                             from,
@@ -206,6 +214,8 @@ public final class KeyHolders {
                                             .setState(state)));
         } else if (note.hasState()) {
             polls.onAnswer(from, note.getSerial(), note.getState());
+        } else {
+            hurry(claim);
         }
     }
 
@@ -288,6 +298,7 @@ public final class KeyHolders {
     /** Returns whether something waits for a timeout. */
     public boolean advance() {
         isServingInDrain = false;
+        vacating = Optional.empty();
         if (claims.isEmpty()) {
             return false;
         }
@@ -334,14 +345,21 @@ public final class KeyHolders {
         return !isNeeded;
     }
 
-    /** Whether this draining node goes on with its ordered jobs, because its successor could not start any yet. */
+    /** Whether this draining node goes on with its ordered jobs, because its successor could not start any yet, or the handover would take long. */
     private boolean mayAwait(KeyClaim claim, NodeId successor) {
         return peers.isDraining(peers.self())
                 && !isLate
                 && claim.isComplete
                 && disk.isOn()
                 && !hasWorseDisk()
-                && whereabouts.isCatchingUp(claim.group, successor);
+                && (whereabouts.isCatchingUp(claim.group, successor) || (hasOrderedJobs(claim) && isVacating()));
+    }
+
+    private boolean isVacating() {
+        if (vacating.isEmpty()) {
+            vacating = Optional.of(store.vacate());
+        }
+        return vacating.get();
     }
 
     /** A drain has reached its handover, or a later phase. */
@@ -361,6 +379,10 @@ public final class KeyHolders {
             claim.areIdsLent = replication.lentIds().lend(claim.group, claim.node);
         }
         if (!hasKeys(claim)) {
+            if (claim.hasStatedKeys) {
+                claim.hasStatedKeys = false;
+                peers.send(claim.node, note(claim, KeyNote.newBuilder()));
+            }
             return true;
         }
         // Jobs do not move to a node that would keep them without a replica.

@@ -18,6 +18,9 @@ public interface Ownership {
     /** No further job of a segment may be granted. The jobs that run may still end here. Returns the jobs that no worker has. */
     BitSet onDisowned(Segment segment);
 
+    /** Whether the first jobs after a takeover are about to start, so that the repair of an owned segment should wait a moment. */
+    boolean isStarting(Segment segment);
+
     /** Whether the next owner of a disowned segment would learn of all its leases. Asked until that is so. */
     boolean mayHandOver(Segment segment);
 

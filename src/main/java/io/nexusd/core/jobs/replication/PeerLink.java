@@ -58,6 +58,8 @@ final class PeerLink {
     /** The size of the older jobs that are being read for it, or are on their way. */
     long repairBytes;
 
+    final RepairPace repairPace = new RepairPace();
+
     /** The size of the jobs that it owns, with those that this node has handed to it since its last answer. */
     long ownedBytes;
 

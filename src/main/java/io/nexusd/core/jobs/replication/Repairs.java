@@ -16,11 +16,10 @@ import java.util.function.Consumer;
 
 /** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
 final class Repairs {
-    /** New jobs wait behind the repairs on a link, so these get several windows only without such jobs, and in a drain. */
-    private static final long WINDOW_BYTES = 512 * 1024;
+    /** The repairs that may be on a link. New jobs wait behind them, so while there are such jobs, it has one merge at a {@link RepairPace}. */
+    private static final long WINDOW_BYTES = 2 * 1024 * 1024;
 
-    private static final int IDLE_WINDOWS = 4;
-    private static final int DRAIN_WINDOWS = 12;
+    private static final int DRAIN_WINDOWS = 3;
 
     /** A node is idle when nothing has waited for a replica in this time. */
     private static final long IDLE_NS = 500_000_000L;
@@ -60,16 +59,18 @@ final class Repairs {
         isDeferred = defers;
     }
 
-    /** A publish or a job begins to wait for a replica. */
+    /** A publish or a job waits for a replica. */
     void onWait() {
         idleFromNs = peers.clock().nowNs() + IDLE_NS;
     }
 
-    private int windows() {
-        if (peers.isDraining(peers.self())) {
-            return DRAIN_WINDOWS;
-        }
-        return idleFromNs - peers.clock().nowNs() > 0 ? 1 : IDLE_WINDOWS;
+    private boolean isPaced() {
+        return !peers.isDraining(peers.self()) && idleFromNs - peers.clock().nowNs() > 0;
+    }
+
+    private boolean isWindowFull(PeerLink link) {
+        int windows = peers.isDraining(peers.self()) ? DRAIN_WINDOWS : 1;
+        return isPaced() ? link.repairBytes > 0 : link.repairBytes >= windows * WINDOW_BYTES;
     }
 
     /** Whether the jobs of this node would end with its drain. */
@@ -112,12 +113,15 @@ final class Repairs {
         List<SegmentSync> behind = new ArrayList<>(link.behind);
         behind.sort(Comparator.comparing(sync -> !sync.isAwaited));
         for (SegmentSync sync : behind) {
-            if (link.repairBytes >= windows() * WINDOW_BYTES) {
+            if (isWindowFull(link)) {
                 return;
             }
             if (sync.missing().isEmpty()) {
                 link.behind.remove(sync);
                 sync.isAwaited = false;
+            } else if (yieldsToWorkers(sync)) {
+                link.isRepairDue = true;
+                return;
             } else if (sync.isCompared
                     && !sync.isRepairing
                     && (takes(link, sync.segment) || (link.repairBytes == 0 && takesPart(link, sync)))
@@ -125,6 +129,13 @@ final class Repairs {
                 begin(link, sync);
             }
         }
+    }
+
+    private boolean yieldsToWorkers(SegmentSync sync) {
+        return sync.isCleared
+                && !sync.isAwaited
+                && !peers.isDraining(peers.self())
+                && syncs.ownership.isStarting(sync.segment);
     }
 
     /** The other servers may tell a new owner that its jobs have ended. A node with the only copies has no time to find out. */
@@ -145,6 +156,13 @@ final class Repairs {
         if (slots.isEmpty()) {
             return;
         }
+        if (isPaced() && takes(link, segment)) {
+            slots.stream()
+                    .skip(link.repairPace.jobs())
+                    .findFirst()
+                    .ifPresent(surplus -> slots.clear(surplus, Segment.JOBS));
+        }
+        long beganNs = peers.clock().nowNs();
         long bytes = slots.cardinality() * segment.jobBytes();
         long limitBytes = takes(link, segment) ? Long.MAX_VALUE : link.roomBytes();
         int generation = sync.generation;
@@ -154,6 +172,7 @@ final class Repairs {
             sync.isRepairing = false;
             link.repairBytes -= bytes;
             link.isRepairDue |= continues;
+            link.repairPace.onMerged(slots.cardinality(), peers.clock().nowNs() - beganNs);
         };
         reader.read(segment, slots, items -> {
             List<Item> fitting = fitting(items.orElse(List.of()), limitBytes);

@@ -157,7 +157,6 @@ public final class Replication {
     /** For a wait that begins now. */
     private Stream<Progress> progressOf(Collection<SegmentSync> some) {
         deferredEnds.onWait();
-        repairs.onWait();
         List<Progress> all = some.stream()
                 .filter(sync -> !sync.isRemoved)
                 .map(sync -> sync.progress)
@@ -629,6 +628,9 @@ public final class Replication {
             onPartnerChanged.run();
         }
         twins.flush();
+        if (durability.isWaiting()) {
+            repairs.onWait();
+        }
         for (PeerLink link : links.all()) {
             if (peers.isReachable(link.node)) {
                 sender.flush(link);

@@ -432,6 +432,10 @@ public final class Segment {
         return inMemory.get(slot);
     }
 
+    public boolean hasAnyInMemory() {
+        return !inMemory.isEmpty();
+    }
+
     /** Null unless this copy has the body of a job with a deduplication id. */
     public OpenId id(int slot) {
         return ids.get(slot);

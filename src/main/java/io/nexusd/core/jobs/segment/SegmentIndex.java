@@ -75,6 +75,12 @@ public final class SegmentIndex {
         keyHashes.set(slot, 0);
     }
 
+    /** Removes the failed and the delayed jobs from a set of slots. */
+    public void retainReady(BitSet slots) {
+        slots.andNot(failed);
+        slots.andNot(delayed);
+    }
+
     public boolean hasFailed() {
         return !failed.isEmpty();
     }

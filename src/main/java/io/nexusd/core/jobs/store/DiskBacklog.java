@@ -191,8 +191,7 @@ public final class DiskBacklog {
         }
         int dueSecond = segment.index().dueSecond(slot);
         if (segment.index().isFailed(slot)) {
-            owned.failed.set(slot);
-            group.withFailed.add(owned);
+            set(owned, owned.failed, slot, group.withFailed);
             withFailed.add(group);
         } else if (!segment.isOrdered() && dueSecond >= SegmentIndex.second(clock.nowNs())) {
             owned.delayed.set(slot);
@@ -202,14 +201,74 @@ public final class DiskBacklog {
                 group.withDelayed.add(owned);
             }
         } else {
-            owned.waiting.set(slot);
-            group.withWaiting.add(owned);
+            set(owned, owned.waiting, slot, group.withWaiting);
         }
-        owned.doubtful.set(slot, segment.wasOffered(slot) && !owned.known.get(slot) && !owned.failed.get(slot));
-        if (owned.doubtful.get(slot)) {
-            group.withDoubtful.add(owned);
+        if (segment.wasOffered(slot) && !owned.known.get(slot) && !owned.failed.get(slot)) {
+            set(owned, owned.doubtful, slot, group.withDoubtful);
         }
         count(group, owned, slot, 1);
+    }
+
+    /** Adds many jobs of a segment. Those that only wait for a worker take no time each, since a takeover adds all jobs of a node. */
+    void addAll(OwnedSegment owned, BitSet slots) {
+        BitSet together = (BitSet) slots.clone();
+        owned.segment.index().retainReady(together);
+        together.clear(Math.max(0, together.nextSetBit(0)));
+        BitSet singly = (BitSet) slots.clone();
+        singly.andNot(together);
+        singly.stream().forEach(slot -> add(owned, slot));
+        if (!together.isEmpty()) {
+            owned.waiting.or(together);
+            countWaiting(byGroup.get(owned.segment.group()), owned, together.cardinality());
+            together.and(owned.segment.head().offered());
+            together.andNot(owned.known);
+            setDoubtful(owned, together, true);
+        }
+    }
+
+    /** Removes all jobs of a segment, and returns their slots. */
+    BitSet removeAll(OwnedSegment owned) {
+        BitSet all = owned.unloaded();
+        BitSet together = (BitSet) owned.waiting.clone();
+        together.clear(Math.max(0, together.nextSetBit(0)));
+        if (!together.isEmpty()) {
+            setDoubtful(owned, together, false);
+            owned.waiting.andNot(together);
+            countWaiting(byGroup.get(owned.segment.group()), owned, -together.cardinality());
+        }
+        owned.unloaded().stream().forEach(slot -> remove(owned, slot));
+        return all;
+    }
+
+    /** Sets whether an earlier owner may have granted some jobs of this backlog. */
+    void setDoubtful(OwnedSegment owned, BitSet slots, boolean areDoubtful) {
+        if (slots.isEmpty()) {
+            return;
+        }
+        OfGroup group = byGroup.get(owned.segment.group());
+        group.doubtful -= owned.doubtful.cardinality();
+        if (areDoubtful) {
+            owned.doubtful.or(slots);
+        } else {
+            owned.doubtful.andNot(slots);
+        }
+        group.doubtful += owned.doubtful.cardinality();
+        if (owned.doubtful.isEmpty()) {
+            group.withDoubtful.remove(owned);
+        } else {
+            group.withDoubtful.add(owned);
+        }
+        active.add(group);
+        revision += owned.segment.isOrdered() ? 1 : 0;
+    }
+
+    private void countWaiting(OfGroup group, OwnedSegment owned, int change) {
+        jobs += change;
+        if (owned.segment.isOrdered()) {
+            group.ordered += change;
+        } else {
+            group.plain += change;
+        }
     }
 
     private void count(OfGroup group, OwnedSegment owned, int slot, int sign) {
@@ -247,6 +306,13 @@ public final class DiskBacklog {
         }
     }
 
+    private static void set(OwnedSegment owned, BitSet slots, int slot, Set<OwnedSegment> withSlots) {
+        if (slots.isEmpty()) {
+            withSlots.add(owned);
+        }
+        slots.set(slot);
+    }
+
     private static void clear(OwnedSegment owned, BitSet slots, int slot, Set<OwnedSegment> withSlots) {
         if (slots.get(slot)) {
             slots.clear(slot);
@@ -269,8 +335,7 @@ public final class DiskBacklog {
                 int dueSecond = owned.segment.index().dueSecond(slot);
                 if (dueSecond < nowSecond) {
                     owned.delayed.clear(slot);
-                    owned.waiting.set(slot);
-                    group.withWaiting.add(owned);
+                    set(owned, owned.waiting, slot, group.withWaiting);
                     changes.add(group.group);
                     group.delayed--;
                     group.plain++;

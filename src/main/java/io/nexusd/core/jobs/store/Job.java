@@ -196,6 +196,11 @@ public final class Job {
         return state == State.LEASED || state == State.UNCERTAIN;
     }
 
+    /** Whether it only waits for a worker, its key or its time. */
+    boolean isResting() {
+        return state == State.WAITING || state == State.BLOCKED || state == State.DELAYED;
+    }
+
     /** Whether it has a place in the order of a key. */
     public boolean isInOrder() {
         return keyQueue != null;

@@ -26,9 +26,11 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -44,6 +46,9 @@ public final class JobStore {
     /** What the objects of an owned job take beyond its size in the backlog, which is that of a replica too. */
     private static final int OWNED_JOB_BYTES = 100;
 
+    /** The jobs that leave the memory in a few milliseconds. As many stay for the workers until a handover. */
+    private static final int VACATE_JOBS = 2048;
+
     private final NodeId self;
     private final MeshClock clock;
     private final JobEffects effects;
@@ -54,6 +59,7 @@ public final class JobStore {
     private final LeaseWrites leaseWrites;
     private final Outcomes outcomes;
     private final Purges purges;
+    private final Screening screening = new Screening(this);
 
     /** The loaded jobs for which no wait has begun. */
     private final List<Job> loaded = new ArrayList<>();
@@ -217,7 +223,7 @@ public final class JobStore {
             twins.computeIfAbsent(known, first -> new ArrayList<>(1)).add(new Place(owned.segment, slot));
             return;
         }
-        Job job = table.add(copy, owned, slot, mayRun || isInherited);
+        Job job = table.add(copy, owned, slot, screening.take(owned, slot) || mayRun || isInherited);
         // The segment shares the error text of the store, which is charged only once.
         boolean sharesError = !job.status.error().isEmpty() && job.status.equals(copy.status());
         replication.cache(owned.segment, sharesError ? new Item(slot, item.revision(), job.copy()) : item);
@@ -267,6 +273,27 @@ public final class JobStore {
         }
         segments.onUnloaded(job.owned, job.slot, copy);
         takeTwins(job).forEach(segments::onUnreserved);
+    }
+
+    /** Takes the jobs that came last out of the memory while a condition holds, as far as they only wait and the disk has them. */
+    void unloadNewest(BooleanSupplier isTooFull, int maxJobs) {
+        List<Job> resting = table.jobs.sequencedValues().reversed().stream()
+                .filter(job -> job.isResting() && job.owned.segment.isOnDisk(job.slot))
+                .limit(maxJobs)
+                .toList();
+        for (Iterator<Job> each = resting.iterator(); each.hasNext() && isTooFull.getAsBoolean(); ) {
+            unload(each.next());
+        }
+    }
+
+    /**
+     * Takes some jobs out of the memory ahead of a handover, and returns whether a further call is due. Workers are served between the calls, but
+     * not while a handover takes out the rest.
+     */
+    public boolean vacate() {
+        int before = table.jobs.size();
+        unloadNewest(() -> table.jobs.size() > VACATE_JOBS, VACATE_JOBS);
+        return before - table.jobs.size() == VACATE_JOBS;
     }
 
     /** Gives a failed or delayed job a place in a new segment, without a row. Its former place ends with the job, or by {@link #endFormerPlace}. */
@@ -793,6 +820,10 @@ public final class JobStore {
         return backlog;
     }
 
+    public Screening screening() {
+        return screening;
+    }
+
     public OwnedSegments segments() {
         return segments;
     }
@@ -880,6 +911,7 @@ public final class JobStore {
         return table.bytes
                 + (long) OWNED_JOB_BYTES * table.jobs.size()
                 + table.errors.bytes()
+                + screening.bytes()
                 + table.keyQueues.indexBytes()
                 + IdTable.ENTRY_BYTES * ids().heldCount()
                 + chargedBytes;

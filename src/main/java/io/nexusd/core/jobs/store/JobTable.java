@@ -11,13 +11,14 @@ import io.nexusd.model.NodeId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** The jobs in memory, with their indexes and sizes. Each change of a state passes {@link #move}. Not thread-safe. */
 final class JobTable {
     /** In the order of their arrival. */
-    final Map<JobId, Job> jobs = new LinkedHashMap<>();
+    final SequencedMap<JobId, Job> jobs = new LinkedHashMap<>();
 
     final Map<String, GroupQueue> queues = new LinkedHashMap<>();
     /** The queues that may have something to offer. */

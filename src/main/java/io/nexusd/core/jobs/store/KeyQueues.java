@@ -115,6 +115,9 @@ public final class KeyQueues {
     /** The names under which earlier jobs may yet turn up, as far as keys wait for that. */
     private final Set<String> incomplete = new HashSet<>();
 
+    /** The names for which the present pass over the changed keys has found the opposite. */
+    private final Set<String> complete = new HashSet<>();
+
     /** The groups whose jobs an operator is moving, or that get those jobs, once for each command. */
     private final List<String> moving = new ArrayList<>();
 
@@ -397,6 +400,7 @@ public final class KeyQueues {
             wakeHidden();
         }
         while (!changed.isEmpty()) {
+            complete.clear();
             while (!changed.isEmpty()) {
                 advance(changed.remove());
             }
@@ -415,11 +419,12 @@ public final class KeyQueues {
     private void advance(KeyQueue queue) {
         Job next = next(queue);
         if (next != null && (next.state == State.BLOCKED || isOffered(next))) {
-            if (mayGetEarlierJobs(queue.group.name)) {
+            if (!complete.contains(queue.group.name) && mayGetEarlierJobs(queue.group.name)) {
                 incomplete.add(queue.group.name);
                 hide(queue);
                 return;
             }
+            complete.add(queue.group.name);
             if (!isBeforeDisk(next)) {
                 unsearched.add(queue);
                 return;

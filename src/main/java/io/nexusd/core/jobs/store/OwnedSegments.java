@@ -25,6 +25,9 @@ import java.util.function.Predicate;
 
 /** Turns the segments that this node owns into jobs of the store, and takes those away when another node owns them. Does no I/O. Not thread-safe. */
 public final class OwnedSegments implements Ownership {
+    /** After a takeover, the first jobs go before the reading and copying of the others for at most this time. */
+    private static final long START_NS = 1_000_000_000L;
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobEffects effects;
@@ -44,12 +47,14 @@ public final class OwnedSegments implements Ownership {
     private boolean isInDoubt;
 
     private long serial;
+    private long startingUntilNs;
 
     OwnedSegments(NotePeers peers, GroupTable groups, JobEffects effects, JobStore store) {
         this.peers = peers;
         this.groups = groups;
         this.effects = effects;
         this.store = store;
+        startingUntilNs = peers.clock().nowNs();
     }
 
     /** Sets the tests for whether nodes with workers have yet to answer an inquiry, and whether workers may yet claim the jobs of a group. */
@@ -89,6 +94,28 @@ public final class OwnedSegments implements Ownership {
         boolean before = needsInquiry;
         needsInquiry = false;
         return before;
+    }
+
+    /** Whether this node has just taken over jobs that are only on the disk. */
+    boolean hasJustTakenOver() {
+        return startingUntilNs - peers.clock().nowNs() > 0;
+    }
+
+    /** Whether the first of these jobs wait for the answers of the workers' nodes. */
+    boolean isStarting() {
+        return hasJustTakenOver() && (needsInquiry || awaitsAnswers.getAsBoolean());
+    }
+
+    @Override
+    public boolean isStarting(Segment segment) {
+        GroupTable.Group group = groups.get(segment.group());
+        GroupQueue queue = store.queue(segment.group());
+        return hasJustTakenOver()
+                && group != null
+                && group.workers() > 0
+                && (isStarting()
+                        || queue == null
+                        || queue.jobs(Job.State.LEASED).isEmpty());
     }
 
     /** Null for a segment that this node neither owns nor has a job of in memory. */
@@ -139,6 +166,9 @@ public final class OwnedSegments implements Ownership {
             groups.obtain(segment.group(), peers.clock().next(), 0);
             update(owned);
         }
+        if (segment.isOrdered() && owned.hasUnloaded() && !hasJustTakenOver()) {
+            startingUntilNs = peers.clock().nowNs() + START_NS;
+        }
         if (segment.isOrdered() || segment.mayHaveIds()) {
             onKeyedJobs.accept(SharedFilter.nameOf(segment.group()));
         }
@@ -151,6 +181,7 @@ public final class OwnedSegments implements Ownership {
         }
         groups.obtain(segment.group(), peers.clock().next(), 0);
         update(of(segment));
+        store.screening().onMerged(of(segment));
         inquire();
     }
 
@@ -169,19 +200,20 @@ public final class OwnedSegments implements Ownership {
                 store.unload(job);
             }
         }
-        BitSet before = owned.unloaded();
-        before.stream().forEach(slot -> backlog.remove(owned, slot));
+        BitSet before = backlog.removeAll(owned);
         BitSet present = segment.bodies();
         present.andNot(owned.reserved);
         owned.loaded().forEach(job -> present.clear(job.slot));
-        present.stream().forEach(slot -> backlog.add(owned, slot));
+        backlog.addAll(owned, present);
         long change = (long) present.cardinality() - before.cardinality();
         if (change > 0) {
             effects.entered(change);
         } else {
             effects.dropped(Removal.MOVED, segment.group(), -change);
         }
-        present.stream().forEach(slot -> loadFromMemory(owned, slot));
+        if (segment.hasAnyInMemory()) {
+            present.stream().forEach(slot -> loadFromMemory(owned, slot));
+        }
         if (segment.index().hasFailed()) {
             onLasting(owned);
         }
@@ -208,7 +240,6 @@ public final class OwnedSegments implements Ownership {
             return new BitSet(0);
         }
         OwnedSegment owned = of(segment);
-        BitSet unloaded = owned.unloaded();
         BitSet resting = resting(owned);
         unclaimed.removeIf(earlier -> !awaitsClaims.test(earlier.group()));
         if (awaitsClaims.test(segment.group())
@@ -218,8 +249,8 @@ public final class OwnedSegments implements Ownership {
         }
         owned.isOwned = false;
         owned.known.clear();
-        unloaded.stream().forEach(slot -> store.backlog().remove(owned, slot));
-        countLeaving(segment, unloaded.cardinality());
+        store.screening().onDisowned(owned);
+        countLeaving(segment, store.backlog().removeAll(owned).cardinality());
         for (Job job : owned.loaded()) {
             if (job.state == Job.State.LEASED) {
                 // The answers prove that every grant has arrived, so the next owner will learn of all leases.
@@ -247,9 +278,7 @@ public final class OwnedSegments implements Ownership {
         BitSet resting = owned.unloaded();
         resting.andNot(owned.doubtful);
         for (Job job : owned.loaded()) {
-            resting.set(
-                    job.slot,
-                    job.state == Job.State.WAITING || job.state == Job.State.BLOCKED || job.state == Job.State.DELAYED);
+            resting.set(job.slot, job.isResting());
         }
         for (int slot = resting.nextSetBit(0); slot >= 0; slot = resting.nextSetBit(slot + 1)) {
             resting.set(slot, owned.segment.revision(slot) == 0);

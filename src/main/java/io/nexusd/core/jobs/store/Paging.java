@@ -138,7 +138,8 @@ public final class Paging {
         long before = page.roomBytes;
         if (group.doubtful() > 0) {
             // Their workers may want to report, so they are read beyond the limit.
-            if (room.hasMemoryForPage() || shed()) {
+            // The answers to an open inquiry may end the doubt, and a further page would need a further inquiry.
+            if (!(group.ordered() > 0 && store.segments().isStarting()) && (room.hasMemoryForPage() || shed())) {
                 add(group.withDoubtful, page, owned -> owned.doubtful, (owned, slot) -> true);
             }
             return page.roomBytes < before;
@@ -202,16 +203,8 @@ public final class Paging {
 
     /** Takes some of the jobs that came last out of the memory, and returns whether that has made room for a page. */
     private boolean shed() {
-        List<Job> resting = store.select(job ->
-                job.state == Job.State.WAITING || job.state == Job.State.BLOCKED || job.state == Job.State.DELAYED);
-        long owed = (long) SHED_PAGES * room.pageBytes();
-        for (int i = resting.size() - 1; i >= 0 && owed > 0; i--) {
-            Job job = resting.get(i);
-            if (job.owned.segment.isOnDisk(job.slot)) {
-                owed -= Job.bytes(job.message);
-                store.unload(job);
-            }
-        }
+        long targetBytes = store.bytes() - (long) SHED_PAGES * room.pageBytes();
+        store.unloadNewest(() -> store.bytes() > targetBytes, Integer.MAX_VALUE);
         return room.hasMemoryForPage();
     }
 

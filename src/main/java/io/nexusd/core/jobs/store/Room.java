@@ -30,6 +30,9 @@ public final class Room {
 
     private static final int MAX_PAGE_BYTES = 512 * 1024;
 
+    /** After a takeover, the workers wait for the first page. */
+    private static final int FIRST_PAGE_BYTES = 128 * 1024;
+
     private final NotePeers peers;
     private final GroupTable groups;
     private final JobStore store;
@@ -226,7 +229,7 @@ public final class Room {
 
     /** The size in which spilled jobs return. */
     public int pageBytes() {
-        return (int) Math.min(MAX_PAGE_BYTES, margin());
+        return (int) Math.min(store.segments().hasJustTakenOver() ? FIRST_PAGE_BYTES : MAX_PAGE_BYTES, margin());
     }
 
     boolean hasMemoryForPage() {
@@ -237,9 +240,19 @@ public final class Room {
         return store.bytes() < (limit() + store.table().scheduledBytes) / 2;
     }
 
-    /** Whether jobs of a group may be read from the disk: while the memory is half empty, and whenever its workers are about to run out. */
+    /**
+     * Whether jobs of a group may be read from the disk: while the memory is half empty, and whenever its workers are about to run out. Around a
+     * handover, reading ahead would delay the workers.
+     */
     boolean hasRoomForPage(String key) {
         Group group = groups.get(key);
+        if (store.segments().hasJustTakenOver() || peers.isDraining(peers.self())) {
+            boolean hasFew = store.queue(key) == null || store.queue(key).bytes < pageBytes() / 2;
+            boolean mayStart = !store.segments().isStarting()
+                    && (store.backlog().of(key).ordered() == 0
+                            || store.keyQueues().isHeld(store.backlog().of(key).name));
+            return hasMemoryForPage() && (hasFew || (mayStart && isRunningOut(key)));
+        }
         return hasMemoryForPage()
                 && (isHalfEmpty()
                         || (group != null && group.workers() > 0 && (isRunningOut(key) || fitsInMargin(group, 0))));

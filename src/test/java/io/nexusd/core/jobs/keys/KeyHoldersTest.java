@@ -97,6 +97,32 @@ class KeyHoldersTest extends JobFixture {
     }
 
     @Test
+    void shouldInquireAtOnceWhenAnotherNodeHasPassedItsKeysOn() {
+        KeyState.Builder hasKeys = KeyState.newBuilder().setHasKeys(true);
+        holders.learn(heldBy(SELF.value(), 1).build());
+        assertThat(inquire(hasKeys)).isTrue();
+        assertThat(inquire(hasKeys)).isFalse();
+
+        holders.onNote(peer, KeyHolders.note(claim, KeyNote.newBuilder()));
+
+        assertThat(inquire()).isTrue();
+    }
+
+    @Test
+    void shouldTellAnInquiringHolderWhenTheKeysHaveLeft() {
+        hasUnconfirmed = true;
+        holders.learn(heldBy("peer", 1).build());
+        assertThat(stateFor(peer).getHasKeys()).isTrue();
+        holders.advance();
+        assertThat(sentTo(peer)).isEmpty();
+
+        hasUnconfirmed = false;
+        holders.advance();
+
+        assertThat(sentTo(peer)).hasSize(1);
+    }
+
+    @Test
     void shouldBackOffWhileAnotherNodeHasTheKeys() {
         KeyState.Builder hasKeys = KeyState.newBuilder().setHasKeys(true);
         inquire(hasKeys);

@@ -34,6 +34,11 @@ final class RecordedOwnership implements Ownership {
     }
 
     @Override
+    public boolean isStarting(Segment segment) {
+        return false;
+    }
+
+    @Override
     public boolean mayHandOver(Segment segment) {
         return mayHandOver;
     }
