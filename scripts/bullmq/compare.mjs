@@ -60,7 +60,7 @@ async function startNexusd() {
   const port = await freePort();
   process.env.NEXUSD_JOBS_GROUPS = 'idle/stored';
   const options = ['--bind=127.0.0.1', '--multicast=false', '--mesh-port=0', '--admin-port=0', `--app-port=${port}`];
-  start('nexusd', 'java', '-jar', process.env.NEXUSD_JAR, ...options, `--data-dir=${directory}/data`);
+  start('nexusd', process.env.NEXUSD_LAUNCHER, ...options, `--data-dir=${directory}/data`);
   const [web, worker] = [0, 1].map(() => new NexusdClient({ addresses: [`127.0.0.1:${port}`], timeoutMs: START_MS }));
   await worker.subscribe('work', async () => RESULT, { group: 'workers', acknowledge: true, concurrency: CONCURRENCY });
   return web;

@@ -172,6 +172,7 @@ class TrackedMeshTest {
                 .extracting(TrackedState::getResult, TrackedState::getAttempts, TrackedState::getGroup)
                 .containsExactly(data("thumbnail"), 1, "w/j/#");
         assertThat(a.figures().getWaiting()).isZero();
+        mesh.pass(SECOND);
         assertThat(a.node.replication().bodyBytes() + b.node.replication().bodyBytes())
                 .as("outcomes in memory")
                 .isZero();
@@ -539,6 +540,20 @@ class TrackedMeshTest {
 
         assertThat(a.disk.reads).hasSize(1);
         assertThat(b.disk.reads).isEmpty();
+    }
+
+    @Test
+    void shouldKeepAnOutcomeInMemoryUntilTheNextTick() {
+        String id = submit(a);
+        app.work();
+        a.disk.reads.clear();
+
+        assertThat(stage(id)).isEqualTo(Stage.DONE);
+        assertThat(a.disk.reads).isEmpty();
+
+        mesh.pass(SECOND);
+        assertThat(stage(id)).isEqualTo(Stage.DONE);
+        assertThat(a.disk.reads).hasSize(1);
     }
 
     @Test

@@ -41,6 +41,7 @@ public final class Bounds {
             "jobs/segment/SegmentReader.SCAN_BYTES",
             "jobs/store/JobRetention.EVICTED_AT_ONCE",
             "jobs/store/JobStore.VACATE_JOBS",
+            "jobs/store/Outcomes.CACHED_BYTES",
             "jobs/store/Room.FIRST_PAGE_BYTES",
             "jobs/store/Room.MAX_PAGE_BYTES",
             "jobs/tracking/Answers.MAX_PUSHED_BYTES",

@@ -80,13 +80,18 @@ public final class Outcomes {
         }
 
         private void settle() {
-            places.forEach(place -> replication.uncache(place.segment(), place.slot()));
+            places.forEach(Outcomes.this::cache);
             for (StoredOutcome outcome : outcomes) {
                 settling.computeIfPresent(outcome.getState().getId(), (id, count) -> count == 1 ? null : count - 1);
                 observer.onSettled(outcome);
             }
         }
     }
+
+    /** A quick job often ends before its publisher has asked for the result, so the last outcomes stay in memory until the next tick. */
+    private static final int CACHED_BYTES = 2 * 1024 * 1024;
+
+    private record Cached(Place place, long bytes) {}
 
     private final NotePeers peers;
     private final JobDisk disk;
@@ -96,6 +101,8 @@ public final class Outcomes {
     private final Map<String, Integer> settling = new HashMap<>();
 
     private final Deque<Batch> unwritten = new ArrayDeque<>();
+    private final Deque<Cached> cached = new ArrayDeque<>();
+    private long cachedBytes;
     private Batch open = new Batch();
     private Observer observer = new Observer() {};
 
@@ -187,6 +194,23 @@ public final class Outcomes {
                 JobStatus.due(0, keepMs, "", peers.clock().nowNs()));
     }
 
+    private void cache(Place place) {
+        JobCopy record = place.segment().inMemory(place.slot());
+        if (disk.isOn() && record != null) {
+            cached.add(new Cached(place, Segment.bytes(record)));
+            cachedBytes += cached.getLast().bytes();
+            uncacheBeyond(CACHED_BYTES);
+        }
+    }
+
+    private void uncacheBeyond(long keptBytes) {
+        while (cachedBytes > keptBytes) {
+            Cached oldest = cached.remove();
+            cachedBytes -= oldest.bytes();
+            replication.uncache(oldest.place().segment(), oldest.place().slot());
+        }
+    }
+
     boolean hasNew() {
         return !open.isEmpty();
     }
@@ -241,6 +265,7 @@ public final class Outcomes {
     /** Deletes the outcomes whose lifetime has ended. To be called about once a second. */
     public void tick(JobRules rules) {
         int nowSecond = SegmentIndex.second(peers.clock().nowNs());
+        uncacheBeyond(0);
         bytes = 0;
         for (Segment segment : replication.ownedOutcomes()) {
             segment.index().dueBefore(nowSecond).stream().forEach(slot -> replication.end(segment, slot));
