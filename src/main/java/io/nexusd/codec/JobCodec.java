@@ -38,9 +38,9 @@ public final class JobCodec {
     }
 
     public static Wire.Jobs encode(List<JobCopy> jobs, long nowNs) {
-        Wire.Jobs.Builder out = Wire.Jobs.newBuilder()
-                .addAllMessages(
-                        PackedCodec.encode(jobs.stream().map(JobCopy::message).toList(), nowNs));
+        List<Packed> messages = new ArrayList<>(jobs.size());
+        jobs.forEach(job -> messages.add(job.message()));
+        Wire.Jobs.Builder out = Wire.Jobs.newBuilder().addAllMessages(PackedCodec.encode(messages, nowNs));
         String group = "";
         for (JobCopy job : jobs) {
             JobStatus status = job.status();

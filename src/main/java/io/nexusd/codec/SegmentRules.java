@@ -19,13 +19,12 @@ final class SegmentRules {
 
     static void check(Wire.Segments segments) {
         SegmentNote note = segments.getNote();
-        note.getMerge().getPartsList().forEach(SegmentRules::part);
-        NoteRules.require(
-                note.getMerge().getPartsList().stream()
-                                .mapToInt(SegmentPart::getSlotsCount)
-                                .sum()
-                        == segments.getJobs().getMessagesCount(),
-                "slots and jobs differ in number");
+        int slots = 0;
+        for (SegmentPart part : note.getMerge().getPartsList()) {
+            part(part);
+            slots += part.getSlotsCount();
+        }
+        NoteRules.require(slots == segments.getJobs().getMessagesCount(), "slots and jobs differ in number");
         note.getCompare().getDigestsList().forEach(SegmentRules::digest);
         note.getStored().getDigestsList().forEach(SegmentRules::digest);
         for (FinishedSeries finished : note.getCompare().getFinishedList()) {

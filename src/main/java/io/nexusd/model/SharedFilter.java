@@ -53,10 +53,13 @@ public record SharedFilter(String group, String filter) {
         if (group.isEmpty() || group.length() > MAX_GROUP_LENGTH) {
             return Optional.of("group has " + group.length() + " characters; it needs 1 to " + MAX_GROUP_LENGTH);
         }
-        boolean bad = group.chars().anyMatch(c -> c == '/' || c == '+' || c == '#' || Character.isISOControl(c));
-        return bad
-                ? Optional.of("group contains '/', '+', '#' or a control character; none of them is allowed")
-                : Optional.empty();
+        for (int i = 0; i < group.length(); i++) {
+            char c = group.charAt(i);
+            if (c == '/' || c == '+' || c == '#' || Character.isISOControl(c)) {
+                return Optional.of("group contains '/', '+', '#' or a control character; none of them is allowed");
+            }
+        }
+        return Optional.empty();
     }
 
     /** The form in which nodes exchange it. */

@@ -12,7 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.WorkerExecutor;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -289,7 +289,9 @@ public final class StorageVerticle extends VerticleBase {
                 : writeFailure
                         .or(() -> readFailure)
                         .or(room::refusal)
-                        .or(() -> room.full().values().stream().min(Comparator.naturalOrder()));
+                        .or(() -> room.full().isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(Collections.min(room.full().values())));
         stalled.set(present.isStalled() ? 1 : 0);
         refusing.set(problem.isPresent() ? 1 : 0);
         if (problem.isEmpty() && logged.isPresent()) {

@@ -326,8 +326,12 @@ public final class Submitted {
 
         /** Whether this node may have taken some of them by their ids, which leave no mark. */
         boolean repeatsIds() {
-            return submissions.stream()
-                    .anyMatch(one -> one.getRepeated() && idOf(one) != null && firstWith(idOf(one)) != null);
+            for (Submission one : submissions) {
+                if (one.getRepeated() && idOf(one) != null && firstWith(idOf(one)) != null) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         /** The message id of the job that has an id: within its window, or while it has neither ended nor failed. Null if the id is free. */
@@ -432,12 +436,15 @@ public final class Submitted {
             }
             last.onTaken(new LastSubmissions.Lane(origin, note.getHolder().getGroup(), isKeyed), batch.jobs());
             open.computeIfAbsent(idGroup, first -> new ArrayList<>(1)).add(this);
-            batch.confirm(
-                    () -> ids.store(
-                            idGroup,
-                            Stream.concat(entries.stream(), Stream.of(mark()).filter(mark -> mark.high() > 0))
-                                    .toList()),
-                    this::settle);
+            batch.confirm(this::storeIds, this::settle);
+        }
+
+        private void storeIds() {
+            List<IdTable.Entry> all = new ArrayList<>(entries);
+            if (mark().high() > 0) {
+                all.add(mark());
+            }
+            ids.store(idGroup, all);
         }
 
         private boolean wasTaken(Submission repeated, JobCopy job) {

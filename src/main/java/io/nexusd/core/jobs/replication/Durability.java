@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The one wait for the disk and the replicas, which work at the same time. Does no I/O. Not thread-safe. */
 public final class Durability {
@@ -92,8 +91,8 @@ public final class Durability {
 
     private final JobDisk disk;
     private final Runnable flush;
-    private final Supplier<Stream<Progress>> open;
-    private final Supplier<Stream<Progress>> changed;
+    private final Supplier<List<Progress>> open;
+    private final Supplier<List<Progress>> changed;
     private final Supplier<Kept> expected;
     private final List<Runnable> failed = new ArrayList<>();
     private List<Wait> waits = new ArrayList<>();
@@ -115,8 +114,8 @@ public final class Durability {
     Durability(
             JobDisk disk,
             Runnable flush,
-            Supplier<Stream<Progress>> open,
-            Supplier<Stream<Progress>> changed,
+            Supplier<List<Progress>> open,
+            Supplier<List<Progress>> changed,
             Supplier<Kept> expected) {
         this.changed = changed;
         this.disk = disk;
@@ -184,7 +183,12 @@ public final class Durability {
     }
 
     boolean wantsReceipt() {
-        return waits.stream().anyMatch(wait -> !wait.isWritten && wait.order == Order.AFTER_RECEIPT);
+        for (Wait wait : waits) {
+            if (!wait.isWritten && wait.order == Order.AFTER_RECEIPT) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isWaiting() {

@@ -272,7 +272,9 @@ final class IdSender {
         boolean wasExposed = isExposed;
         isExposed = true;
         unanswered.add(page);
-        draft.addIds(page.stream().map(pending -> pending.entry).toList(), nowNs);
+        List<IdTable.Entry> entries = new ArrayList<>(page.size());
+        page.forEach(pending -> entries.add(pending.entry));
+        draft.addIds(entries, nowNs);
         draft.onReceived(() ->
                 progress.received = sent == generation ? Math.max(progress.received, through) : progress.received);
         draft.onAnswer(answer -> {

@@ -137,10 +137,10 @@ public final class IdStore {
         }
         for (List<IdTable.Entry> page : Parts.of(entries, entry -> 1, PAGE)) {
             long nowNs = clock.nowNs();
-            long leftNs = page.stream()
-                    .mapToLong(entry -> entry.untilNs() - nowNs)
-                    .max()
-                    .orElseThrow();
+            long leftNs = Long.MIN_VALUE;
+            for (IdTable.Entry entry : page) {
+                leftNs = Math.max(leftNs, entry.untilNs() - nowNs);
+            }
             long row = ((disk.rowMs() + leftNs / 1_000_000 + 1) << COUNTER_BITS) + ++counter % (1 << COUNTER_BITS);
             disk.put(
                     Table.JOB_IDS,

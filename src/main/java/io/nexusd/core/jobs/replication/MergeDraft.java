@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Collects one merge, with what is to be done on its receipt and its answer. Does no I/O. Not thread-safe. */
 final class MergeDraft {
@@ -66,9 +65,11 @@ final class MergeDraft {
     }
 
     void addIds(Collection<IdTable.Entry> ids, long nowNs) {
-        ids.stream()
-                .collect(Collectors.groupingBy(IdTable.Entry::group, LinkedHashMap::new, Collectors.toList()))
-                .forEach((group, entries) -> merge.addIds(IdTable.encode(group, entries, 0, nowNs)));
+        Map<String, List<IdTable.Entry>> byGroup = new LinkedHashMap<>();
+        for (IdTable.Entry id : ids) {
+            byGroup.computeIfAbsent(id.group(), first -> new ArrayList<>()).add(id);
+        }
+        byGroup.forEach((group, entries) -> merge.addIds(IdTable.encode(group, entries, 0, nowNs)));
         bytes += (long) IdTable.ENTRY_BYTES * ids.size();
     }
 

@@ -111,10 +111,12 @@ final class PeerLink {
     }
 
     void onReceived(long ofRequest) {
-        requests.stream()
-                .filter(request -> request.serial() == ofRequest)
-                .findFirst()
-                .ifPresent(request -> request.onReceived().run());
+        for (Request request : requests) {
+            if (request.serial() == ofRequest) {
+                request.onReceived().run();
+                return;
+            }
+        }
     }
 
     /** Takes an answer. Returns false if it shows that an earlier request or answer was lost. */

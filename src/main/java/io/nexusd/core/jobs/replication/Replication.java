@@ -33,7 +33,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The copies of jobs on one node. The store changes its jobs here, and this class gets each change to the disk and to a second node. Does no
@@ -155,14 +154,17 @@ public final class Replication {
     }
 
     /** For a wait that begins now. */
-    private Stream<Progress> progressOf(Collection<SegmentSync> some) {
+    private List<Progress> progressOf(Collection<SegmentSync> some) {
         deferredEnds.onWait();
-        List<Progress> all = some.stream()
-                .filter(sync -> !sync.isRemoved)
-                .map(sync -> sync.progress)
-                .toList();
+        List<Progress> all = new ArrayList<>(some.size() + 1);
+        for (SegmentSync sync : some) {
+            if (!sync.isRemoved) {
+                all.add(sync.progress);
+            }
+        }
         syncs.latelyChanged.clear();
-        return Stream.concat(all.stream(), Stream.of(idSender.progress));
+        all.add(idSender.progress);
+        return all;
     }
 
     private Kept expected() {

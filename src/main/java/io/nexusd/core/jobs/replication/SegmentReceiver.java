@@ -13,6 +13,7 @@ import io.nexusd.proto.jobs.Compare;
 import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.Merge;
 import io.nexusd.proto.jobs.Predecessor;
+import io.nexusd.proto.jobs.RememberedIds;
 import io.nexusd.proto.jobs.RevisedStatus;
 import io.nexusd.proto.jobs.SegmentDigest;
 import io.nexusd.proto.jobs.SegmentNote;
@@ -106,21 +107,21 @@ final class SegmentReceiver {
                     || (sync.segment.isRead()
                             && (merge.getSpare() || sync.segment.assignment().names(peers.self())));
         }
-        List<List<IdTable.Entry>> entries = merge.getIdsList().stream()
-                .map(group -> IdTable.decode(group, 0, peers.clock().nowNs()))
-                .toList();
+        List<List<IdTable.Entry>> entries = new ArrayList<>();
+        long bytes = 0;
+        for (RememberedIds group : merge.getIdsList()) {
+            entries.add(IdTable.decode(group, 0, peers.clock().nowNs()));
+            for (IdTable.Entry id : entries.getLast()) {
+                bytes += isUnknown(id) ? IdTable.ENTRY_BYTES : 0;
+            }
+        }
         // An owner has its jobs in any case, so only a full or failing disk keeps them out.
         boolean toDisk = disk.takesReplicas()
                 || (disk.isOn()
                         && !disk.isRefusing()
                         && !copies.isEmpty()
                         && copies.stream().allMatch(sync -> sync == null || syncs.isOwner(sync)));
-        long bytes = IdTable.ENTRY_BYTES
-                        * entries.stream()
-                                .flatMap(List::stream)
-                                .filter(this::isUnknown)
-                                .count()
-                + (toDisk ? 0 : newBytes(merge, copies, jobs));
+        bytes += toDisk ? 0 : newBytes(merge, copies, jobs);
         boolean isTaken = isAssigned
                 && (toDisk || !disk.isOn() || !merge.getNeedsDisk())
                 && (bytes == 0 || bytes - (merge.getOnlyCopy() ? reserveBytes : 0) <= roomBytes);
@@ -136,10 +137,10 @@ final class SegmentReceiver {
             }
             first += part.getSlotsCount();
         }
-        if (isTaken) {
-            entries.stream()
-                    .filter(group -> !group.isEmpty())
-                    .forEach(group -> ids.merge(group.get(0).group(), group));
+        for (List<IdTable.Entry> group : entries) {
+            if (isTaken && !group.isEmpty()) {
+                ids.merge(group.getFirst().group(), group);
+            }
         }
         if (isTaken && merge.getWantsReceipt() && disk.isOn()) {
             send(from, SegmentNote.newBuilder().setSerial(serial).setReceived(true));

@@ -65,8 +65,8 @@ final class SegmentSender {
         if (link.isGreetingDue || link.areEndsDue || !link.unasked.isEmpty() || !link.polled.isEmpty()) {
             compare(link);
         }
-        boolean hasNewJobs = link.changed.stream().anyMatch(sync -> !sync.unsent.isEmpty());
-        if (hasNewJobs || (!link.changed.isEmpty() && link.openRequests() < WINDOW)) {
+        if (!link.changed.isEmpty()
+                && (link.openRequests() < WINDOW || link.changed.stream().anyMatch(sync -> !sync.unsent.isEmpty()))) {
             merge(link);
         } else if (ids.hasUnsent(link)) {
             next(link, new MergeDraft(link));

@@ -10,14 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DurabilityTest extends PartsFixture {
     private final Progress jobs = new Progress();
     private final Progress ids = new Progress();
     private final Durability durability = new Durability(
-            disk, table::flush, () -> Stream.of(jobs, ids), () -> Stream.of(jobs, ids), () -> Kept.IN_MEMORY);
+            disk, table::flush, () -> List.of(jobs, ids), () -> List.of(jobs, ids), () -> Kept.IN_MEMORY);
     private final List<Outcome> outcomes = new ArrayList<>();
     private int writes;
 
@@ -49,9 +48,9 @@ class DurabilityTest extends PartsFixture {
                 table::flush,
                 () -> {
                     walks.incrementAndGet();
-                    return open.stream();
+                    return List.copyOf(open);
                 },
-                () -> Stream.of(open.getLast()),
+                () -> List.of(open.getLast()),
                 () -> Kept.ON_DISK);
         for (int group = 0; group < 3; group++) {
             open.add(new Progress());
