@@ -167,6 +167,27 @@ class AbsentSessionsSimulationTest {
     }
 
     @Test
+    void shouldNotReadTheLogAgainForAllSleepingDevicesWheneverOneWakes() {
+        Simulation sim = mesh(2, 2).up();
+        int fleet = 300;
+        for (int i = 0; i < fleet; i++) {
+            leaveDevice(sim, 0, "d/" + i);
+            sim.node(2).client().publish("d/" + i, "first");
+        }
+        sim.slow(sim.select(2), sim.select(1), ofMillis(100));
+        sim.node(0).kill();
+        sim.await("the takeover", () -> sim.node(1).metric("nexusd_mqtt_sessions") == fleet);
+
+        GrpcClient.Flood flood = sim.grpc(sim.node(2)).flood("d/" + (fleet - 1), 1000, 200);
+        for (int i = 0; i < fleet - 1 && !flood.hasEnded(); i++) {
+            wake(sim, 3, "d/" + i);
+            sim.run(ofMillis(100));
+        }
+
+        assertThat(flood.accepted()).isEqualTo(1000);
+    }
+
+    @Test
     void shouldWaitForASubscriptionThatFinishesItsMessagesInADrain() {
         Simulation sim = mesh(2, 1).up();
         GrpcClient busy = sim.grpc(sim.node(0));

@@ -456,6 +456,13 @@ public final class NotePeers {
         return find(id).map(peer -> peer.identity);
     }
 
+    /** Whether a member is of the previous release, and so ignores the kinds of notes that this one has added. */
+    public boolean isOfPreviousRelease(NodeId id) {
+        return identity(id)
+                .filter(member -> member.protocolVersion() <= NodeIdentity.OLDEST_PROTOCOL_VERSION)
+                .isPresent();
+    }
+
     public List<NodeId> members() {
         return List.copyOf(peers.keySet());
     }

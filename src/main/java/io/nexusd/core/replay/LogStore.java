@@ -3,6 +3,7 @@ package io.nexusd.core.replay;
 import io.nexusd.codec.PackedCodec;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.cluster.Parts;
 import io.nexusd.core.store.OriginLog;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.core.store.Store;
@@ -20,8 +21,10 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -51,7 +54,7 @@ final class LogStore {
 
     private final OriginLog own;
 
-    /** Creates a store that asks {@code isRouted} whether this node forwards the messages of filters to a peer. */
+    /** Creates a store that asks {@code isRouted} whether this node passes the messages of filters to a peer, or to its own subscriptions. */
     LogStore(NotePeers peers, Store store, BiPredicate<NodeId, List<String>> isRouted) {
         this.peers = peers;
         this.clock = peers.clock();
@@ -131,10 +134,39 @@ final class LogStore {
 
     /** The routes to a peer have changed. */
     void onInterest(NodeId peer) {
-        if (completed.removeIf(request -> request.from().equals(peer) && !isRouted(request))) {
-            peers.send(peer, Note.newBuilder().setHole(true));
+        Set<String> unrouted = new LinkedHashSet<>();
+        completed.removeIf(request -> {
+            List<String> filters = request.fetch().getFiltersList();
+            boolean hasLostRoute = request.from().equals(peer) && !isRouted.test(peer, filters);
+            if (hasLostRoute) {
+                filters.stream()
+                        .filter(filter -> !isRouted.test(peer, List.of(filter)))
+                        .forEach(unrouted::add);
+            }
+            return hasLostRoute;
+        });
+        if (!unrouted.isEmpty()) {
+            reportUnrouted(peer, List.copyOf(unrouted));
         }
         waiting.removeIf(request -> request.from().equals(peer) && answer(request, false));
+    }
+
+    /** A hole makes all subscriptions of a node read again, and most filters go because their subscription has ended or moved. */
+    private void reportUnrouted(NodeId peer, List<String> filters) {
+        if (peers.isOfPreviousRelease(peer)) {
+            peers.send(peer, Note.newBuilder().setHole(true));
+            return;
+        }
+        for (List<String> part : Parts.of(filters, String::length, MAX_PAGE_BYTES / 4)) {
+            peers.send(
+                    peer,
+                    Note.newBuilder().setUnrouted(Wire.Unrouted.newBuilder().addAllFilters(part)));
+        }
+    }
+
+    /** Whether a subscription of this node has one of some filters. */
+    boolean isAnyWanted(List<String> filters) {
+        return filters.stream().anyMatch(filter -> isRouted.test(peers.self(), List.of(filter)));
     }
 
     /** Answers the fetches that have waited long enough; returns whether others wait. */

@@ -90,7 +90,7 @@ public final class ReplayNode {
     /**
      * Creates the state of a node that has just started.
      *
-     * @param isRouted whether this node forwards the messages of all these filters to a peer
+     * @param isRouted whether this node passes the messages of all these filters to a peer, or to its own subscriptions
      */
     public ReplayNode(
             NotePeers peers,
@@ -333,13 +333,19 @@ public final class ReplayNode {
 
     public void onNote(NodeId from, Note note) {
         switch (note.getKindCase()) {
-            case STATUS, AWARE, HOLE, FETCH, PAGE, BEQUEST, INHERITED, CLAIM, CLAIMED -> origins.setMute(from, false);
+            case STATUS, AWARE, HOLE, UNROUTED, FETCH, PAGE, BEQUEST, INHERITED, CLAIM, CLAIMED ->
+                origins.setMute(from, false);
             default -> {}
         }
         switch (note.getKindCase()) {
             case STATUS -> onStatus(from, note);
             case AWARE -> unaware.remove(from);
             case HOLE -> origins.onHole(from);
+            case UNROUTED -> {
+                if (logs.isAnyWanted(note.getUnrouted().getFiltersList())) {
+                    origins.onHole(from);
+                }
+            }
             case FETCH -> onFetch(from, note.getFetch());
             case PAGE -> {
                 news.witnesses.onPage(note.getPage().getId());

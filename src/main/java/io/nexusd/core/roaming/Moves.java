@@ -2,7 +2,6 @@ package io.nexusd.core.roaming;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.notes.Wire.AwaitSessions;
 import io.nexusd.proto.notes.Wire.SessionsContinued;
 import java.util.HashMap;
@@ -185,9 +184,7 @@ final class Moves {
     /** A node of the previous release ignores the question. */
     private boolean willNeverAnswer(NodeId holder) {
         return !holder.equals(peers.self())
-                && peers.identity(holder)
-                        .map(member -> member.protocolVersion() <= NodeIdentity.OLDEST_PROTOCOL_VERSION)
-                        .orElseGet(() -> !isAwaited.test(holder));
+                && (peers.isMember(holder) ? peers.isOfPreviousRelease(holder) : !isAwaited.test(holder));
     }
 
     long heldBytes() {

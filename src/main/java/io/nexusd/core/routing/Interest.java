@@ -36,6 +36,10 @@ final class Interest {
         return isChanged;
     }
 
+    boolean hasAll(List<String> filters) {
+        return subscriptionsByFilter.keySet().containsAll(filters);
+    }
+
     LocalInterest snapshot() {
         List<String> filters = List.copyOf(subscriptionsByFilter.keySet());
         return new LocalInterest(filters, Crc64.ofLines(filters), revision);

@@ -88,6 +88,7 @@ public final class RouterVerticle extends VerticleBase {
     private EarlyPublishes early;
     private RetainedDrain retainedDrain;
     private RoamingService roaming;
+    private LocalSubscriptions subscriptions;
     private Takeovers takeovers;
     private RemoteCommits commits;
     private CommitReports commitReports;
@@ -151,7 +152,7 @@ public final class RouterVerticle extends VerticleBase {
         confirmations = new Confirmations(
                 vertx, bus, notes.peers(), () -> settings.node().name());
         confirmations.listen();
-        replay = new ReplayService(bus, meters, notes, routes::isRouted, store, settings, this::balance);
+        replay = new ReplayService(bus, meters, notes, this::isRouted, store, settings, this::balance);
         storeMemory = new StoreMemory(bus.memory(), store, replay.node(), settings.history());
         JobOutlet outlet = new JobOutlet(
                 bus,
@@ -162,8 +163,7 @@ public final class RouterVerticle extends VerticleBase {
                 confirmations::onJobSettled,
                 job -> onRouted(job, true, 1, 0));
         jobs = new JobService(bus.memory(), notes, disk, routes, outlet, meters, settings);
-        LocalSubscriptions subscriptions =
-                new LocalSubscriptions(vertx, bus, self, meters, routes, retained, replay.node()::start, jobs);
+        subscriptions = new LocalSubscriptions(vertx, bus, self, meters, routes, retained, replay.node()::start, jobs);
         UnreachablePeers unreachable = new UnreachablePeers(
                 notes.peers(), new UnreachableReports(meters, replay.node(), subscriptions.interest()));
         roaming = new RoamingService(
@@ -245,6 +245,10 @@ public final class RouterVerticle extends VerticleBase {
                         jobs.restore().compose(v -> early.restore()).compose(v -> roaming.restore(takeovers::onStored)))
                 .compose(v -> retained.load(
                         disk, () -> notes.when(() -> notes.peers().joining().isSettled(false))));
+    }
+
+    private boolean isRouted(NodeId node, List<String> filters) {
+        return node.equals(self) ? subscriptions.interest().hasAll(filters) : routes.isRouted(node, filters);
     }
 
     private void listenToDrain() {

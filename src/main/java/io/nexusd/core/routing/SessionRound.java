@@ -2,7 +2,6 @@ package io.nexusd.core.routing;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.proto.notes.Wire.AwaitSessions;
 import io.nexusd.proto.notes.Wire.SessionsContinued;
 import java.util.HashSet;
@@ -110,12 +109,7 @@ final class SessionRound {
     }
 
     private boolean mayAnswer(NodeId member) {
-        return !peers.isRefused(member) && !ignoresQuestions(peers, member);
-    }
-
-    /** Whether a member is of the previous release. */
-    static boolean ignoresQuestions(NotePeers peers, NodeId member) {
-        return peers.identity(member).orElseThrow().protocolVersion() <= NodeIdentity.OLDEST_PROTOCOL_VERSION;
+        return !peers.isRefused(member) && !peers.isOfPreviousRelease(member);
     }
 
     void askIfDue() {

@@ -184,8 +184,7 @@ final class Takeover {
 
     private void advanceAll() {
         // A server of the previous release continues the sessions of a sidecar too, and cannot say so.
-        hasSuccessor |=
-                !hasDisk && peers.members().stream().anyMatch(member -> SessionRound.ignoresQuestions(peers, member));
+        hasSuccessor |= !hasDisk && peers.members().stream().anyMatch(peers::isOfPreviousRelease);
         if (ofAll.isComplete() && hasSuccessor) {
             isOver = true;
             complete(covered, Optional.empty());

@@ -35,6 +35,7 @@ final class NoteRights {
         rule(KindCase.STATUS, LogNotes::statusFrom, PASS);
         rule(KindCase.AWARE, PASS, PASS);
         rule(KindCase.HOLE, PASS, PASS);
+        rule(KindCase.UNROUTED, PASS, PASS);
         rule(KindCase.FETCH, LogNotes::fetchFrom, PASS);
         rule(KindCase.PAGE, LogNotes::pageFrom, LogNotes::pageTo);
         rule(KindCase.BEQUEST, LogNotes::bequestFrom, REFUSE);
