@@ -3579,11 +3579,12 @@ func (x *ListDurablesRequest) GetPrefix() string {
 	return ""
 }
 
-// Extension.
+// Extension: at most 1000 names, each cut after 200 characters.
 type ListDurablesResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// At most 1000, each cut after 200 characters. Those without a stream come first, and of these the one that had a stream last.
-	Names         []string `protobuf:"bytes,1,rep,name=names,proto3" json:"names,omitempty"`
+	// The names without a stream. The one that had a stream last comes first.
+	Away          []string `protobuf:"bytes,1,rep,name=away,proto3" json:"away,omitempty"`
+	Connected     []string `protobuf:"bytes,2,rep,name=connected,proto3" json:"connected,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3618,9 +3619,16 @@ func (*ListDurablesResponse) Descriptor() ([]byte, []int) {
 	return file_nexusd_generated_sidecar_proto_rawDescGZIP(), []int{41}
 }
 
-func (x *ListDurablesResponse) GetNames() []string {
+func (x *ListDurablesResponse) GetAway() []string {
 	if x != nil {
-		return x.Names
+		return x.Away
+	}
+	return nil
+}
+
+func (x *ListDurablesResponse) GetConnected() []string {
+	if x != nil {
+		return x.Connected
 	}
 	return nil
 }
@@ -4346,9 +4354,10 @@ const file_nexusd_generated_sidecar_proto_rawDesc = "" +
 	"\n" +
 	"message_id\x18\x01 \x01(\tR\tmessageId\"-\n" +
 	"\x13ListDurablesRequest\x12\x16\n" +
-	"\x06prefix\x18\x01 \x01(\tR\x06prefix\",\n" +
-	"\x14ListDurablesResponse\x12\x14\n" +
-	"\x05names\x18\x01 \x03(\tR\x05names\">\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"H\n" +
+	"\x14ListDurablesResponse\x12\x12\n" +
+	"\x04away\x18\x01 \x03(\tR\x04away\x12\x1c\n" +
+	"\tconnected\x18\x02 \x03(\tR\tconnected\">\n" +
 	"\x0eBacklogRequest\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x16\n" +
 	"\x06filter\x18\x02 \x01(\tR\x06filter\"\xab\x01\n" +

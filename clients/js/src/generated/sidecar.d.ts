@@ -1124,14 +1124,16 @@ export namespace nexusd {
         class ListDurablesResponse {
             constructor(properties?: nexusd.sidecar.ListDurablesResponse.$Properties);
             $unknowns?: Uint8Array[];
-            names: string[];
+            away: string[];
+            connected: string[];
             static encode(message: nexusd.sidecar.ListDurablesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): nexusd.sidecar.ListDurablesResponse & nexusd.sidecar.ListDurablesResponse.$Shape;
         }
 
         namespace ListDurablesResponse {
             interface $Properties {
-                names?: (string[]|null);
+                away?: (string[]|null);
+                connected?: (string[]|null);
                 $unknowns?: Uint8Array[];
             }
             type $Shape = nexusd.sidecar.ListDurablesResponse.$Properties;

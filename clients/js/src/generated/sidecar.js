@@ -5335,14 +5335,16 @@ $root.nexusd = (function() {
         sidecar.ListDurablesResponse = (function() {
 
             var ListDurablesResponse = function (properties) {
-                this.names = [];
+                this.away = [];
+                this.connected = [];
                 if (properties)
                     for (var keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
             };
 
-            ListDurablesResponse.prototype.names = $util.emptyArray;
+            ListDurablesResponse.prototype.away = $util.emptyArray;
+            ListDurablesResponse.prototype.connected = $util.emptyArray;
 
             ListDurablesResponse.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -5351,9 +5353,12 @@ $root.nexusd = (function() {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.names != null && message.names.length)
-                    for (var i = 0; i < message.names.length; ++i)
-                        writer.uint32(10).string(message.names[i]);
+                if (message.away != null && message.away.length)
+                    for (var i = 0; i < message.away.length; ++i)
+                        writer.uint32(10).string(message.away[i]);
+                if (message.connected != null && message.connected.length)
+                    for (var i = 0; i < message.connected.length; ++i)
+                        writer.uint32(18).string(message.connected[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (var i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -5390,9 +5395,17 @@ $root.nexusd = (function() {
                     case 1: {
                             if (wireType !== 2)
                                 break;
-                            if (!(message.names && message.names.length))
-                                message.names = [];
-                            message.names.push(reader.stringVerify());
+                            if (!(message.away && message.away.length))
+                                message.away = [];
+                            message.away.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.connected && message.connected.length))
+                                message.connected = [];
+                            message.connected.push(reader.stringVerify());
                             continue;
                         }
                     }

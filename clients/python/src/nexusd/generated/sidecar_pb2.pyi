@@ -647,10 +647,12 @@ class ListDurablesRequest(_message.Message):
     def __init__(self, prefix: _Optional[str] = ...) -> None: ...
 
 class ListDurablesResponse(_message.Message):
-    __slots__ = ("names",)
-    NAMES_FIELD_NUMBER: _ClassVar[int]
-    names: _containers.RepeatedScalarFieldContainer[str]
-    def __init__(self, names: _Optional[_Iterable[str]] = ...) -> None: ...
+    __slots__ = ("away", "connected")
+    AWAY_FIELD_NUMBER: _ClassVar[int]
+    CONNECTED_FIELD_NUMBER: _ClassVar[int]
+    away: _containers.RepeatedScalarFieldContainer[str]
+    connected: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, away: _Optional[_Iterable[str]] = ..., connected: _Optional[_Iterable[str]] = ...) -> None: ...
 
 class BacklogRequest(_message.Message):
     __slots__ = ("group", "filter")

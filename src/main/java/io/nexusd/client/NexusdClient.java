@@ -364,16 +364,13 @@ public final class NexusdClient implements AutoCloseable {
         return retained.problems();
     }
 
-    /**
-     * Lists the durable subscriptions of this principal whose names begin with a prefix, on the nodes that answer. Those without a subscriber
-     * come first, and of these the one that had a subscriber last.
-     */
-    public CompletionStage<List<String>> listDurablesAsync(String prefix) {
+    /** Lists the durable subscriptions of this principal whose names begin with a prefix, on the nodes that answer. */
+    public CompletionStage<DurableNames> listDurablesAsync(String prefix) {
         ListDurablesRequest request =
                 ListDurablesRequest.newBuilder().setPrefix(prefix).build();
         return loop.stages()
                 .relay(retained.run(() -> retained.ask("ListDurables", request, ListDurablesResponse.parser())
-                        .thenApply(response -> List.copyOf(response.getNamesList()))));
+                        .thenApply(response -> new DurableNames(response.getAwayList(), response.getConnectedList()))));
     }
 
     /**

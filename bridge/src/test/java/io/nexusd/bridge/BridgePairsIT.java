@@ -4,6 +4,7 @@ import static io.nexusd.testkit.TestBridge.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.client.DurableNames;
 import io.nexusd.client.Message;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.testkit.LongRun;
@@ -141,9 +142,42 @@ class BridgePairsIT {
                 client.publish("more/0", "x");
                 await().atMost(PATIENCE).until(() -> nats.size("ALL") == 101);
             }
-            assertThat(client.listDurablesAsync("bridge/").toCompletableFuture().join())
-                    .hasSize(1);
+            DurableNames names = subscriptionsOfBridges(client);
+            assertThat(names.away().size() + names.connected().size()).isOne();
         }
+    }
+
+    @Test
+    void shouldLeaveARunningBridgeWithTheSameNameAndRouteItsSubscription() throws IOException {
+        String route = """
+                routes:
+                  out:
+                    topics: [{from: "%s/+", to: "all.{1}"}]
+                """;
+        try (TestDaemon daemon = TestBridge.startDaemon();
+                NexusdClient client = connect(daemon);
+                TestDaemon first = bridge("same", daemon, "default", route.formatted("load"))
+                        .start()
+                        .awaitReady();
+                TestDaemon second = new TestBridge(
+                                Files.createDirectory(directory.resolve("other")), "same", daemon, "default")
+                        .configure("engines.nats.servers: " + nats.address() + "\n" + route.formatted("more"))
+                        .start()
+                        .awaitReady()) {
+            await().atMost(PATIENCE)
+                    .until(() -> subscriptionsOfBridges(client).connected().size() == 2);
+
+            client.publish("load/0", "x");
+            client.publish("more/0", "x");
+
+            for (TestDaemon process : List.of(first, second)) {
+                await().atMost(PATIENCE).until(() -> ledger(process, "out").getLong("confirmed") == 1);
+            }
+        }
+    }
+
+    private static DurableNames subscriptionsOfBridges(NexusdClient client) {
+        return client.listDurablesAsync("bridge/").toCompletableFuture().join();
     }
 
     private static void publish(NexusdClient client, int from, int to) {

@@ -6,6 +6,7 @@ import io.nexusd.bridge.mapping.SinkMapper;
 import io.nexusd.bridge.model.BridgeSettings;
 import io.nexusd.bridge.model.BridgeSettings.RouteSettings;
 import io.nexusd.bridge.route.RouteStatus.Phase;
+import io.nexusd.client.DurableNames;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.client.ReceivedMessage;
 import io.nexusd.client.Subscribe;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class SinkRoute implements Route {
     private static final Logger LOG = LoggerFactory.getLogger(SinkRoute.class);
     private static final String REFUSAL = "the daemon refuses the subscription: ";
+    private static final DurableNames NO_NAMES = new DurableNames(List.of(), List.of());
 
     private final RouteSettings settings;
     private final String name;
@@ -70,22 +72,27 @@ public final class SinkRoute implements Route {
                         onRefused(failure, this::findSubscription);
                     } else {
                         // A daemon of release 0.6 cannot list them.
-                        subscribe(options().durable(chooseName(prefix, failure == null ? existing : List.of())));
+                        subscribe(options().durable(chooseName(prefix, failure == null ? existing : NO_NAMES)));
                     }
                 }));
     }
 
-    private String chooseName(String prefix, List<String> existing) {
+    /** A subscription that has a subscriber and other filters belongs to another bridge with the same name and route. */
+    private String chooseName(String prefix, DurableNames existing) {
         // Release 0.6 looks only for this name, and tells two bridges with the same name and route apart by it.
         String usual = prefix + settings.windowMessages() + "/" + Long.toHexString(Crc64.ofLines(settings.filters()));
-        String chosen = existing.isEmpty() || existing.contains(usual) ? usual : existing.getFirst();
-        if (existing.size() > 1) {
+        List<String> away = existing.away();
+        boolean hasUsual = away.contains(usual) || existing.connected().contains(usual);
+        String chosen = hasUsual || away.isEmpty() ? usual : away.getFirst();
+        List<String> others =
+                away.stream().filter(other -> !other.equals(chosen)).toList();
+        if (!others.isEmpty()) {
             LOG.warn(
-                    "the route has further durable subscriptions, which collect messages route={} used={} all={}; unless"
+                    "the route has further durable subscriptions, which collect messages route={} used={} others={}; unless"
                             + " another bridge reads them, remove them with DURABLES DELETE",
                     name,
                     chosen,
-                    existing);
+                    others);
         }
         return chosen;
     }

@@ -13,6 +13,7 @@ import io.nexusd.security.Caller;
 import io.nexusd.transport.grpc.GrpcMethod;
 import io.vertx.core.Future;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /** The method with which an application finds its own durable subscriptions. It needs no right of an operator, since names are private. */
@@ -26,14 +27,26 @@ public record OwnDurables(Bus bus) {
     private Future<ListDurablesResponse> list(Caller caller, ListDurablesRequest request) {
         return Future.succeededFuture(request.getPrefix())
                 .compose(prefix -> bus.request(Roaming.DURABLES, selection(caller, prefix)))
-                .map(found -> ListDurablesResponse.newBuilder()
-                        .addAllNames(found.getDurablesList().stream()
-                                .sorted(Comparator.comparing(Durable::getConnected)
-                                        .thenComparingLong(Durable::getSinceMs))
-                                .map(Durable::getName)
-                                .distinct()
-                                .toList())
-                        .build());
+                .map(found -> response(found.getDurablesList()));
+    }
+
+    /** Two nodes may report a name that is moving. It counts as connected if either says so. */
+    private static ListDurablesResponse response(List<Durable> found) {
+        List<String> connected = found.stream()
+                .filter(Durable::getConnected)
+                .map(Durable::getName)
+                .distinct()
+                .toList();
+        List<String> away = found.stream()
+                .sorted(Comparator.comparingLong(Durable::getSinceMs))
+                .map(Durable::getName)
+                .filter(name -> !connected.contains(name))
+                .distinct()
+                .toList();
+        return ListDurablesResponse.newBuilder()
+                .addAllAway(away)
+                .addAllConnected(connected)
+                .build();
     }
 
     private static RollCall selection(Caller caller, String prefix) {
