@@ -6,6 +6,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.StatusRuntimeException;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
@@ -119,7 +120,15 @@ class RandomOutageSimulationTest {
             // While the only node of a session is down, nothing stores messages for it.
             boolean isKept = Stream.of("nexusd_mqtt_sessions", "nexusd_durable_subscriptions")
                     .allMatch(gauge -> serving.stream().anyMatch(node -> node.metric(gauge) > 0));
-            client.publish("t/a", text);
+            try {
+                client.publish("t/a", text);
+            } catch (StatusRuntimeException e) {
+                // A node that is down may have the current copy of a session.
+                assertThat(serving)
+                        .as("the nodes that run at %s", e)
+                        .hasSizeLessThan(sim.nodes().size());
+                assertThat(e).hasMessageContaining("the message is unconfirmed");
+            }
             sim.note("published " + text);
             if (isKept) {
                 messages.add(text);
