@@ -28,7 +28,7 @@ enum Excuse {
             "The exceptions are a network partition, a node that is frozen for `discovery.peer-timeout-ms`"),
     DUPLICATE_IN_PARTITION(
             "operating/failures.md",
-            "Each side may accept the same deduplication id, so a publish that is answered as a duplicate may still run on the other side."),
+            "Each side may accept the same deduplication id once, so the job may run on both sides, even if a repeated publish was answered as a duplicate."),
     OPTIONS_WITHOUT_SUCCESSOR(
             "operating/failures.md",
             "If a server without a working disk ends while no other server can take over, its deduplication ids, the pauses of its groups and the order of its keys are forgotten."),
