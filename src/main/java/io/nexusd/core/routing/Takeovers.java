@@ -305,7 +305,7 @@ final class Takeovers implements SessionRound.Questions {
     }
 
     private void review(NodeId holder, Takeover takeover) {
-        boolean isRecent = takeover.ageNs() < (unmet.contains(holder) ? MEETING_NS : RETURN_NS);
+        boolean isRecent = takeover.ageNs() < (unmet.contains(holder) ? MEETING_NS : returnNs(takeover));
         if (isRecent && takeover.hasDisk() && !unmet.contains(holder)) {
             // A server without a mirror reads the origin logs itself when it has restarted.
             peers.joining().onSessionsWait();
@@ -315,6 +315,14 @@ final class Takeovers implements SessionRound.Questions {
         } else if (!isRecent || (!peers.waves().dependsOnRelays() && !unmet.contains(holder))) {
             takeover.watch();
         }
+    }
+
+    /** In a mesh without disks, no node can restart with a session, so the publishers wait only for a takeover. */
+    private long returnNs(Takeover takeover) {
+        boolean hasAnyDisk = takeover.hasDisk()
+                || Stream.concat(Stream.of(peers.self()), peers.members().stream())
+                        .anyMatch(this::isServerWithDisk);
+        return hasAnyDisk ? RETURN_NS : Takeover.WAIT_NS;
     }
 
     private boolean hasLapsed(NodeId holder, Takeover takeover) {
