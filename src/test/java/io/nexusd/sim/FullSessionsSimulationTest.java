@@ -139,6 +139,47 @@ class FullSessionsSimulationTest {
         assertGets(sim, 0, durable("index", "t"), confirmed);
     }
 
+    @ParameterizedTest(name = "on node {0}")
+    @ValueSource(ints = {0, 1})
+    void shouldBeFullBeforeTheDiskIfTheMemoryIsLarger(int home) {
+        Simulation sim = mesh(2).set("memory.limit-bytes", 3 * DISK_BYTES);
+        sim.node(1).set("node.role", "sidecar");
+        sim.up();
+        sim.grpc(sim.node(home))
+                .subscribe(durable("slow", "t").setAckMode(AckMode.ACK_EXPLICIT).setAckTimeoutMs(0));
+        leaveDurable(sim, 0, durable("other", "u"));
+        GrpcClient publisher = sim.node(1).client();
+
+        fill(publisher, "t");
+
+        assertThat(refusal(publisher, "t", "m")).contains("'slow'");
+        assertThat(refusal(sim.node(0).client(), "u", "m")).isEmpty();
+    }
+
+    @Test
+    void shouldEndNoAbsentSessionWhoseBacklogHasYetToLeaveTheMemory() {
+        Simulation sim = mesh(1).set("memory.limit-bytes", 3 * DISK_BYTES).set("data.max-bytes", 20 * DISK_BYTES);
+        sim.up();
+        int devices = 4;
+        int each = 300;
+        for (int device = 0; device < devices; device++) {
+            leaveSession(sim, 0, "valve-" + device, "t/" + device);
+            for (int i = 0; i < each; i++) {
+                assertThat(refusal(sim.node(0).client(), "t/" + device, i + PADDING))
+                        .isEmpty();
+            }
+        }
+
+        sim.node(0).stop();
+        sim.set("data.max-bytes", 3 * DISK_BYTES).up().run(ofSeconds(5));
+
+        for (int device = 0; device < devices; device++) {
+            MqttDevice valve = sim.mqtt(0);
+            assertThat(valve.connect("valve-" + device).isSessionPresent()).isTrue();
+            sim.untilAsserted(() -> assertThat(trimmed(valve.texts())).isEqualTo(numbers(0, each)));
+        }
+    }
+
     @Test
     void shouldLeaveRoomForTheSubscriptionsOfOtherTopics() {
         Simulation sim = mesh(1).up();

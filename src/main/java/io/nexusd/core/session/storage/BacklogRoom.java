@@ -8,18 +8,24 @@ import io.nexusd.core.memory.Shares;
  * The memory for the messages of the stored sessions of a node, at one moment.
  *
  * @param usedBytes counts a message once, however many sessions have it
+ * @param memoryBytes what the memory could take. The capacity is less if a disk could not take as much
  */
-public record BacklogRoom(long capacityBytes, long usedBytes) {
+public record BacklogRoom(long capacityBytes, long usedBytes, long memoryBytes) {
     /** Sessions get this part of the memory limit whatever jobs and retained messages hold. */
     private static final int GUARANTEED_DIVISOR = 16;
 
-    /** Returns the room that a budget leaves, in which the used bytes are charged already. */
-    static BacklogRoom of(MemoryBudget budget, long usedBytes, boolean isAtKeeper) {
+    BacklogRoom(long capacityBytes, long usedBytes) {
+        this(capacityBytes, usedBytes, capacityBytes);
+    }
+
+    /** Returns the room that a budget leaves, in which the used bytes are charged already, and that the disk has for their rows. */
+    static BacklogRoom of(MemoryBudget budget, long usedBytes, long rowBytes, boolean isAtKeeper) {
         // A keeper of the same size stores a quarter of its limit for one node. A session is to be full before its
         // keeper declines it.
         long maxBytes = isAtKeeper ? budget.limit() / 16 * 5 : Shares.storedSessions(budget.limit());
         long available = Math.max(budget.limit() / GUARANTEED_DIVISOR, usedBytes + budget.room(Holder.RETAINED));
-        return new BacklogRoom(Math.min(maxBytes, available), usedBytes);
+        long memoryBytes = Math.min(maxBytes, available);
+        return new BacklogRoom(Math.min(memoryBytes, rowBytes), usedBytes, memoryBytes);
     }
 
     /** What one session may hold at present. */
@@ -58,9 +64,9 @@ public record BacklogRoom(long capacityBytes, long usedBytes) {
         return capacityBytes / 16;
     }
 
-    /** Whether messages in transit have taken a quarter more than the capacity. */
+    /** Whether messages in transit have taken a quarter more than the memory. */
     private boolean isOverrun() {
-        return usedBytes > capacityBytes + capacityBytes / 4;
+        return usedBytes > memoryBytes + memoryBytes / 4;
     }
 
     /** The used part of what a single session may hold. No session is full below 1. */

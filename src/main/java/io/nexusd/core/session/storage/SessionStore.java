@@ -13,6 +13,7 @@ import io.nexusd.codec.SessionRowCodec.Head;
 import io.nexusd.codec.SessionRowCodec.Node;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.core.memory.Account;
+import io.nexusd.core.memory.Heap;
 import io.nexusd.core.memory.Holder;
 import io.nexusd.core.memory.Shares;
 import io.nexusd.core.session.storage.StoredMessages.Stored;
@@ -86,6 +87,9 @@ public final class SessionStore {
 
     /** The size of the volume; 0 unless the sessions are on the disk of this node. */
     private long volumeBytes;
+
+    /** The room on the disk for the messages that are in memory too. */
+    private long rowBytes = Long.MAX_VALUE;
 
     private boolean isNodeChanged;
     /** Null except during the load. */
@@ -273,7 +277,7 @@ public final class SessionStore {
         if (load == null) {
             bus.memory().setStored(messages.queuedBytes());
         }
-        return BacklogRoom.of(bus.memory(), messages.queuedBytes(), isRemote);
+        return BacklogRoom.of(bus.memory(), messages.queuedBytes(), rowBytes, isRemote);
     }
 
     /** The used part of what a single session may have in pages; see {@link BacklogRoom#fill}. Only while sessions are stored. */
@@ -282,13 +286,14 @@ public final class SessionStore {
     }
 
     /**
-     * Sessions get half of the directory, so that a full one leaves room for all other data. The messages in memory have rows too, and pages get the
-     * rest. Half of a small volume is for the copies of other servers.
+     * Sessions get half of the directory, so that a full one leaves room for all other data. The messages in memory have rows too, which get a quarter
+     * of that however large the memory is, and pages get the rest. Half of a small volume is for the copies of other servers.
      */
     public void setLimits(Settings.Data limits) {
-        long sessionBytes = Math.min(limits.maxBytes(), volumeBytes / 2) / 2;
-        pages.setCapacity(
-                Math.max(0, sessionBytes - Shares.storedSessions(bus.memory().limit())));
+        long sessionBytes = (isRemote ? limits.maxBytes() : Math.min(limits.maxBytes(), volumeBytes / 2)) / 2;
+        rowBytes = Math.max(sessionBytes / 4, Shares.storedSessions(Heap.MIN_LIMIT_BYTES));
+        long inMemory = Math.min(rowBytes, Shares.storedSessions(bus.memory().limit()));
+        pages.setCapacity(isRemote ? 0 : Math.max(0, sessionBytes - inMemory));
     }
 
     /** The sender deletes a page that is done, so that answer follows the commit. */
