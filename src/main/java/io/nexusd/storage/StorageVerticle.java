@@ -35,6 +35,9 @@ public final class StorageVerticle extends VerticleBase {
             true,
             Map.of());
 
+    /** The verticles of a node stop at the same time, so others may still ask. That is no fault of the disk. */
+    private static final String CLOSED = "the data directory is closed";
+
     /** A directory that is full may change between refusing and accepting with every commit. */
     private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -146,6 +149,9 @@ public final class StorageVerticle extends VerticleBase {
     }
 
     private Future<Optional<String>> commit(Storage.Changes changes) {
+        if (isStopped) {
+            return Future.succeededFuture(Optional.of(CLOSED));
+        }
         long beganMs = MonotonicClock.nowMs();
         boolean isTight = !room.equals(Storage.Room.ENOUGH);
         return watched(() -> {
@@ -169,7 +175,7 @@ public final class StorageVerticle extends VerticleBase {
 
     private Future<Storage.Page> read(Storage.Table table, Callable<List<Database.Entry>> rows) {
         if (isStopped) {
-            return Future.failedFuture("the data directory is closed");
+            return Future.failedFuture(CLOSED);
         }
         return watched(() -> new Storage.Page(RowCodec.decode(table, rows.call())))
                 .andThen(result -> {
