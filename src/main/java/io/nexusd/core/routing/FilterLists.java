@@ -14,8 +14,8 @@ final class FilterLists {
     static List<String> compare(
             List<String> before, List<String> after, Consumer<String> removed, Consumer<String> added) {
         List<String> changed = new ArrayList<>();
-        difference(before, after, removed.andThen(changed::add));
-        difference(after, before, added.andThen(changed::add));
+        Utf8Order.without(before, after).forEach(removed.andThen(changed::add));
+        Utf8Order.without(after, before).forEach(added.andThen(changed::add));
         return changed;
     }
 
@@ -27,19 +27,5 @@ final class FilterLists {
             }
         }
         return filters;
-    }
-
-    /** Finds the elements of an ordered list that another ordered list does not have, in one pass over both. */
-    private static void difference(List<String> list, List<String> other, Consumer<String> found) {
-        int at = 0;
-        for (String one : list) {
-            int order = -1;
-            while (at < other.size() && (order = Utf8Order.INSTANCE.compare(other.get(at), one)) < 0) {
-                at++;
-            }
-            if (at == other.size() || order != 0) {
-                found.accept(one);
-            }
-        }
     }
 }

@@ -14,21 +14,6 @@ final class FilterLists {
 
     private FilterLists() {}
 
-    /** The filters of the list that the other one does not have. */
-    static List<String> without(List<String> list, List<String> other) {
-        List<String> rest = new ArrayList<>();
-        int at = 0;
-        for (String filter : list) {
-            while (at < other.size() && Utf8Order.INSTANCE.compare(other.get(at), filter) < 0) {
-                at++;
-            }
-            if (at == other.size() || !other.get(at).equals(filter)) {
-                rest.add(filter);
-            }
-        }
-        return rest;
-    }
-
     static List<String> union(List<String> list, List<String> other) {
         List<String> union = new ArrayList<>(list.size() + other.size());
         int at = 0;

@@ -5,6 +5,7 @@ import io.nexusd.mesh.gossip.MembershipEvent.InterestAwaited;
 import io.nexusd.mesh.gossip.MembershipEvent.InterestChanged;
 import io.nexusd.model.Crc64;
 import io.nexusd.model.NodeId;
+import io.nexusd.model.Utf8Order;
 import io.nexusd.proto.mesh.GossipFrame.InterestChange;
 import io.nexusd.proto.mesh.GossipFrame.InterestOffer;
 import io.nexusd.proto.mesh.GossipFrame.InterestRequest;
@@ -35,8 +36,8 @@ final class InterestSpread {
 
     /** The rumour that takes other nodes from one revision of an interest to the next. */
     static Rumour difference(NodeInterest before, NodeInterest after) {
-        List<String> added = FilterLists.without(after.filters(), before.filters());
-        List<String> removed = FilterLists.without(before.filters(), after.filters());
+        List<String> added = Utf8Order.without(after.filters(), before.filters());
+        List<String> removed = Utf8Order.without(before.filters(), after.filters());
         boolean fits = FilterLists.endWithin(added, 0, MAX_CHANGE_BYTES) == added.size()
                 && FilterLists.endWithin(removed, 0, MAX_CHANGE_BYTES) == removed.size();
         return fits
@@ -103,7 +104,7 @@ final class InterestSpread {
             return false;
         }
         List<String> filters = FilterLists.union(
-                FilterLists.without(member.interest().filters(), change.getRemovedList()), change.getAddedList());
+                Utf8Order.without(member.interest().filters(), change.getRemovedList()), change.getAddedList());
         if (Crc64.ofLines(filters) != change.getHash()) {
             return false;
         }
