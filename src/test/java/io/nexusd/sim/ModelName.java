@@ -24,9 +24,6 @@ final class ModelName {
     /** Within {@code history.linger-ms}. */
     private static final long LOGGED_NS = 25 * Reach.SECOND;
 
-    /** For this time, publishes fail while no server takes the name over. */
-    private static final long AWAITED_NS = 300 * Reach.SECOND;
-
     private final Simulation sim;
     private final Random random;
     private final Publisher publisher;
@@ -193,7 +190,7 @@ final class ModelName {
 
     /**
      * Whether a server has ended with the name, its successor has yet to read the directory, and the origin of a message need not have waited for
-     * that: the origin cannot have known the name, or the end is too long ago.
+     * that: the origin cannot have known the name.
      */
     private static boolean hasLeftTheNameUnknown(Reach servers, Daemon server, Publication message) {
         long atNs = message.sentNs;
@@ -205,7 +202,6 @@ final class ModelName {
         return isDown
                 && hasTheName(server.held)
                 && (servers.arrivalNs(message.origin.openNs) + Reach.REDIAL_NS > server.stopNs
-                        || !servers.isUndivided(server.stopNs, server.stopNs)
-                        || atNs - server.stopNs >= AWAITED_NS);
+                        || !servers.isUndivided(server.stopNs, server.stopNs));
     }
 }

@@ -149,6 +149,21 @@ class RemoteCommitSimulationTest {
     }
 
     @Test
+    void shouldSoonConfirmAgainIfNoDiskCanReturnWithTheSession() {
+        Simulation sim = new Simulation(1, 3).set("mqtt.port", 1883).up();
+        MqttDevice valve = sim.mqtt(0);
+        valve.connect("valve");
+        valve.subscribe("t");
+        valve.disconnect();
+        sim.run(ofSeconds(2));
+
+        sim.node(0).kill();
+        sim.run(ofSeconds(40));
+
+        assertThat(sim.node(1).client().publish("t", "x").getSuccess()).isTrue();
+    }
+
+    @Test
     void shouldSilenceNoDeviceOfVersion3Meanwhile() {
         Simulation sim = mesh(1, 1);
         leaveDurable(sim, 0);
