@@ -213,12 +213,14 @@ public final class DiskBacklog {
     void addAll(OwnedSegment owned, BitSet slots) {
         BitSet together = (BitSet) slots.clone();
         owned.segment.index().retainReady(together);
+        // The first job enters the segment into the sets of its group.
         together.clear(Math.max(0, together.nextSetBit(0)));
         BitSet singly = (BitSet) slots.clone();
         singly.andNot(together);
         singly.stream().forEach(slot -> add(owned, slot));
         if (!together.isEmpty()) {
             owned.waiting.or(together);
+            jobs += together.cardinality();
             countWaiting(byGroup.get(owned.segment.group()), owned, together.cardinality());
             together.and(owned.segment.head().offered());
             together.andNot(owned.known);
@@ -230,10 +232,12 @@ public final class DiskBacklog {
     BitSet removeAll(OwnedSegment owned) {
         BitSet all = owned.unloaded();
         BitSet together = (BitSet) owned.waiting.clone();
+        // The last job takes the segment out of the sets of its group.
         together.clear(Math.max(0, together.nextSetBit(0)));
         if (!together.isEmpty()) {
             setDoubtful(owned, together, false);
             owned.waiting.andNot(together);
+            jobs -= together.cardinality();
             countWaiting(byGroup.get(owned.segment.group()), owned, -together.cardinality());
         }
         owned.unloaded().stream().forEach(slot -> remove(owned, slot));
@@ -263,7 +267,6 @@ public final class DiskBacklog {
     }
 
     private void countWaiting(OfGroup group, OwnedSegment owned, int change) {
-        jobs += change;
         if (owned.segment.isOrdered()) {
             group.ordered += change;
         } else {
@@ -276,8 +279,7 @@ public final class DiskBacklog {
         changes.add(group.group);
         jobs += sign;
         revision += isOrdered ? 1 : 0;
-        group.plain += owned.waiting.get(slot) && !isOrdered ? sign : 0;
-        group.ordered += owned.waiting.get(slot) && isOrdered ? sign : 0;
+        countWaiting(group, owned, owned.waiting.get(slot) ? sign : 0);
         group.delayed += owned.delayed.get(slot) ? sign : 0;
         group.failed += owned.failed.get(slot) ? sign : 0;
         group.doubtful += owned.doubtful.get(slot) ? sign : 0;

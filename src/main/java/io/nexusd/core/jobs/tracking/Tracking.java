@@ -16,7 +16,6 @@ import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
-import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.SharedFilter;
 import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.JobQuestion;
@@ -132,9 +131,7 @@ public final class Tracking {
 
     public void onUp(NodeId member) {
         lostServers.onUp(member);
-        if (peers.identity(member)
-                .filter(node -> node.protocolVersion() <= NodeIdentity.OLDEST_PROTOCOL_VERSION)
-                .isPresent()) {
+        if (peers.isOfPreviousRelease(member)) {
             older.add(member);
         }
     }
