@@ -118,6 +118,37 @@ class EarlyPublishesSimulationTest {
     }
 
     @Test
+    void shouldRepeatAMessageOnlyForTheStoredSessionsThatLackIt() {
+        Simulation sim = afterPeerWith(durable());
+        SubscribeRequest.Builder moving = durable().setDurable("moving");
+        GrpcSubscription before = sim.node(1).client().subscribe(moving);
+        sim.node(1).client().publishNumbers("t", 0, 5);
+        before.awaitMessages(5);
+        sim.run(ofSeconds(2));
+        restart(sim, "stop");
+
+        sim.up(0).awaitMesh();
+        GrpcSubscription moved = sim.node(0).client().subscribe(moving);
+        GrpcSubscription plain = sim.node(0).client().subscribe(GrpcClient.awaiting("t"));
+        GrpcSubscription lacking = sim.node(0).client().subscribe(durable());
+        sim.run(ofSeconds(30));
+
+        assertThat(lacking.payloads()).isEqualTo(numbers(0, 5));
+        assertThat(moved.payloads()).isEmpty();
+        assertThat(plain.payloads()).isEmpty();
+    }
+
+    @Test
+    void shouldDeliverAMessageThatWasPublishedWithTheHeadersOfARepeatedOne() {
+        Simulation sim = servers().up();
+        GrpcSubscription plain = sim.node(0).client().subscribe(GrpcClient.awaiting("t"));
+
+        sim.node(1).client().publish(GrpcClient.message("t", "x").putHeaders("nexusd-repeats", "origin/1"));
+
+        assertThat(plain.awaitMessages(1).payloads()).containsExactly("x");
+    }
+
+    @Test
     void shouldRefuseOnlyMessagesWithoutAKnownReceiverWhenItsRoomIsFull() {
         Simulation sim = servers().set("history.log-bytes", 1024 * 1024).up(1);
         Subscriber subscriber = sim.subscriber("m", 1);

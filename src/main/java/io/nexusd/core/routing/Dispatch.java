@@ -20,6 +20,7 @@ import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobOptions;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.PresentValues;
+import io.nexusd.model.Repetition;
 import io.nexusd.model.Sender;
 import io.nexusd.telemetry.Spans;
 import java.util.ArrayList;
@@ -208,7 +209,8 @@ final class Dispatch {
                 ? envelope
                 : envelope.without(JobHeaders.REQUIRE_JOB)
                         .without(JobHeaders.RESEND_ID)
-                        .without(JobHeaders.TRACKED_BY);
+                        .without(JobHeaders.TRACKED_BY)
+                        .without(Repetition.HEADER);
     }
 
     /** What this node has against a publish. */

@@ -15,6 +15,7 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Packed;
+import io.nexusd.model.Repetition;
 import io.nexusd.model.Topic;
 import io.nexusd.proto.notes.Wire.Note;
 import io.vertx.core.Future;
@@ -198,7 +199,7 @@ final class EarlyPublishes implements Dispatch.Early, NoteExchange.Protocol {
         }
         List<Packed> part = earlier.subList(from, Math.min(earlier.size(), from + REPEATED_AT_ONCE));
         repeat.apply(part.stream()
-                        .map(message -> message.unpack().from(peers.self().value()))
+                        .map(message -> Repetition.by(peers.self(), message.unpack()))
                         .toList())
                 .onComplete(published -> {
                     if (published.succeeded() && published.result().refused().isEmpty()) {

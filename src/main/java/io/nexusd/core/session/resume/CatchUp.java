@@ -21,6 +21,7 @@ import io.nexusd.core.session.storage.Journal;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Loss;
 import io.nexusd.model.Position;
+import io.nexusd.model.Repetition;
 import io.nexusd.model.TopicCover;
 import io.nexusd.telemetry.Meters;
 import java.util.ArrayDeque;
@@ -595,7 +596,8 @@ public final class CatchUp {
             return false;
         }
         journal.onPassed(envelope);
-        return anticipated == null || anticipated.remove(envelope.messageId()) == null;
+        return (anticipated == null || anticipated.remove(envelope.messageId()) == null)
+                && Repetition.of(envelope).map(journal::lacks).orElse(true);
     }
 
     /** The subscription has got a message in another way. It does not get it again from a log or a link. */

@@ -11,6 +11,7 @@ import io.nexusd.core.session.storage.StoredMessages.Stored;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Position;
+import io.nexusd.model.Repetition;
 import io.nexusd.proto.notes.Wire.Title;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -265,6 +266,11 @@ public final class Journal implements SessionPages.Owner {
                 || (notesPassed
                         && passed.contains(message.source(), message.number())
                         && !pages.awaits(message.source(), message.number(), message.number()));
+    }
+
+    /** Whether the session is stored, and did not take a message in when that was first published. */
+    public boolean lacks(Repetition message) {
+        return isOn && !passed.contains(message.origin(), message.number());
     }
 
     /** The memory of its messages if no other session had them. */
