@@ -42,6 +42,11 @@ public final class Leases {
     /** Each may have an error of 1 KiB. */
     private static final int REMEMBERED_FAILURES = 512;
 
+    /** An id with its entry in a set; and a lease with its id and its entries in two maps. */
+    private static final int COMPLETED_BYTES = 128;
+
+    private static final int RETURNED_BYTES = 300;
+
     /** The first of the owners has granted it. Others have asked about it. */
     private record Lease(
             long id,
@@ -318,9 +323,11 @@ public final class Leases {
         ends.onReset(member);
     }
 
-    /** The memory of the ends that no owner has confirmed. */
+    /** The memory of the last deliveries, and of the ends that no owner has confirmed. */
     public long bytes() {
-        return ends.bytes(completed.size());
+        return ends.bytes(completed.size())
+                + (long) COMPLETED_BYTES * completed.size()
+                + (long) RETURNED_BYTES * Math.max(returned.size(), failedAt.size());
     }
 
     private static Predicate<JobId> isAskedBy(Inquire inquiry) {
