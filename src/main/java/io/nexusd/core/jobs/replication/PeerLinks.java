@@ -130,10 +130,21 @@ final class PeerLinks {
         partner = !isEnabled
                 ? null
                 : best(onDisk.and(PeerLink::isFit))
+                        .map(chosen -> unlessStarting(chosen, onDisk.and(PeerLink::isFit)))
                         .or(() -> best(onDisk.and(PeerLink::answers)))
                         .or(() -> best(link -> link.hasRoom() && link.isFit()))
                         .or(() -> best(link -> link.hasRoom() && link.answers()))
                         .orElse(null);
+    }
+
+    /** A server that has just started is busy with its directory and its comparisons. New jobs would wait behind these for seconds. */
+    private PeerLink unlessStarting(PeerLink chosen, Predicate<PeerLink> condition) {
+        boolean keepsPartner = partner != null
+                && peers.hasJustJoined(chosen.node)
+                && !peers.hasJustJoined(partner.node)
+                && isServer(partner.node)
+                && condition.test(partner);
+        return keepsPartner ? partner : chosen;
     }
 
     /** The best server that stays, is in reach and meets a condition. */

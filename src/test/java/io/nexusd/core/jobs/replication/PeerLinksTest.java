@@ -51,6 +51,20 @@ class PeerLinksTest extends PartsFixture {
     }
 
     @Test
+    void shouldChangeToAStartingServerOnlyAfterFiveSeconds() {
+        NodeId running = withDisk("b");
+        assertThat(links.partner().node).isEqualTo(running);
+        assertAfter(5 * SECOND, () -> !peers.hasJustJoined(running));
+
+        NodeId starting = withDisk("a");
+
+        assertAfter(5 * SECOND, () -> {
+            links.reconsider();
+            return links.partner().node.equals(starting);
+        });
+    }
+
+    @Test
     void shouldKeepLinksOnlyToMembers() {
         NodeId sidecar = TestPeers.add(peers, "sidecar", Rank.SIDECAR);
         assertThat(links.to(new NodeId("stranger"))).isNull();
