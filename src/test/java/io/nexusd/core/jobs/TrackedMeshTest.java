@@ -368,6 +368,22 @@ class TrackedMeshTest {
         assertThat(app.running()).containsExactly(next);
     }
 
+    @ParameterizedTest(name = "cancelled: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheStartButNotTheProgressOfAnAttemptThatHasNotSucceeded(boolean isCancelled) {
+        String id = submit(a);
+        app.worker(GROUP, 1);
+        progress(app, app.effects.leases.getFirst().id(), "half");
+        long startedMs = (isCancelled ? cancel(id) : state(id)).getStartedMs();
+        mesh.pass(SECOND);
+
+        app.end(Result.FAILED, 0);
+
+        assertThat(stage(id)).isEqualTo(isCancelled ? Stage.CANCELLED : Stage.FAILED);
+        assertThat(state(id).getStartedMs()).isPositive().isEqualTo(startedMs);
+        assertThat(state(id).hasProgress()).isFalse();
+    }
+
     @Test
     void shouldCancelJobsInMemoryAndOnDisk() {
         List<String> ids = backlog();

@@ -14,12 +14,12 @@ import io.nexusd.proto.jobs.TrackedState.Stage;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Derives the states of the tracked jobs that have not ended, and keeps what only their running attempts have. Does no I/O. Not thread-safe. */
+/** Derives the states of the tracked jobs that have not ended, and keeps what only their last attempts have. Does no I/O. Not thread-safe. */
 final class OpenStates {
     private static final int ATTEMPT_BYTES = 160;
 
-    /** The progress is null until the handler states one. */
-    private record Attempt(int number, long startedMs, JobData progress) {
+    /** The progress is null until the handler states one, and again when the attempt is over. */
+    private record Attempt(int number, long startedMs, JobData progress, boolean isRunning) {
         int bytes() {
             return ATTEMPT_BYTES + (progress == null ? 0 : progress.getSerializedSize());
         }
@@ -27,7 +27,7 @@ final class OpenStates {
 
     private final MeshClock clock;
     private final JobDisk disk;
-    private final Map<Job, Attempt> running = new HashMap<>();
+    private final Map<Job, Attempt> lastAttempts = new HashMap<>();
     private long bytes;
 
     OpenStates(MeshClock clock, JobDisk disk) {
@@ -36,32 +36,36 @@ final class OpenStates {
     }
 
     void onMoved(Job job) {
-        Attempt known = running.get(job);
+        Attempt known = lastAttempts.get(job);
         if (job.state() != Job.State.LEASED && job.state() != Job.State.DETACHED) {
-            set(job, null);
-        } else if (known == null || known.number() != job.attempts()) {
-            set(job, new Attempt(job.attempts(), disk.wallMs(), null));
+            set(
+                    job,
+                    known == null || !job.isOpen()
+                            ? null
+                            : new Attempt(known.number(), known.startedMs(), null, false));
+        } else if (known == null || !known.isRunning() || known.number() != job.attempts()) {
+            set(job, new Attempt(job.attempts(), disk.wallMs(), null, true));
         }
     }
 
     /** Returns whether the progress was taken. */
     boolean setProgress(Job job, JobData progress) {
-        Attempt known = running.get(job);
-        boolean isTaken = known != null && TrackedStates.isValidProgress(progress);
+        Attempt known = lastAttempts.get(job);
+        boolean isTaken = known != null && known.isRunning() && TrackedStates.isValidProgress(progress);
         if (isTaken) {
-            set(job, new Attempt(known.number(), known.startedMs(), progress));
+            set(job, new Attempt(known.number(), known.startedMs(), progress, true));
         }
         return isTaken;
     }
 
     private void set(Job job, Attempt attempt) {
-        Attempt before = attempt == null ? running.remove(job) : running.put(job, attempt);
+        Attempt before = attempt == null ? lastAttempts.remove(job) : lastAttempts.put(job, attempt);
         bytes += (attempt == null ? 0 : attempt.bytes()) - (before == null ? 0 : before.bytes());
     }
 
-    /** 0 unless a job, which may be null, is running. */
+    /** 0 unless a job, which may be null, has had an attempt since it came into the memory of this node. */
     long startedMs(Job job) {
-        Attempt known = running.get(job);
+        Attempt known = lastAttempts.get(job);
         return known == null ? 0 : known.startedMs();
     }
 
@@ -70,7 +74,7 @@ final class OpenStates {
                 .setAttempts(job.attempts())
                 .setStartedMs(startedMs(job))
                 .setStopping(job.isCancelled());
-        Attempt attempt = running.get(job);
+        Attempt attempt = lastAttempts.get(job);
         if (attempt != null && attempt.progress() != null) {
             state.setProgress(attempt.progress());
         }
