@@ -80,7 +80,7 @@ func (b *inbox) addEvent(ctx context.Context, event Event) {
 		if !event.Until.IsZero() {
 			attributes = append(attributes, "until", event.Until)
 		}
-		b.logger.Warn("nexusd: messages are missing", attributes...)
+		b.logger.Warn("nexusd: messages may be missing", attributes...)
 	case Dropped:
 		b.logger.Warn("nexusd: the daemon has dropped messages", "dropped", event.Dropped, "expired", event.Expired, "reason", event.Reason)
 	case Ended:

@@ -480,7 +480,8 @@ export class Subscription extends EventEmitter<SubscriptionEvents> implements As
   #onGap(missed: number | undefined, parts: readonly sidecar.IGap[]): void {
     this.#counts.missed += missed ?? 0;
     this.#counts.unknownGaps += missed === undefined ? 1 : 0;
-    const text = `${missed ?? 'an unknown number of'} messages for ${this.filters.join(', ')} are missing`;
+    const filters = this.filters.join(', ');
+    const text = missed === undefined ? `messages for ${filters} may be missing` : `${missed} messages for ${filters} are missing`;
     const extent = extentOf(parts);
     emitOrWarn(this, 'gap', { missed, filters: this.filters, ...extent }, parts.length > 0 ? `${text}: ${JSON.stringify(extent)}` : text);
   }

@@ -101,7 +101,7 @@ final class MessageStream {
                 return false;
             });
         } else if (event instanceof SubscriptionEvent.Gap gap) {
-            note("gap: " + (gap.missed() < 0 ? "an unknown number of" : gap.missed()) + " messages are missing"
+            note("gap: " + (gap.missed() < 0 ? "messages may be missing" : gap.missed() + " messages are missing")
                     + (gap.details().isEmpty() ? "" : " (" + Text.safe(gap.details()) + ")"));
         } else if (event instanceof SubscriptionEvent.Interrupted interrupted) {
             note("interrupted: " + Text.safe(interrupted.reason()) + "; reconnecting");

@@ -260,11 +260,11 @@ final class Feed implements SubscriberSink {
         if (notice instanceof Notice.BackpressureWarning warning && warning.dropped() > 0) {
             session.warn(
                     warning.cause() == Notice.BackpressureWarning.Cause.GAP
-                            ? "messages are missing, see nexusd_gaps_total"
+                            ? "messages may be missing, see nexusd_gaps_total"
                             : warning.dropped()
                                     + " messages were dropped because its queue is full (delivery.subscriber-queue-limit)");
         } else if (notice instanceof Notice.SubscriptionInfo info && info.gapDetected()) {
-            session.warn("messages were lost while its session moved, see nexusd_gaps_total");
+            session.warn("messages may have been lost while its session moved, see nexusd_gaps_total");
         }
     }
 
