@@ -228,12 +228,24 @@ class ReadmeExamplesIT {
         }
     }
 
-    @Test
-    void shouldDeliverTheJobOfALoopAgainUnlessItIsAcknowledged() throws IOException {
-        String example = blocks("docs/concepts/jobs.md", "python").stream()
-                .filter(block -> block.contains("job.ack()"))
+    private static String jobExampleWith(String text) throws IOException {
+        return blocks("docs/concepts/jobs.md", "python").stream()
+                .filter(block -> block.contains(text))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void shouldPrintTheResultAndTheStateOfATrackedJob() throws IOException {
+        try (TestDaemon daemon = TestDaemon.onLoopback("readme").start().awaitReady();
+                Program printed = start(daemon, python(jobExampleWith("client.submit(")), "")) {
+            assertThat(printed.awaitSuccess()).isEqualTo("a thumbnail\ndone\n");
+        }
+    }
+
+    @Test
+    void shouldDeliverTheJobOfALoopAgainUnlessItIsAcknowledged() throws IOException {
+        String example = jobExampleWith("job.ack()");
         String forgetful = example.replaceFirst(".*job\\.ack\\(\\).*\n", "").replace("ada@", "bob@");
         try (TestDaemon daemon = TestDaemon.onLoopback("readme").start().awaitReady();
                 NexusdClient client = NexusdClient.connect("127.0.0.1:" + daemon.appPort())) {
