@@ -34,7 +34,7 @@ final class Reach {
     private static String describeMesh(Settings settings) {
         if (IpAddress.isLoopback(settings.mesh().bind())) {
             return "this node is private: only nodes on this host can join it; for a mesh on the network, start each node with"
-                    + " --cluster NAME";
+                    + " --cluster NAME, and without a loopback address in --bind or mesh.bind";
         }
         String joining = staysSilent(settings)
                 ? "nodes on other hosts can dial this node, but find it by multicast only if its mesh has a name (--cluster NAME)"
