@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 @Simulated
 class PowerLossSimulationTest {
-    /** The power fails before the lease is on a disk. Other workers return sooner than the one that runs the job. */
+    /**
+     * The power fails before the lease is on a disk. Other workers return sooner than the one that runs the job. A restarted server only counts
+     * workers, and cannot tell new ones from those that return.
+     */
     @Test
     @KnownFailure("runs of the ordered job")
     void shouldKeepAnOrderedJobWithAWorkerThatReturnsLate() {
