@@ -212,23 +212,34 @@ class OutageSimulationTest {
 
     /** Leaves a name with 100 kB in each message. */
     private static void fill(Simulation sim, int node, int messages) {
-        GrpcClient client = sim.node(node).client();
-        client.pause(client.subscribe(Visits.named("n" + node, "of/" + node)).id());
-        numbers(0, messages).forEach(number -> client.publish("of/" + node, "x".repeat(100_000)));
+        fill(sim.node(node).client(), node, messages);
+    }
+
+    private static void fill(GrpcClient client, int name, int messages) {
+        client.pause(client.subscribe(Visits.named("n" + name, "of/" + name)).id());
+        numbers(0, messages).forEach(number -> client.publish("of/" + name, "x".repeat(100_000)));
     }
 
     @Test
     void shouldRefuseToStartWithTooLittleMemoryAndDeleteNothing() {
-        // Such a directory has no room for pages, so all messages are in memory.
-        Simulation sim = Visits.mesh(7, 1).set("data.max-bytes", 64 << 20).up();
-        fill(sim, 0, 350);
+        // Backlogs of this size get no pages on so large a node, so all messages are in memory.
+        Simulation sim = Visits.mesh(7, 1).memory(512 << 20).up();
+        int names = 5;
+        for (int name = 0; name < names; name++) {
+            fill(sim.node(0).client(), name, 70);
+        }
         sim.node(0).stop();
 
         assertThatThrownBy(() -> sim.memory(32 << 20).up()).rootCause().hasMessageContaining("memory.limit-bytes");
         sim.node(0).kill();
         sim.memory(48 << 20).set("delivery.subscriber-queue-limit", 5).up();
 
-        sim.node(0).client().subscribe(Visits.named("n0", "of/0")).awaitMessages(350);
+        for (int name = 0; name < names; name++) {
+            sim.node(0)
+                    .client()
+                    .subscribe(Visits.named("n" + name, "of/" + name))
+                    .awaitMessages(70);
+        }
         assertNoLoss(sim);
     }
 
