@@ -83,6 +83,44 @@ class KeysAfterFaultsSimulationTest {
         assertRememberedOnceADiskReturns("newest");
     }
 
+    private Publication publishOrdered() {
+        return sim.publisher(0)
+                .with(job -> job.orderKey("key"))
+                .publish("jobs/mail", 1)
+                .awaitConfirmed()
+                .publications()
+                .getFirst();
+    }
+
+    @ParameterizedTest(name = "the earlier job is done: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldWaitOnlyWhileAFormerStandbyHasEarlierJobsOfAKey(boolean isDone) {
+        start(3);
+        SimNode preferred = standbyOf(publishOrdered());
+        finishJobs();
+        preferred.stop();
+        sim.run(ofSeconds(2));
+        Publication earlier = publishOrdered();
+        SimNode former = standbyOf(earlier);
+        preferred.start();
+        sim.awaitMesh().run(Checker.SETTLE);
+        if (isDone) {
+            finishJobs();
+        }
+        Publication later = publishOrdered();
+        assertThat(standbyOf(later)).isEqualTo(preferred);
+        sim.run(ofSeconds(3));
+
+        List.of(sim.node(0), former).forEach(SimNode::kill);
+        Worker worker = sim.worker("workers", "jobs/#", survivor());
+        sim.run(ofSeconds(20));
+
+        assertThat(worker.done()).isEqualTo(isDone ? List.of(later) : List.of());
+        List.of(sim.node(0), former).forEach(SimNode::start);
+        sim.await("the later job", () -> worker.done().contains(later));
+        assertThat(worker.done()).isEqualTo(isDone ? List.of(later) : List.of(earlier, later));
+    }
+
     @Test
     void shouldKeepThePromisesThroughAPowerLossThatDestroysADiskAndAKillDuringADrain() {
         sim = new Simulation(1, 4);

@@ -469,31 +469,39 @@ public final class KeyHolders {
                 .build()));
     }
 
-    /** Tells the servers with disks which disks have the ids of some groups, as soon as the partner has acknowledged them. */
+    /** Tells the servers with disks which disks have the keys of some groups, as soon as the partner has acknowledged the ids. */
     private void stateKeepers(List<KeyClaim> some) {
         Optional<NodeId> partner = replication.idPartner();
         replication.durability().await(Durability.Scope.ADDITIONS, outcome -> {
             if (!partner.equals(replication.idPartner())) {
                 return;
             }
-            List<String> keepers = Stream.concat(Stream.of(peers.self()), partner.stream())
-                    .map(peers::name)
-                    .toList();
             List<NodeId> stored =
                     peers.members().stream().filter(peers.placement()::hasDisk).toList();
             for (KeyClaim claim : some) {
-                if (claim.isReady
-                        && claim.equals(claims.get(claim.group))
-                        && !keepers.equals(claim.holder.getKeepersList())) {
+                if (claim.equals(claims.get(claim.group)) && hasOtherKeepers(claim)) {
                     learn(claim.holder.toBuilder()
                             .setRevision(claim.holder.getRevision() + 1)
                             .clearKeepers()
-                            .addAllKeepers(keepers)
+                            .addAllKeepers(keepersOf(claim))
                             .build());
                     stored.forEach(server -> peers.send(server, note(claim, KeyNote.newBuilder())));
                 }
             }
         });
+    }
+
+    /** Older ordered jobs stay at a former partner. The present one does not know of them, and would start the later jobs of their keys. */
+    private List<String> keepersOf(KeyClaim claim) {
+        Optional<NodeId> partner =
+                replication.idPartner().filter(node -> whereabouts.isReplicaOfOrdered(claim.group, node));
+        return Stream.concat(Stream.of(peers.self()), partner.stream())
+                .map(peers::name)
+                .toList();
+    }
+
+    private boolean hasOtherKeepers(KeyClaim claim) {
+        return claim.isReady && disk.isOn() && !keepersOf(claim).equals(claim.holder.getKeepersList());
     }
 
     private void announce(KeyClaim claim) {
@@ -609,6 +617,7 @@ public final class KeyHolders {
             attendAll();
         }
         unsettled.forEach(claim -> reviews.request(claim.group));
+        List<KeyClaim> outdated = new ArrayList<>();
         for (String name : reviews.next()) {
             KeyClaim claim = claim(name);
             unsettled.add(claim);
@@ -625,6 +634,9 @@ public final class KeyHolders {
             } else if (isAnnouncementDue && isOwn(claim)) {
                 announce(claim);
             }
+            if (hasOtherKeepers(claim)) {
+                outdated.add(claim);
+            }
             claim.isWanted = false;
             claim.isLendingDue = true;
             warnIfStalled(claim);
@@ -632,6 +644,9 @@ public final class KeyHolders {
             if (claim.stalledTicks > 0 || (!isOwn(claim) && whereabouts.ownsIds(name))) {
                 reviews.request(name);
             }
+        }
+        if (!outdated.isEmpty()) {
+            stateKeepers(outdated);
         }
         isAnnouncementDue = false;
     }

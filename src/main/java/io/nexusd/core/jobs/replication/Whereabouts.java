@@ -190,6 +190,14 @@ public final class Whereabouts {
         return ordered;
     }
 
+    /** Whether this node owns all ordered jobs under a name of which it knows, and one other node is the replica of them all. */
+    public boolean isReplicaOfOrdered(String name, NodeId node) {
+        return totals.named(name).stream()
+                .filter(bucket -> isOrdered(bucket) && bucket.state.hasOpenJobs())
+                .allMatch(bucket ->
+                        bucket.state.isOwner() && bucket.state.target().equals(Optional.of(node)));
+    }
+
     /** The names of the groups with ordered segments, or with owned jobs that have ids. */
     public List<String> keyedNames() {
         return totals.all()
