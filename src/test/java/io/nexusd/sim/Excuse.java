@@ -17,7 +17,7 @@ enum Excuse {
             "operating/failures.md",
             "A retained message is lost if every node that has it ends before another node has fetched it, and no disk with it returns."),
     MESSAGE_ENDED_WITH_SESSION(
-            "operating/failures.md", "The messages that were on their way to the old session are lost with it."),
+            "operating/failures.md", "The messages that were on their way to such a session are lost with it."),
     SESSION_LOST("clients/mqtt.md", "a session without `data.dir` is lost"),
     SESSION_OUT_OF_REACH("clients/mqtt.md", "The client then gets a new session"),
     DURABLE_BUFFER_LOST("concepts/safety.md", "a server's own buffers need a data directory to survive a kill."),
