@@ -13,15 +13,19 @@ import io.nexusd.proto.jobs.TrackedState;
 import io.nexusd.proto.jobs.TrackedState.Stage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Derives the states of the tracked jobs that have not ended, and keeps what only their last attempts have. Does no I/O. Not thread-safe. */
 final class OpenStates {
     private static final int ATTEMPT_BYTES = 160;
 
-    /** The progress is null until the handler states one, and again when the attempt is over. */
-    private record Attempt(int number, long startedMs, JobData progress, boolean isRunning) {
+    private record Attempt(int number, long startedMs, Optional<JobData> progress, boolean isRunning) {
+        Attempt ended() {
+            return new Attempt(number, startedMs, Optional.empty(), false);
+        }
+
         int bytes() {
-            return ATTEMPT_BYTES + (progress == null ? 0 : progress.getSerializedSize());
+            return ATTEMPT_BYTES + progress.map(JobData::getSerializedSize).orElse(0);
         }
     }
 
@@ -38,13 +42,9 @@ final class OpenStates {
     void onMoved(Job job) {
         Attempt known = lastAttempts.get(job);
         if (job.state() != Job.State.LEASED && job.state() != Job.State.DETACHED) {
-            set(
-                    job,
-                    known == null || !job.isOpen()
-                            ? null
-                            : new Attempt(known.number(), known.startedMs(), null, false));
+            set(job, known != null && job.isOpen() ? known.ended() : null);
         } else if (known == null || !known.isRunning() || known.number() != job.attempts()) {
-            set(job, new Attempt(job.attempts(), disk.wallMs(), null, true));
+            set(job, new Attempt(job.attempts(), disk.wallMs(), Optional.empty(), true));
         }
     }
 
@@ -53,7 +53,7 @@ final class OpenStates {
         Attempt known = lastAttempts.get(job);
         boolean isTaken = known != null && known.isRunning() && TrackedStates.isValidProgress(progress);
         if (isTaken) {
-            set(job, new Attempt(known.number(), known.startedMs(), progress, true));
+            set(job, new Attempt(known.number(), known.startedMs(), Optional.of(progress), true));
         }
         return isTaken;
     }
@@ -75,8 +75,8 @@ final class OpenStates {
                 .setStartedMs(startedMs(job))
                 .setStopping(job.isCancelled());
         Attempt attempt = lastAttempts.get(job);
-        if (attempt != null && attempt.progress() != null) {
-            state.setProgress(attempt.progress());
+        if (attempt != null) {
+            attempt.progress().ifPresent(state::setProgress);
         }
         return state.build();
     }
