@@ -79,8 +79,24 @@ public record Packed(String source, String topic, Bytes records, long shiftNs) {
     }
 
     /** Writes the record of a message that was published on this node, so that its id is a UUID. */
-    @SuppressWarnings("deprecation") // The method that only copies ASCII.
     public static void write(Envelope message, byte[] tail, byte[] target, int at) {
+        int payloadAt = writeHead(message, tail, target, at);
+        message.payload().copyTo(target, payloadAt);
+        if (tail.length > 0) {
+            System.arraycopy(tail, 0, target, payloadAt + message.payload().size(), tail.length);
+        }
+    }
+
+    /** The part of that record before its payload. */
+    public static Bytes head(Envelope message, byte[] tail) {
+        byte[] head = new byte[FIXED_BYTES + message.messageId().length()];
+        writeHead(message, tail, head, 0);
+        return Bytes.wrap(head);
+    }
+
+    /** Returns the offset of the payload. */
+    @SuppressWarnings("deprecation") // The method that only copies ASCII.
+    private static int writeHead(Envelope message, byte[] tail, byte[] target, int at) {
         int idLength = message.messageId().length();
         INT.set(target, at, length(message, tail));
         LONG.set(target, at + NUMBER_AT, message.number());
@@ -88,11 +104,7 @@ public record Packed(String source, String topic, Bytes records, long shiftNs) {
         target[at + ID_AT - 1] = (byte) idLength;
         message.messageId().getBytes(0, idLength, target, at + ID_AT);
         INT.set(target, at + ID_AT + idLength, message.payload().size());
-        int payloadAt = at + FIXED_BYTES + idLength;
-        message.payload().copyTo(target, payloadAt);
-        if (tail.length > 0) {
-            System.arraycopy(tail, 0, target, payloadAt + message.payload().size(), tail.length);
-        }
+        return at + FIXED_BYTES + idLength;
     }
 
     /** The length of the record that begins at an offset. */

@@ -41,7 +41,7 @@ final class Batches {
     /** By how much {@link #bytes} grows with content of this size. */
     long growth(int contentBytes) {
         int length = sizes.ofRecord(contentBytes);
-        return (length == Records.STUB_BYTES ? BlockSizes.memoryOfLarge(contentBytes) : 0)
+        return (length == Records.STUB_BYTES ? LargeContents.memory(contentBytes) : 0)
                 + (fits(ahead, length) ? 0 : Batch.memory(sizes.ofBlock(batchBytes, length + Batch.RUN_BYTES)));
     }
 
@@ -95,9 +95,11 @@ final class Batches {
     private long release(Batch batch, int end) {
         long bytes = 0;
         for (int at = batch.start; at < end; at += Records.length(batch.array, at)) {
-            bytes += records.contentBytes(batch.address(at));
+            int contentBytes = records.contentBytes(batch.address(at));
+            bytes += contentBytes;
             if (Records.length(batch.array, at) == Records.STUB_BYTES) {
-                largeBytes -= BlockSizes.memoryOfLarge(records.detach(batch.array, at).length);
+                records.removeLarge(batch.array, at);
+                largeBytes -= LargeContents.memory(contentBytes);
                 batch.large--;
             }
         }

@@ -1,7 +1,5 @@
 package io.nexusd.core.store;
 
-import io.nexusd.core.memory.Heap;
-
 /** Chooses the sizes of the blocks and records of a log, and says how much memory they take. Not thread-safe. */
 final class BlockSizes {
     /** A block has room for at least this many of its records, which bounds the unused room at its end. */
@@ -19,7 +17,6 @@ final class BlockSizes {
     private static final int GROWTH_DIVISOR = 4;
 
     private static final int BLOCK_OVERHEAD_BYTES = 64;
-    private static final int ARRAY_OVERHEAD_BYTES = 24;
 
     private int maxBlockBytes = MAX_BLOCK_BYTES;
 
@@ -50,9 +47,5 @@ final class BlockSizes {
 
     static long memoryOfBlock(int arrayBytes) {
         return (long) arrayBytes + BLOCK_OVERHEAD_BYTES;
-    }
-
-    static long memoryOfLarge(int contentBytes) {
-        return Heap.ofArray(contentBytes) + ARRAY_OVERHEAD_BYTES;
     }
 }

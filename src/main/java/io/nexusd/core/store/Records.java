@@ -18,7 +18,7 @@ import java.util.Iterator;
  * the content, which begins with a {@link Packed} record
  * </pre>
  *
- * <p>Large content has an array of its own, which never changes. Its record has the slot of that array and the number of the message
+ * <p>Large content lies in {@link LargeContents}. Its record has the slot of the content and the number of the message
  * instead. Not thread-safe.
  */
 final class Records {
@@ -35,7 +35,7 @@ final class Records {
     private static final int MAX_SPARE_ARRAYS = 4;
 
     private final Slots<Batch> blocks = new Slots<>();
-    private final Slots<byte[]> large = new Slots<>();
+    private final LargeContents large = new LargeContents();
     private final Deque<byte[]> spare = new ArrayDeque<>();
 
     /** Creates a block with an array of this length. */
@@ -64,9 +64,10 @@ final class Records {
         spare.addLast(block.array);
     }
 
-    /** Leaves the arrays of freed blocks to the garbage collector. */
+    /** Leaves the arrays of freed blocks and contents to the garbage collector. */
     void dropSpareArrays() {
         spare.clear();
+        large.dropSparePages();
     }
 
     Batch block(long address) {
@@ -100,49 +101,40 @@ final class Records {
      * @param tail see {@link Packed#tail}
      */
     long write(byte[] array, int at, Envelope message, byte[] tail) {
-        int packedBytes = Packed.length(message, tail);
-        boolean isLarge = length(array, at) == STUB_BYTES;
-        byte[] target = isLarge ? new byte[packedBytes] : array;
-        int offset = isLarge ? 0 : at + HEADER_BYTES;
-        Packed.write(message, tail, target, offset);
-        return isLarge ? attach(array, at, target) : 0;
+        if (length(array, at) != STUB_BYTES) {
+            Packed.write(message, tail, array, at + HEADER_BYTES);
+            return 0;
+        }
+        int contentBytes = Packed.length(message, tail);
+        int slot = large.add(contentBytes, Packed.head(message, tail), message.payload(), Bytes.wrap(tail));
+        INT.set(array, at + HEADER_BYTES, slot);
+        LONG.set(array, at + HEADER_BYTES + Integer.BYTES, message.number());
+        return LargeContents.memory(contentBytes);
     }
 
-    /** Completes the record of large content, and returns the memory of that. */
-    private long attach(byte[] array, int at, byte[] content) {
-        INT.set(array, at + HEADER_BYTES, large.add(content));
-        LONG.set(array, at + HEADER_BYTES + Integer.BYTES, Packed.numberAt(content, 0));
-        return BlockSizes.memoryOfLarge(content.length);
+    /** Removes the large content of a record. */
+    void removeLarge(byte[] array, int at) {
+        large.remove(largeSlot(array, at));
     }
 
-    /** Removes and returns the large content of a record. */
-    byte[] detach(byte[] array, int at) {
-        int slot = (int) INT.get(array, at + HEADER_BYTES);
-        byte[] content = large.get(slot);
-        large.remove(slot);
-        return content;
+    private static int largeSlot(byte[] array, int at) {
+        return (int) INT.get(array, at + HEADER_BYTES);
     }
 
-    /** The content of a record, valid until the store changes. */
-    Bytes view(long address) {
+    /** The content of a record. */
+    Bytes copy(long address) {
         byte[] array = block(address).array;
         int at = offset(address);
         int length = length(array, at);
         return length == STUB_BYTES
-                ? Bytes.wrap(large.get((int) INT.get(array, at + HEADER_BYTES)))
-                : Bytes.wrap(array, at + HEADER_BYTES, length - HEADER_BYTES);
-    }
-
-    /** The content of a record, valid for good. */
-    Bytes copy(long address) {
-        Bytes content = view(address);
-        boolean isLarge = content.offset() == 0;
-        return isLarge ? content : Bytes.copyOf(content.array(), content.offset(), content.offset() + content.size());
+                ? large.copy(largeSlot(array, at))
+                : Bytes.copyOf(array, at + HEADER_BYTES, at + length);
     }
 
     /** The size of the content of a record. */
     int contentBytes(long address) {
-        int length = length(block(address).array, offset(address));
-        return length == STUB_BYTES ? view(address).size() : length - HEADER_BYTES;
+        byte[] array = block(address).array;
+        int length = length(array, offset(address));
+        return length == STUB_BYTES ? large.size(largeSlot(array, offset(address))) : length - HEADER_BYTES;
     }
 }

@@ -2,11 +2,13 @@ package io.nexusd.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.nexusd.core.store.OriginLog.Page;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.notes.Wire.Fetch;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -50,6 +52,38 @@ class OriginLogTest {
             arrays.add(store.logged.oldest().array);
         }
         assertThat(arrays).hasSizeLessThan(20);
+    }
+
+    @Test
+    void shouldLeaveLittleGarbageUnderAFloodOfLargeMessages() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Random random = new Random(1);
+        Bytes bytes = Bytes.wrap(new byte[500_000]);
+        long beforeBytes = threads.getCurrentThreadAllocatedBytes();
+
+        for (int i = 0; i < 1000; i++) {
+            log.append(message("large", bytes.slice(0, random.nextInt(100_000, bytes.size()))), 10_000_000);
+        }
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - beforeBytes).isLessThan(30_000_000);
+    }
+
+    @Test
+    void shouldKeepWhatItHasReadWhenItsPagesAreUsedAgain() {
+        Random random = new Random(1);
+        List<Bytes> published = new ArrayList<>();
+        List<Packed> found = new ArrayList<>();
+        // Some of these end just before, at and after the end of a page.
+        for (int size = 49_152 - 80; size < 49_152; size++) {
+            byte[] payload = new byte[size];
+            random.nextBytes(payload);
+            published.add(Bytes.wrap(payload));
+            log.append(message("large", published.getLast()), 200_000);
+            found.addAll(read("large", number - 1).messages());
+        }
+
+        assertThat(found).allMatch(Packed::isWellFormed);
+        assertThat(found).map(packed -> packed.unpack().payload()).isEqualTo(published);
     }
 
     @Test
@@ -226,11 +260,17 @@ class OriginLogTest {
 
     private Envelope append(String topic, int bytes, long limit) {
         byte[] payload = new byte[bytes];
-        Arrays.fill(payload, (byte) ++number);
-        Envelope message = new Envelope(
-                        new UUID(0, number).toString(),
+        Arrays.fill(payload, (byte) (number + 1));
+        Envelope message = message(topic, Bytes.wrap(payload));
+        log.append(message, limit);
+        return message;
+    }
+
+    private Envelope message(String topic, Bytes payload) {
+        return new Envelope(
+                        new UUID(0, ++number).toString(),
                         topic,
-                        Bytes.wrap(payload),
+                        payload,
                         "",
                         1,
                         "n",
@@ -240,8 +280,6 @@ class OriginLogTest {
                         Map.of(),
                         Envelope.NEVER)
                 .numbered(number);
-        log.append(message, limit);
-        return message;
     }
 
     private Page read(String filter, long after) {
