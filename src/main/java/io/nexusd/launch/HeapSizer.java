@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,6 +33,9 @@ final class HeapSizer {
     /** Less growth of the old generation than this, or than a quarter, is not worth a pause. */
     private static final long MIN_PROMOTED_BYTES = 8L << 20;
 
+    /** Growth of the old generation by this much, and by as much as was kept, is collected at once. A full origin log stays below it. */
+    private static final long FLOOD_PROMOTED_BYTES = 96L << 20;
+
     /** G1 is left alone while more is in use, since full collections then take long and gain little. */
     private static final long MAX_KEPT_BYTES = 128L << 20;
 
@@ -52,6 +56,10 @@ final class HeapSizer {
     private final HotSpotDiagnosticMXBean vm;
     private final Runtime runtime = Runtime.getRuntime();
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
+    private final List<MemoryPoolMXBean> oldGeneration = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool ->
+                    pool.getName().equals("Tenured Gen") || pool.getName().equals("G1 Old Gen"))
+            .toList();
     private final boolean isSerial;
     private final boolean isUnconfiguredG1;
     private boolean isGrown;
@@ -94,10 +102,12 @@ final class HeapSizer {
         }
     }
 
-    /** Brings the heap to the size of a loaded daemon if the collector has missed that. To be called after collections. */
+    /** Brings the heap to the size of a loaded daemon if the collector has missed or exceeded that. To be called after collections. */
     void adjust() {
         if (isSerial && !isGrown && areCollectionsFrequent()) {
             growSerial();
+        } else if (isSerial) {
+            collectAbove(Math.max(FLOOD_PROMOTED_BYTES, keptBytes));
         } else if (isUnconfiguredG1) {
             limitG1();
         }
@@ -119,9 +129,15 @@ final class HeapSizer {
      * garbage of a light load would take as much memory as a flood.
      */
     void collectPromoted() {
+        if (isSerial) {
+            collectAbove(Math.max(MIN_PROMOTED_BYTES, keptBytes / 4));
+        }
+    }
+
+    private void collectAbove(long promotedBytes) {
         long usedBytes = oldBytes();
         keptBytes = Math.min(keptBytes, usedBytes);
-        if (isSerial && usedBytes - keptBytes >= Math.max(MIN_PROMOTED_BYTES, keptBytes / 4)) {
+        if (usedBytes - keptBytes >= promotedBytes) {
             System.gc();
             onCollected();
         }
@@ -151,6 +167,7 @@ final class HeapSizer {
             limitFree(freePercent(oldBytes(), LOADED_BYTES * 2 / 3), 100);
             System.gc();
             limitFree(USUAL_MIN_FREE, 100);
+            onCollected();
         }
     }
 
@@ -186,10 +203,8 @@ final class HeapSizer {
     }
 
     /** After a full collection, this is what is in use, without what other threads have allocated since. */
-    private static long oldBytes() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool ->
-                        pool.getName().equals("Tenured Gen") || pool.getName().equals("G1 Old Gen"))
+    private long oldBytes() {
+        return oldGeneration.stream()
                 .mapToLong(pool -> pool.getUsage().getUsed())
                 .sum();
     }

@@ -76,6 +76,28 @@ class HeapSizerIT {
         }
     }
 
+    /** Prints the MiB of the heap after 600 MiB have passed through a queue of 64 MiB, so that each array was promoted. */
+    static final class Flood {
+        private Flood() {}
+
+        public static void main(String[] args) {
+            HeapSizer sizer = HeapSizer.ofThisJvm().orElseThrow();
+            sizer.start(() -> {});
+            byte[][] queue = new byte[256][];
+            for (int i = 0; i < 2400; i++) {
+                queue[i % queue.length] = new byte[256 * 1024];
+                sizer.adjust();
+            }
+            System.out.println(Runtime.getRuntime().totalMemory() >> 20);
+        }
+    }
+
+    @Test
+    void shouldNotFillTheHeapWithPromotedGarbage() {
+        assertThat(Long.parseLong(output("-XX:+UseSerialGC -Xms24m -Xmx2g", Flood.class)))
+                .isLessThan(450);
+    }
+
     @Test
     void shouldCollectAnOldGenerationThatHasGrownByAQuarter() {
         // Each array exceeds the young generation, and the old one has room for all.
