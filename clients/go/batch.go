@@ -14,9 +14,11 @@ import (
 
 const (
 	// Such a batch stays in the caches of the processor, and the daemon works on it while the next one is filled.
+	// A larger message has a batch of its own.
 	maxBatchMessages = 200
-	// Every daemon takes a batch of this size with its framing. A larger message has a batch of its own.
-	maxBatchBytes = 1000 << 10
+	maxBatchBytes    = 256 << 10
+	// Every daemon takes a batch of this size with its framing.
+	largeBytes = 1000 << 10
 	// The messages of a batch share its deadline, so it takes them only for this part of the time limit.
 	// With a much shorter time, batches would stay too small to keep up with a daemon that answers slowly.
 	openTimesPerTimeout = 10

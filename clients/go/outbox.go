@@ -149,7 +149,7 @@ func (o *outbox) maySend() bool {
 	}
 	isFull := o.waiting[0].messages == maxBatchMessages
 	hasRoom := len(o.sent) < window || (isFull && len(o.sent) < fullWindow)
-	return hasRoom && max(o.sent[0].bytes, o.waiting[0].bytes) <= maxBatchBytes
+	return hasRoom && max(o.sent[0].bytes, o.waiting[0].bytes) <= largeBytes
 }
 
 // take returns the next batch, which counts as sent.
@@ -184,13 +184,13 @@ func (o *outbox) mayKeep(frame []byte) bool {
 	if cap(frame) <= smallFrameBytes {
 		return len(o.spareFrames) < fullWindow
 	}
-	return len(o.spareFrames) < window && cap(frame) <= maxBatchBytes
+	return len(o.spareFrames) < window && cap(frame) <= largeBytes
 }
 
 func (o *outbox) isLargeSent() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return len(o.sent) > 0 && o.sent[0].bytes > maxBatchBytes
+	return len(o.sent) > 0 && o.sent[0].bytes > largeBytes
 }
 
 // putBack has the sent batches sent again, before the others.

@@ -28,12 +28,15 @@ export interface OutboxLimits {
 /** The largest number of messages in a batch. */
 const BATCH_MESSAGES = 1000;
 
-/** The size at which a batch is complete. A larger message has a batch of its own. */
-const BATCH_BYTES = 1024 * 1024;
+/** The size at which a batch is complete, so that it stays in the caches of the processor. A larger message has a batch of its own. */
+const BATCH_BYTES = 256 * 1024;
+
+/** Every daemon takes a batch of this size. */
+const LARGE_BYTES = 1024 * 1024;
 
 /** Whether a batch consists of a message so large that a daemon may refuse it with its whole stream. */
 export function isLarge(batch: readonly PendingPublish[]): boolean {
-  return (batch[0]?.bytes ?? 0) > BATCH_BYTES;
+  return (batch[0]?.bytes ?? 0) > LARGE_BYTES;
 }
 
 /** The messages that a client has not sent yet, in order, and the limit for all that are not answered. */

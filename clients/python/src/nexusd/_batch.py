@@ -11,8 +11,11 @@ from .generated import sidecar_pb2 as pb
 
 MAX_MESSAGES = 1000
 
-# Every daemon takes a batch of this size. A larger message has a batch of its own.
-MAX_BYTES = 1024 * 1024
+# Such a batch stays in the caches of the processor. A larger message has a batch of its own.
+MAX_BYTES = 256 * 1024
+
+# Every daemon takes a batch of this size.
+LARGE_BYTES = 1024 * 1024
 
 # The messages of a batch share its deadline, so it takes them only for this part of the time limit.
 # With a much shorter time, batches would stay too small to keep up with a daemon that answers slowly.

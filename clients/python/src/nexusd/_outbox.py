@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from time import monotonic
 
 from . import _host, _log
-from ._batch import MAX_BYTES, MAX_MESSAGES, Batch
+from ._batch import LARGE_BYTES, MAX_BYTES, MAX_MESSAGES, Batch
 from ._errors import ClosedError, NexusdError, OutboxFullError, UnconfirmedError, fresh
 from ._message import Receipt
 from ._options import ClientOptions
@@ -133,7 +133,7 @@ class Outbox:
                 self.sender.write_now()
 
     def is_large_sent(self) -> bool:
-        return bool(self._sent) and self._sent[0].size > MAX_BYTES
+        return bool(self._sent) and self._sent[0].size > LARGE_BYTES
 
     def fill(self, sender: Sender) -> None:
         """Gives the sender the next batch, which counts as sent. The caller holds the lock."""
@@ -143,7 +143,7 @@ class Outbox:
             return
         batch = self._waiting[0]
         # A large message travels alone, so that it fails alone if the daemon ends the stream because of it.
-        if self._sent and (self._sent[0].size > MAX_BYTES or batch.size > MAX_BYTES):
+        if self._sent and (self._sent[0].size > LARGE_BYTES or batch.size > LARGE_BYTES):
             return
         del self._waiting[0]
         batch.is_sent = True
