@@ -30,7 +30,10 @@ final class Calls {
         void run(byte[] payload) throws Exception;
     }
 
-    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+    private final ExecutorService threads =
+            Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+
+    private final List<NexusdClient> clients = new ArrayList<>();
 
     void main() throws Exception {
         // The threads of the clients would keep a failed driver alive.
@@ -53,12 +56,14 @@ final class Calls {
             int inFlight = Integer.parseInt(words[3]);
             IO.println(call == null ? "" : measure(call, payload, inFlight, Double.parseDouble(words[4])));
         }
+        clients.forEach(NexusdClient::close);
         Runtime.getRuntime().halt(0);
     }
 
-    private static Map<String, Call> nexusdCalls(String address) {
+    private Map<String, Call> nexusdCalls(String address) {
         NexusdClient web = NexusdClient.connect(address);
         NexusdClient worker = NexusdClient.connect(address);
+        clients.addAll(List.of(web, worker));
         Semaphore started = new Semaphore(0);
         worker.respond(Subscribe.to("request").concurrency(CONCURRENCY), request -> request.reply(request.payload()));
         worker.subscribe(workers("job"), _ -> started.release());

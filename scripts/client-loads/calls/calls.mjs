@@ -13,6 +13,8 @@ import { NexusdClient } from 'nexusd-client';
 const WORKERS = { group: 'workers', acknowledge: true, concurrency: 32 };
 const LIMIT_MS = 60_000;
 
+const closers = [];
+
 /** Pairs each arrival with the oldest wait for one. */
 class Arrivals {
   #waiting = [];
@@ -34,6 +36,7 @@ class Arrivals {
 
 async function clientCalls({ host }) {
   const [web, worker, started] = [new NexusdClient(host), new NexusdClient(host), new Arrivals()];
+  closers.push(() => Promise.all([web.close(), worker.close()]));
   await worker.respond('request', (message) => message.payload, { concurrency: 32 });
   await worker.subscribe('job', () => started.add(), WORKERS);
   await worker.subscribe('tracked', () => 'done', WORKERS);
@@ -107,6 +110,10 @@ async function openWebSocket(host, onMessage) {
     answers.delete(event.ref);
   };
   await once(socket, 'open');
+  closers.push(() => {
+    socket.close(1000);
+    return once(socket, 'close');
+  });
   return (fields) =>
     new Promise((resolve) => {
       answers.set(++refs, resolve);
@@ -173,4 +180,5 @@ for await (const line of createInterface({ input: process.stdin })) {
   if (feature === 'get') await calls.retain?.(payload);
   console.log(feature in calls ? await measure(() => calls[feature](payload), inFlight, seconds) : '');
 }
+await Promise.all(closers.map((close) => close()));
 process.exit();

@@ -5,7 +5,6 @@ import contextlib
 import functools
 import itertools
 import json
-import logging
 import os
 import statistics
 import subprocess
@@ -26,11 +25,11 @@ LIMIT_S = 60
 type Calls = dict[str, Callable[[bytes], object]]
 type AsyncCalls = dict[str, Callable[[bytes], Awaitable[object]]]
 
-resources = contextlib.ExitStack()
+resources, async_resources = contextlib.ExitStack(), contextlib.AsyncExitStack()
 
 
 def blocking_calls(address: str) -> Calls:
-    web, worker = (nexusd.Client(address) for _ in range(2))
+    web, worker = (resources.enter_context(nexusd.Client(address)) for _ in range(2))
     started = threading.Semaphore(0)
     worker.respond("request", lambda request: request.payload, concurrency=32)
     worker.subscribe("job", lambda _: started.release(), **WORKERS)
@@ -69,7 +68,7 @@ def command_line_calls(address: str) -> Calls:
 
 
 async def async_calls(address: str) -> AsyncCalls:
-    web, worker = (nexusd.AsyncClient(address) for _ in range(2))
+    web, worker = [await async_resources.enter_async_context(nexusd.AsyncClient(address)) for _ in range(2)]
     started = asyncio.Semaphore(0)
     await worker.respond("request", lambda request: request.payload, concurrency=32)
     await worker.subscribe("job", lambda _: started.release(), **WORKERS)
@@ -208,11 +207,10 @@ def main(interface: str, runner: asyncio.Runner) -> None:
         arguments = (functools.partial(calls[feature], payload), int(in_flight), start + float(seconds))
         times = runner.run(time_tasks(*arguments)) if is_async else time_threads(*arguments)
         print(len(times) / (time.perf_counter() - start), 1000 * statistics.median(times), flush=True)
+    runner.run(async_resources.aclose())
 
 
 if __name__ == "__main__":
-    # The daemons of earlier measurements end while their clients are open.
-    logging.getLogger("nexusd").setLevel(logging.ERROR)
     with resources:
         main(sys.argv[1], asyncio.Runner())
     os._exit(0)

@@ -22,6 +22,8 @@ const concurrency = 32
 // calls has the call of each feature. "retain" stores the value that "get" reads.
 type calls map[string]func(payload []byte)
 
+var clients []*nexusd.Client
+
 func must[T any](value T, err error) T {
 	if err != nil {
 		log.Fatal(err)
@@ -32,6 +34,7 @@ func must[T any](value T, err error) T {
 func nexusdCalls(ctx context.Context, address string) calls {
 	config := nexusd.Config{Address: address}
 	web, worker := must(nexusd.New(config)), must(nexusd.New(config))
+	clients = append(clients, web, worker)
 	started := make(chan struct{}, concurrency)
 	workers := []nexusd.Option{nexusd.Group("workers"), nexusd.Acknowledged(), nexusd.Concurrency(concurrency)}
 	must(worker.Respond(ctx, "request", func(_ context.Context, request *nexusd.Delivery) (nexusd.Message, error) {
@@ -118,7 +121,7 @@ func main() {
 		var size, inFlight int
 		var seconds float64
 		if _, err := fmt.Scanln(&url, &feature, &size, &inFlight, &seconds); err != nil {
-			return
+			break
 		}
 		if systems[url] == nil {
 			if address, isOwn := strings.CutPrefix(url, "nexusd://"); isOwn {
@@ -136,5 +139,8 @@ func main() {
 		} else {
 			fmt.Println()
 		}
+	}
+	for _, client := range clients {
+		_ = client.Close()
 	}
 }

@@ -1,7 +1,8 @@
 """Times each feature through each interface, beside a peer, and prints a table in Markdown.
 
 A driver reads lines `URL FEATURE BYTES IN_FLIGHT SECONDS`. It answers each with the calls a second and their median in
-ms, or with an empty line if the system at that URL lacks the feature. All drivers mean the same by a feature:
+ms, or with an empty line if the system at that URL lacks the feature. It closes its clients at the end, or the daemon
+would keep queues for them during the measurements of others. All drivers mean the same by a feature:
 
 publish  until the server has accepted a message without subscribers; for the bridge, until JetStream has it
 request  until the reply has come, which repeats the payload
@@ -154,14 +155,13 @@ def main(interfaces: list[str], sizes: list[int], seconds: float, settle_s: floa
         )
         print(f" calls/s: new node | warm | peer | speed |\n|---|---|{'---:|' * 9}")
         for name in interfaces:
-            with driver(name, sizes) as measure:
+            with contextlib.ExitStack() as new_node, driver(name, sizes) as measure:
                 urls = (warm_urls[name], peer_urls.get(INTERFACES[name][1]))
                 # For the compiler of the driver. The command line starts a process for each call.
                 for url in filter(None, urls if name != "cli" else ()):
                     measure(url, seconds if name == "java" else seconds / 4)
                 warm, peer = (measure(url, seconds) if url else {} for url in urls)
-                with daemon(work, peer_urls["nats"]) as new_urls:
-                    new = measure(new_urls[name], seconds)
+                new = measure(new_node.enter_context(daemon(work, peer_urls["nats"]))[name], seconds)
             for feature, size in dict.fromkeys(cell[:2] for cell in warm):
                 figures = (text for many in (1, MANY) for text in columns((feature, size, many), new, warm, peer))
                 print(f"| {name} | {feature} | {size:,} | {' | '.join(figures)} |", flush=True)
