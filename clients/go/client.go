@@ -91,7 +91,7 @@ func (c *Client) Flush(ctx context.Context) error {
 // Subscribe returns a subscription for [Subscription.Next] when the daemon knows it. In a filter, + stands for one level
 // and a final # for the rest. The context limits only this call.
 func (c *Client) Subscribe(ctx context.Context, filter string, options ...Option) (*Subscription, error) {
-	return c.subscribe(ctx, filter, nil, false, options)
+	return c.subscribe(ctx, filter, nil, nil, options)
 }
 
 // Handle is like [Client.Subscribe], and calls the handler for each message in [Concurrency] goroutines.
@@ -99,7 +99,7 @@ func (c *Client) Handle(ctx context.Context, filter string, handler Handler, opt
 	if handler == nil {
 		return nil, invalid("the handler is nil; pass a function, or use Subscribe")
 	}
-	return c.subscribe(ctx, filter, handler, false, options)
+	return c.subscribe(ctx, filter, handler, nil, options)
 }
 
 // Request publishes a request, and returns the first reply.
@@ -117,7 +117,8 @@ func (c *Client) Respond(ctx context.Context, filter string, responder Responder
 	if responder == nil {
 		return nil, invalid("the responder is nil; pass a function")
 	}
-	return c.subscribe(ctx, filter, c.requests.replying(responder), true, options)
+	answers := &replies{client: c, responder: responder}
+	return c.subscribe(ctx, filter, answers.handle, answers, options)
 }
 
 // Close is [Client.Shutdown] within [Config.CloseTimeout].
@@ -168,7 +169,7 @@ func (c *Client) end(ctx context.Context, mode closeMode) error {
 	return errors.Join(append(failures, c.outbox.takeFailure())...)
 }
 
-func (c *Client) subscribe(ctx context.Context, filter string, handler Handler, drains bool, given []Option) (*Subscription, error) {
+func (c *Client) subscribe(ctx context.Context, filter string, handler Handler, answers *replies, given []Option) (*Subscription, error) {
 	options, err := applyOptions(filter, c.config.ClientID, given)
 	if err != nil {
 		return nil, err
@@ -182,7 +183,7 @@ func (c *Client) subscribe(ctx context.Context, filter string, handler Handler, 
 		c.mu.Unlock()
 		return nil, ErrClosed
 	}
-	s := newSubscription(c, options, handler, drains)
+	s := newSubscription(c, options, handler, answers)
 	c.subscriptions[s] = true
 	c.mu.Unlock()
 

@@ -196,6 +196,26 @@ func TestSurvivesAPanicAndCancelsAHandlerThatOutlastsClosing(t *testing.T) {
 	must(0, jobs.Wait(f.ctx))
 }
 
+func TestAnswersFurtherRequestsWhileAReplyIsUnconfirmedAndClosesAfterIt(t *testing.T) {
+	f := begin(t)
+	r := f.relay(false)
+	client := f.connect(nexusd.Config{Address: r.address})
+	topic := f.topic + "/requests"
+	responder := must(client.Respond(f.ctx, topic, func(context.Context, *nexusd.Delivery) (nexusd.Message, error) {
+		return nexusd.Message{}, nil
+	}))
+	f.holdOne(r, client)
+	for range 3 {
+		must(f.client.Publish(f.ctx, nexusd.Message{Topic: topic, Headers: map[string]string{"reply-to": f.topic}}))
+	}
+	f.until(func() bool { return client.Statistics().Pending == 4 })
+	r.cut(false)
+	must(0, responder.Close())
+	if pending := client.Statistics().Pending; pending != 0 {
+		t.Errorf("%d messages have no outcome", pending)
+	}
+}
+
 func TestEndsEachRequestWithItsReason(t *testing.T) {
 	f := begin(t)
 	must(f.client.Respond(f.ctx, f.topic, func(ctx context.Context, request *nexusd.Delivery) (nexusd.Message, error) {

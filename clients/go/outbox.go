@@ -99,6 +99,10 @@ func (o *outbox) publishAs(ctx context.Context, m *Message, isJob bool) (Receipt
 	if err != nil {
 		return Receipt{}, err
 	}
+	return o.awaitOutcome(ctx, p)
+}
+
+func (o *outbox) awaitOutcome(ctx context.Context, p Pending) (Receipt, error) {
 	awaitClosed(ctx, p.batch.done)
 	o.mu.Lock()
 	defer o.mu.Unlock()

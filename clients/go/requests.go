@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"strconv"
-	"strings"
 	"sync"
 	"time"
 )
@@ -19,15 +18,9 @@ const (
 	replyDeadlineHeader = "reply-deadline"
 	deadlineDigits      = 14
 
-	// Keeps the reason within the limit for headers.
-	maxErrorBytes = 1000
-
 	// The longest wait of the first request until all nodes know where its reply goes.
 	replyInterestTime = 2 * time.Second
 )
-
-// Responder returns the reply to a request. The client sets its Topic and CorrelationID. An error or a panic fails the request.
-type Responder func(ctx context.Context, request *Delivery) (Message, error)
 
 // requests has the requests of a client. All replies come to one topic, to which the first request subscribes.
 type requests struct {
@@ -105,7 +98,7 @@ func (r *requests) register(id string, reply chan *Delivery, interestTime time.D
 			return nil, err
 		}
 		// Not among the others, since handlers still make requests while those are closing.
-		r.replies = newSubscription(r.client, options, r.onReply, false)
+		r.replies = newSubscription(r.client, options, r.onReply, nil)
 		r.replies.isQuiet.Store(true)
 	}
 	r.calls[id] = reply
@@ -135,40 +128,5 @@ func (r *requests) close(ctx context.Context) {
 	r.mu.Unlock()
 	if replies != nil {
 		_ = replies.Shutdown(ctx)
-	}
-}
-
-// replying returns the handler that answers each request with the reply of a responder, or with the reason why there is none.
-func (r *requests) replying(responder Responder) Handler {
-	return func(ctx context.Context, request *Delivery) error {
-		topic, ok := request.Headers[replyToHeader]
-		if !ok {
-			return nil
-		}
-		id, logger := request.CorrelationID, r.client.config.Logger
-		var reply Message
-		err := protected(func() (err error) {
-			reply, err = responder(ctx, request)
-			return err
-		})
-		if err != nil {
-			logger.Error("nexusd: a responder has failed", append(attributesOf(err), "topic", request.Topic)...)
-		} else {
-			reply.Topic, reply.CorrelationID = topic, id
-			if _, err = r.client.outbox.publish(ctx, &reply); err == nil {
-				return nil
-			}
-			logger.Warn("nexusd: a reply has failed", "topic", request.Topic, "error", err)
-			if !errors.Is(err, ErrRefused) && !errors.Is(err, ErrInvalid) {
-				return nil
-			}
-			err = fmt.Errorf("the reply was refused: %w", err)
-		}
-		reason := strings.ToValidUTF8(err.Error()[:min(len(err.Error()), maxErrorBytes)], "")
-		failure := Message{Topic: topic, CorrelationID: id, Headers: map[string]string{replyErrorHeader: reason}}
-		if _, err := r.client.outbox.publish(ctx, &failure); err != nil {
-			logger.Warn("nexusd: the failure of a request was not published", "topic", request.Topic, "error", err)
-		}
-		return nil
 	}
 }

@@ -38,8 +38,8 @@ type Subscription struct {
 	// The context of handlers.
 	work     context.Context
 	stopWork context.CancelFunc
-	// Whether messages that were received are still handled when it closes. Nobody else would answer requests.
-	drains bool
+	// Nil except for a responder. It handles the requests that it has received when it closes, since nobody else would.
+	replies *replies
 	// Whether rejections leave out the errors of handlers.
 	omitsErrors bool
 	// Closed when the handlers have returned; nil without a handler.
@@ -63,13 +63,13 @@ type taken struct {
 	reader  string
 }
 
-func newSubscription(c *Client, options *subscribeOptions, handler Handler, drains bool) *Subscription {
+func newSubscription(c *Client, options *subscribeOptions, handler Handler, answers *replies) *Subscription {
 	logger := c.config.Logger.With("filters", options.request.Topics)
 	b := &inbox{logger: logger, onEvent: options.onEvent, available: newNudge()}
 	if options.isAcknowledged() {
 		b.leases = newLeases(b, options)
 	}
-	s := &Subscription{client: c, inbox: b, drains: drains && b.leases == nil, closed: make(chan struct{})}
+	s := &Subscription{client: c, inbox: b, replies: answers, closed: make(chan struct{})}
 	s.omitsErrors = options.omitsErrors
 	work, cancel := context.WithCancel(c.connector.life)
 	s.work, s.stopWork = work, func() {
@@ -205,7 +205,7 @@ func (s *Subscription) beginClosing(mode closeMode) {
 		mode = discarding
 	}
 	s.closing.Do(func() {
-		if mode == discarding && !s.drains {
+		if mode == discarding && (s.replies == nil || s.inbox.leases != nil) {
 			s.inbox.close(ErrClosed, true)
 		}
 		if last := s.taken.Load(); last != nil && last.reader == goroutineID() {
@@ -277,6 +277,9 @@ func (s *Subscription) serve(handler Handler, concurrency int32) {
 		go s.run(handler, &workers)
 	}
 	workers.Wait()
+	if s.replies != nil {
+		s.replies.unanswered.Wait()
+	}
 	close(s.idle)
 	s.beginClosing(discarding)
 }

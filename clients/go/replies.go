@@ -1,0 +1,75 @@
+package nexusd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+)
+
+// Keeps the reason within the limit for headers.
+const maxErrorBytes = 1000
+
+// Responder returns the reply to a request. The client sets its Topic and CorrelationID. An error or a panic fails the request.
+type Responder func(ctx context.Context, request *Delivery) (Message, error)
+
+// replies answers each request with the reply of a responder, or with the reason why there is none.
+// The next request does not wait for the receipt of a reply. An acknowledgement and closing do.
+type replies struct {
+	client     *Client
+	responder  Responder
+	unanswered sync.WaitGroup
+}
+
+func (r *replies) handle(ctx context.Context, request *Delivery) error {
+	topic, ok := request.Headers[replyToHeader]
+	if !ok {
+		return nil
+	}
+	address := replyAddress{request.Topic, topic, request.CorrelationID}
+	var reply Message
+	if err := protected(func() (err error) {
+		reply, err = r.responder(ctx, request)
+		return err
+	}); err != nil {
+		r.client.config.Logger.Error("nexusd: a responder has failed", append(attributesOf(err), "topic", request.Topic)...)
+		r.fail(ctx, address, err)
+		return nil
+	}
+	reply.Topic, reply.CorrelationID = address.topic, address.id
+	pending, err := r.client.outbox.add(ctx, &reply, true, false)
+	switch {
+	case err != nil:
+		r.onUnsent(ctx, address, err)
+	case request.lease != nil:
+		r.awaitReceipt(ctx, address, pending)
+	default:
+		r.unanswered.Go(func() { r.awaitReceipt(ctx, address, pending) })
+	}
+	return nil
+}
+
+// replyAddress has what is needed of a request after its responder, which may change it.
+type replyAddress struct{ requestTopic, topic, id string }
+
+func (r *replies) awaitReceipt(ctx context.Context, address replyAddress, pending Pending) {
+	if _, err := r.client.outbox.awaitOutcome(ctx, pending); err != nil {
+		r.onUnsent(ctx, address, err)
+	}
+}
+
+func (r *replies) onUnsent(ctx context.Context, address replyAddress, err error) {
+	r.client.config.Logger.Warn("nexusd: a reply has failed", "topic", address.requestTopic, "error", err)
+	if errors.Is(err, ErrRefused) || errors.Is(err, ErrInvalid) {
+		r.fail(ctx, address, fmt.Errorf("the reply was refused: %w", err))
+	}
+}
+
+func (r *replies) fail(ctx context.Context, address replyAddress, cause error) {
+	reason := strings.ToValidUTF8(cause.Error()[:min(len(cause.Error()), maxErrorBytes)], "")
+	failure := Message{Topic: address.topic, CorrelationID: address.id, Headers: map[string]string{replyErrorHeader: reason}}
+	if _, err := r.client.outbox.publish(ctx, &failure); err != nil {
+		r.client.config.Logger.Warn("nexusd: the failure of a request was not published", "topic", address.requestTopic, "error", err)
+	}
+}
