@@ -104,6 +104,21 @@ class BlockingTest(unittest.TestCase):
         self.client.subscribe(f"{self.topic}/silent")
         self.assertRaises(nexusd.NoReplyError, self.client.request, f"{self.topic}/silent", b"", timeout=1)
 
+    def test_answers_further_requests_while_a_reply_is_unconfirmed_and_closes_after_it(self) -> None:
+        relay, handled = Relay(), []
+        self.addCleanup(relay.close)
+        with nexusd.Client(relay.address) as responder:
+            responder.publish(f"{self.topic}/first", b"")
+            subscription = responder.respond(self.topic, lambda request: handled.append(request.text()))
+            relay.hold()
+            for text in "abc":
+                self.client.publish(self.topic, text, headers={"reply-to": f"{self.topic}/replies"})
+            until(lambda: handled == list("abc"))
+            self.assertEqual(responder.statistics.confirmed, 1)
+            relay.cut()
+            subscription.close()
+            self.assertEqual(responder.statistics.confirmed + responder.statistics.failed, 4)
+
     def test_keeps_nothing_of_answered_requests_or_closed_clients(self) -> None:
         threads = set(threading.enumerate())
         with nexusd.Client() as client:

@@ -24,7 +24,7 @@ from ._message import Message, Payload, Receipt, encode
 from ._options import ClientOptions, JobOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
 from ._presence import AsyncPresence
-from ._requests import REPLY_TO, send_reply
+from ._replies import REPLY_TO, Replies
 from ._retained import AsyncRetainedMap, Change
 from ._status import ConnectionState, Statistics
 from ._waiting import run_async
@@ -98,6 +98,7 @@ class AsyncClient:
     ) -> AsyncSubscription:
         """Answers requests with what the responder returns. Its exception fails the request."""
         checks.function("the responder", responder)
+        replies = Replies(self._outbox)
 
         async def answer(request: Message) -> None:
             if REPLY_TO in request._raw.headers:
@@ -107,10 +108,10 @@ class AsyncClient:
                     outcome = await result if isinstance(result, Awaitable) else result
                 except Exception as error:
                     outcome = error
-                await run_async(send_reply(self._outbox, request, outcome))
+                await run_async(replies.send(request, outcome))
 
         consumer = await run_async(self._core.subscribe(filters, options, True))
-        consumer.drains = True
+        consumer.replies = replies
         Workers(consumer, answer, self._core.traces).start()
         return AsyncSubscription(self._core, consumer)
 

@@ -22,7 +22,7 @@ from ._message import Message, Payload, Receipt, encode
 from ._options import ClientOptions, JobOptions, PublishOptions, RequestOptions, SubscribeOptions
 from ._outbox import Place
 from ._presence import Presence
-from ._requests import REPLY_TO, send_reply
+from ._replies import REPLY_TO, Replies
 from ._retained import Change, RetainedMap
 from ._status import ConnectionState, Statistics
 from ._waiting import run, start_thread
@@ -93,6 +93,7 @@ class Client:
     ) -> Subscription:
         """Answers requests with what the responder returns. Its exception fails the request."""
         checks.plain_function("the responder", responder)
+        replies = Replies(self._outbox)
 
         def answer(request: Message) -> None:
             if REPLY_TO in request._raw.headers:
@@ -101,10 +102,10 @@ class Client:
                     outcome = responder(request)
                 except Exception as error:
                     outcome = error
-                run(send_reply(self._outbox, request, outcome))
+                run(replies.send(request, outcome))
 
         consumer = run(self._core.subscribe(filters, options, True))
-        consumer.drains = True
+        consumer.replies = replies
         _serve(consumer, answer, self._core.traces)
         return Subscription(self._core, consumer)
 

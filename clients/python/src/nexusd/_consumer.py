@@ -19,6 +19,7 @@ from ._feed import Feed
 from ._inbox import Inbox
 from ._message import Message, Outcome, error_text, is_unreadable
 from ._options import SubscribeOptions
+from ._replies import Replies
 from ._waiting import Latch, Signal, Steps, run, start_closing
 from .generated import sidecar_pb2 as pb
 
@@ -59,8 +60,8 @@ class Consumer:
         self._taken: Message | None = None
         self.is_acknowledged = self._deliveries is not None
         self.inbox = self._deliveries or Inbox(name, options.get("on_event"))
-        # Whether messages that were received are still handled when it closes. Nobody else would answer requests.
-        self.drains = False
+        # Those of a responder. It handles the requests that it has received when it closes, since nobody else would.
+        self.replies: Replies | None = None
         self.has_handler = False
         self.reports_discards = True
         # The thread or task that reads a subscription without a handler.
@@ -218,7 +219,7 @@ class Consumer:
     def begin_closing(self, deadline: float, drains: bool = False) -> None:
         if self._closing.set():
             self._is_draining = drains and not self.is_acknowledged
-            if self.is_acknowledged or not (self.drains or drains):
+            if self.is_acknowledged or not (self.replies or drains):
                 self.inbox.stop(self.feed.failure or ClosedError("the subscription is closed"))
             is_reader_done = self._reader == _caller() and sys.exc_info()[1] is None
             start_closing(lambda: self._close(deadline, is_reader_done))
@@ -240,6 +241,8 @@ class Consumer:
             self.on_overdue()
         elif is_reader_done:
             self._acknowledge_taken()
+        if self.replies is not None:
+            self.replies.await_answers(deadline)
         self.inbox.stop(ClosedError("the subscription is closed"))
         if deliveries is not None:
             # The daemon gives what is not acknowledged at the end of the subscription to others.

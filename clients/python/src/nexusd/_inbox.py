@@ -31,7 +31,7 @@ class Inbox:
         self._available = Signal(self.lock)
         self._room = Signal(self.lock)
         self._added_bytes = 0
-        self.divert: Callable[[Message], object] | None = None
+        self.divert: Callable[[Sequence[Message]], object] | None = None
         """Takes the messages as they arrive, in place of a reader. It must not block."""
         self.discarded = 0
         """The messages that the application did not get because the inbox was stopped."""
@@ -39,11 +39,11 @@ class Inbox:
 
     def add(self, messages: Sequence[pb.Message], size: int) -> None:
         """Does not block. The caller adds no more while the inbox `is_full`."""
+        received = [Received(raw) for raw in messages]
         if self.divert is None:
-            self._append([Received(raw) for raw in messages], size)
+            self._append(received, size)
         else:
-            for raw in messages:
-                self.divert(Received(raw))
+            self.divert(received)
 
     @property
     def is_full(self) -> bool:

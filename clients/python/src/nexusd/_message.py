@@ -351,7 +351,7 @@ def encode(
             return _FIRST_HEADS[len(start) + len(payload)] + start + payload
     if not is_checked:
         checks.options(options, PUBLISH_RULES)
-    request = pb.PublishRequest(topic=topic, payload=payload)
+    request = pb.PublishRequest(topic=topic)
     if resends:
         request.resend_id = new_resend_id().decode()
     for option, value in options.items():
@@ -363,8 +363,11 @@ def encode(
         request.ttl_ms = checks.milliseconds(ttl_s)
     if wait_s := options.get("await_delivery"):
         request.wait_for, request.wait_timeout_ms = pb.WAIT_DELIVERED, checks.milliseconds(wait_s)
-    body = request.SerializeToString()
-    return (_FIRST_HEADS[len(body)] if len(body) < _SHORT_BYTES else _head(1, len(body))) + body
+    # Protobuf would copy the payload three times.
+    size = len(payload)
+    start = request.SerializeToString() + (_SECOND_HEADS[size] if size < _SHORT_BYTES else _head(2, size))
+    size += len(start)
+    return (_FIRST_HEADS[size] if size < _SHORT_BYTES else _head(1, size)) + start + payload
 
 
 def _head(field: int, size: int) -> bytes:

@@ -110,6 +110,15 @@ class Outbox:
                 batch.withdraw(index)
         return batch.receipt(index)
 
+    def send_and_tell(self, batch: Batch, listener: Callable[[], object]) -> None:
+        """Sends an awaited message. The listener is called with the outcome, under the lock, and must not block."""
+        with self.lock:
+            if batch.is_done:
+                listener()
+            else:
+                batch.listeners += (listener,)
+                self.send()
+
     def answered(self, deadline: float) -> Steps[None]:
         """Waits for the outcomes of the messages so far."""
         with self.lock:

@@ -1,9 +1,9 @@
-"""Requests and their replies."""
+"""Requests, and the wait for their replies."""
 
-import logging
+import itertools
 import threading
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from time import monotonic, time
 from typing import cast
 
@@ -16,7 +16,6 @@ from ._errors import (
     NexusdError,
     NoReplyError,
     NoRespondersError,
-    RefusedError,
     ResponderFailedError,
     UnavailableError,
     UnconfirmedError,
@@ -25,15 +24,8 @@ from ._errors import (
 from ._message import DEADLINE_DIGITS, REPLY_DEADLINE, Message, Payload, encode
 from ._options import REQUEST_RULES, PublishOptions, RequestOptions
 from ._outbox import Outbox
+from ._replies import REPLY_ERROR, REPLY_TO
 from ._waiting import Signal, Steps, Wait, new_lock, run, start_thread
-
-log = logging.getLogger("nexusd")
-
-REPLY_TO = "reply-to"
-_REPLY_ERROR = "reply-error"
-
-# Keeps the reason within the limit for headers.
-_MAX_ERROR_BYTES = 1000
 
 
 class _Call:
@@ -74,7 +66,8 @@ class Requests:
         self._subscribe = subscribe
         self._lock = new_lock()
         self._calls: dict[str, _Call] = {}
-        self._topic = ""
+        self._topic = self._id_prefix = ""
+        self._numbers = itertools.count()
         self._replies: Consumer | None = None
         self._is_closed = False
 
@@ -82,10 +75,11 @@ class Requests:
         checks.limit("timeout", timeout_s)
         checks.options(options, REQUEST_RULES)
         deadline = monotonic() + timeout_s
-        call_id, call = str(uuid.uuid4()), _Call(self._outbox.lock)
         with self._lock:
             # Not before the first request: an unused client may be copied by a fork.
             self._topic = self._topic or f"{self._reply_topic}/{uuid.uuid4()}"
+            self._id_prefix = self._id_prefix or f"{uuid.uuid4().hex}-"
+        call_id, call = f"{self._id_prefix}{next(self._numbers)}", _Call(self._outbox.lock)
         headers = {**(options.get("headers") or {}), REPLY_TO: self._topic}
         if (deadline_ms := (time() + timeout_s) * 1000) < 10**DEADLINE_DIGITS:
             headers[REPLY_DEADLINE] = str(int(deadline_ms))
@@ -123,7 +117,7 @@ class Requests:
                 raise ClosedError("the client is closed")
             if self._replies is None:
                 replies = self._replies = self._subscribe(self._topic, timeout_s)
-                replies.inbox.divert = self._on_reply
+                replies.inbox.divert = self._on_replies
                 start_thread("replies", lambda: self._listen(replies))
             self._calls[call_id] = call
             return self._replies
@@ -137,12 +131,7 @@ class Requests:
             call.judge(topic, batch, index)
 
         try:
-            with outbox.lock:
-                if batch.is_done:
-                    judge()
-                else:
-                    batch.listeners += (judge,)
-                    outbox.send()
+            outbox.send_and_tell(batch, judge)
             yield Wait(call.ended, lambda: call.outcome is not None, deadline)
         finally:
             with outbox.lock:
@@ -155,17 +144,22 @@ class Requests:
     def _unsent(self, timeout_s: float) -> UnavailableError:
         return UnavailableError(f"the request was not sent within {timeout_s:g} s; {self._connector.explain()}")
 
-    def _on_reply(self, reply: Message) -> None:
-        # Without a call, it is late, or the second reply of a topic with several responders.
-        if (call := self._calls.get(reply.correlation_id)) is not None:
-            error = reply._raw.headers.get(_REPLY_ERROR)
-            call.end(reply if error is None else ResponderFailedError(f"the responder has failed: {error}"))
+    def _on_replies(self, replies: Sequence[Message]) -> None:
+        ended = []
+        with self._outbox.lock:
+            for reply in replies:
+                # Otherwise it is late, or the second reply of a topic with several responders.
+                if (call := self._calls.get(reply.correlation_id)) is not None and call.outcome is None:
+                    error = reply._raw.headers.get(REPLY_ERROR)
+                    call.outcome = reply if error is None else ResponderFailedError(f"the responder has failed: {error}")
+                    ended.append(call.ended)
+            Signal.wake_together(ended)
 
     def _listen(self, replies: Consumer) -> None:
         """Passes over the events of the subscription, and waits for its end."""
         try:
             while reply := run(replies.inbox.take()):
-                self._on_reply(reply)
+                self._on_replies([reply])
         except NexusdError as error:
             with self._lock:
                 self._replies = None
@@ -174,27 +168,3 @@ class Requests:
     def _fail_all(self, error: NexusdError) -> None:
         while self._calls:
             self._calls.popitem()[1].end(error)
-
-
-def send_reply(outbox: Outbox, request: Message, outcome: Payload | Exception | None) -> Steps[None]:
-    """Publishes what a responder has returned, or the reason why there is no reply."""
-    topic = request._raw.headers[REPLY_TO]
-    if isinstance(outcome, Exception):
-        log.error("the responder of %r has failed", request.topic, exc_info=outcome)
-        reason = str(outcome) or type(outcome).__name__
-    else:
-        try:
-            payload = b"" if outcome is None else outcome
-            reply = encode(topic, payload, {"correlation_id": request.correlation_id}, is_checked=True)
-            yield from outbox.publish(reply)
-            return
-        except (TypeError, ValueError, NexusdError) as error:
-            log.warning("the reply to a request on %r has failed: %s", request.topic, error)
-            if isinstance(error, NexusdError) and not isinstance(error, RefusedError):
-                return
-            reason = f"the reply was refused: {error}"
-    headers = {_REPLY_ERROR: reason.encode(errors="replace")[:_MAX_ERROR_BYTES].decode(errors="ignore")}
-    try:
-        yield from outbox.publish(encode(topic, b"", {"correlation_id": request.correlation_id, "headers": headers}))
-    except NexusdError as error:
-        log.warning("the failure of a request on %r was not published: %s", request.topic, error)

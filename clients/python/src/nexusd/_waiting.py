@@ -75,6 +75,15 @@ class Signal:
         if self._waiters:
             _wake([self._waiters.popitem()[0]])
 
+    @staticmethod
+    def wake_together(signals: Iterable[Signal]) -> None:
+        """As `wake_all` for each, and wakes an event loop only once."""
+        waiters: list[LockType | asyncio.Future[None]] = []
+        for signal in signals:
+            waiters += signal._waiters
+            signal._waiters = {}
+        _wake(waiters)
+
     def wake_all(self) -> None:
         if self._waiters:
             waiters, self._waiters = self._waiters, {}
@@ -151,6 +160,10 @@ def _wake(waiters: Iterable[LockType | asyncio.Future[None]]) -> None:
             # A signal handler has woken it already.
             continue
     for loop, futures in by_loop.items():
+        # Outside of a task, this may be a signal handler that interrupts a sleeping loop.
+        if loop is asyncio._get_running_loop() and asyncio.current_task() is not None:
+            _resolve(futures)
+            continue
         try:
             loop.call_soon_threadsafe(_resolve, futures)
         except RuntimeError:
