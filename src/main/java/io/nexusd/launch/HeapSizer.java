@@ -33,8 +33,11 @@ final class HeapSizer {
     /** Less growth of the old generation than this, or than a quarter, is not worth a pause. */
     private static final long MIN_PROMOTED_BYTES = 8L << 20;
 
-    /** Growth of the old generation by this much, and by as much as was kept, is collected at once. A full origin log stays below it. */
-    private static final long FLOOD_PROMOTED_BYTES = 96L << 20;
+    /** With this much in the old generation of a loaded daemon, the next promotion may enlarge it. */
+    private static final long FULL_OLD_BYTES = LOADED_BYTES * 2 / 3 * 7 / 8;
+
+    /** Such a generation is collected for at most one part of the time in this many, unless it has doubled. */
+    private static final int COLLECT_TIME_DIVISOR = 50;
 
     /** G1 is left alone while more is in use, since full collections then take long and gain little. */
     private static final long MAX_KEPT_BYTES = 128L << 20;
@@ -107,7 +110,7 @@ final class HeapSizer {
         if (isSerial && !isGrown && areCollectionsFrequent()) {
             growSerial();
         } else if (isSerial) {
-            collectAbove(Math.max(FLOOD_PROMOTED_BYTES, keptBytes));
+            limitSerial();
         } else if (isUnconfiguredG1) {
             limitG1();
         }
@@ -129,17 +132,26 @@ final class HeapSizer {
      * garbage of a light load would take as much memory as a flood.
      */
     void collectPromoted() {
-        if (isSerial) {
-            collectAbove(Math.max(MIN_PROMOTED_BYTES, keptBytes / 4));
+        long usedBytes = oldBytes();
+        keptBytes = Math.min(keptBytes, usedBytes);
+        if (isSerial && usedBytes - keptBytes >= Math.max(MIN_PROMOTED_BYTES, keptBytes / 4)) {
+            System.gc();
+            onCollected();
         }
     }
 
-    private void collectAbove(long promotedBytes) {
+    /** As {@link #collectPromoted}, for a flood, which fills the heap within seconds. */
+    private void limitSerial() {
+        long startNs = System.nanoTime();
         long usedBytes = oldBytes();
         keptBytes = Math.min(keptBytes, usedBytes);
-        if (usedBytes - keptBytes >= promotedBytes) {
+        long limitBytes = startNs - nextShrinkNs > 0
+                ? Math.max(FULL_OLD_BYTES, keptBytes * 4 / 3)
+                : Math.max(FULL_OLD_BYTES, keptBytes) * 2;
+        if (usedBytes >= limitBytes) {
             System.gc();
             onCollected();
+            nextShrinkNs = startNs + (System.nanoTime() - startNs) * COLLECT_TIME_DIVISOR;
         }
     }
 
