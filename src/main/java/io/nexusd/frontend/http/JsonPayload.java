@@ -41,16 +41,15 @@ final class JsonPayload {
             size += isPlain(array[i]) ? 1 : ESCAPES[array[i]].length;
         }
         ByteBuffer json = ByteBuffer.allocate(size).put(TEXT_NAME);
-        for (int i = payload.offset(); i < end; i++) {
-            if (isPlain(array[i])) {
-                json.put(array[i]);
-            } else {
-                for (byte part : ESCAPES[array[i]]) {
-                    json.put(part);
-                }
+        int copied = payload.offset();
+        // The spare room beside the closing quote is for escapes that are still to come.
+        for (int i = copied; json.remaining() > end - copied + 1; i++) {
+            if (!isPlain(array[i])) {
+                json.put(array, copied, i - copied).put(ESCAPES[array[i]]);
+                copied = i + 1;
             }
         }
-        return json;
+        return json.put(array, copied, end - copied);
     }
 
     private static byte[] escape(int character) {
