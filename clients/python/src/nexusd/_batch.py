@@ -43,7 +43,7 @@ class Batch:
         self.listeners: tuple[Callable[[], object], ...] = ()
         """Called with the outcome, under the lock."""
         self._lock = lock
-        self._done = Signal(lock)
+        self._done = Signal(lock, is_final=True)
         self._withdrawn: list[int] = []
         self._outcome: Sequence[pb.PublishResponse] | NexusdError = ()
 

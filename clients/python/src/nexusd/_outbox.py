@@ -137,6 +137,9 @@ class Outbox:
 
     def send(self) -> None:
         """Writes what waits on this thread, if the stream is free."""
+        # The end of a write starts the next one.
+        if (sender := self.sender) is not None and sender.is_writing:
+            return
         with self.lock:
             if self.sender is not None:
                 self.sender.write_now()

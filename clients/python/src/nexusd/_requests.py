@@ -33,7 +33,7 @@ class _Call:
 
     def __init__(self, lock: threading.RLock) -> None:
         self.outcome: Message | NexusdError | None = None
-        self.ended = Signal(lock)
+        self.ended = Signal(lock, is_final=True)
         self._lock = lock
 
     def end(self, outcome: Message | NexusdError) -> None:
@@ -134,12 +134,15 @@ class Requests:
             outbox.send_and_tell(batch, judge)
             yield Wait(call.ended, lambda: call.outcome is not None, deadline)
         finally:
-            with outbox.lock:
-                # A withdrawn message has no answer.
-                batch.listeners = tuple([other for other in batch.listeners if other is not judge])
-                is_unsent = batch.withdraw(index)
+            is_unsent = not isinstance(call.outcome, Message) and self._withdraw(batch, index, judge)
         if call.outcome is None and is_unsent:
             raise self._unsent(timeout_s)
+
+    def _withdraw(self, batch: Batch, index: int, listener: Callable[[], object]) -> bool:
+        with self._outbox.lock:
+            # A withdrawn message has no answer.
+            batch.listeners = tuple([other for other in batch.listeners if other is not listener])
+            return batch.withdraw(index)
 
     def _unsent(self, timeout_s: float) -> UnavailableError:
         return UnavailableError(f"the request was not sent within {timeout_s:g} s; {self._connector.explain()}")

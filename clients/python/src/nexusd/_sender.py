@@ -25,16 +25,16 @@ class Sender:
         self._fill = fill
         self._on_written = on_written
         self._changed = Signal(lock)
-        self._is_writing = self._is_ending = self._is_over = False
+        self.is_writing = self._is_ending = self._is_over = False
         self._is_wanted = True
 
     @property
     def is_busy(self) -> bool:
-        return self._is_writing or bool(self.queue)
+        return self.is_writing or bool(self.queue)
 
     def write_now(self) -> None:
         """Writes on this thread, or after the request that is being written. It does not wait."""
-        if self._is_writing or self._is_over:
+        if self.is_writing or self._is_over:
             return
         try:
             if (operations := self.operations) is None or not _fork_gate.enter(self):
@@ -47,9 +47,9 @@ class Sender:
                 sending = operations.sending(b"".join(parts), self._on_sent)
                 with operations.call_lock, operations.channel_lock:
                     # A signal handler may have written it meanwhile.
-                    if self.queue and self.queue[0] is parts and not (self._is_writing or self._is_over):
+                    if self.queue and self.queue[0] is parts and not (self.is_writing or self._is_over):
                         del self.queue[0]
-                        self._is_writing = True
+                        self.is_writing = True
                         operations.due.update(sending)
         except BaseException:
             self.write_soon()
@@ -59,7 +59,7 @@ class Sender:
 
     def write_soon(self) -> None:
         """Leaves the write to another thread, so that further requests can join it."""
-        if not self._is_writing:
+        if not self.is_writing:
             self._is_wanted = True
             self._changed.wake_all()
 
@@ -81,7 +81,7 @@ class Sender:
                 self._is_wanted = False
                 if self._is_over:
                     return
-                if self._is_writing:
+                if self.is_writing:
                     continue
                 if not self.queue:
                     self._fill(self)
@@ -92,14 +92,14 @@ class Sender:
                 if self.operations is not None:
                     self.write_now()
                     continue
-                self._is_writing = True
+                self.is_writing = True
                 request = b"".join(self.queue.popleft())
             yield request
             self._on_sent(True)
 
     def _on_sent(self, is_written: bool) -> None:
         with self._lock:
-            self._is_writing = False
+            self.is_writing = False
             if not is_written:
                 self.abandon()
                 return

@@ -63,12 +63,17 @@ def _all_locks() -> list[Any]:
 
 
 class Signal:
-    """A condition variable for threads and coroutines. Callers of `wake_one` and `wake_all` hold the lock."""
+    """A condition variable for threads and coroutines. Callers of `wake_one` and `wake_all` hold the lock.
 
-    __slots__ = ("_lock", "_waiters")
+    The conditions of a signal that `is_final` stay true, and are checked without the lock. Threads that wake together
+    would otherwise queue for it.
+    """
 
-    def __init__(self, lock: threading.RLock) -> None:
+    __slots__ = ("_is_final", "_lock", "_waiters")
+
+    def __init__(self, lock: threading.RLock, is_final: bool = False) -> None:
         self._lock = lock
+        self._is_final = is_final
         self._waiters: dict[LockType | asyncio.Future[None], None] = {}
 
     def wake_one(self) -> None:
@@ -93,7 +98,7 @@ class Signal:
         """Returns whether the condition holds by the deadline, which is a time of `monotonic`."""
         is_main = threading.get_ident() == threading.main_thread().ident
         is_first = True
-        while True:
+        while not (self._is_final and condition()):
             with self._lock:
                 if condition():
                     return True
@@ -119,11 +124,12 @@ class Signal:
             finally:
                 _sleepers.discard(waiter)
                 self._leave(waiter, is_interrupted)
+        return True
 
     async def suspend(self, condition: Callable[[], object], deadline: float) -> bool:
         """As `block`, in a coroutine."""
         loop = asyncio.get_running_loop()
-        while True:
+        while not (self._is_final and condition()):
             with self._lock:
                 if condition():
                     return True
@@ -140,8 +146,11 @@ class Signal:
                 if timer is not None:
                     timer.cancel()
                 self._leave(waiter, is_interrupted)
+        return True
 
     def _leave(self, waiter: LockType | asyncio.Future[None], is_interrupted: bool) -> None:
+        if not is_interrupted and waiter not in self._waiters:
+            return
         with self._lock:
             if self._waiters.pop(waiter, True) and is_interrupted:
                 # It was woken for something that it will not take.
