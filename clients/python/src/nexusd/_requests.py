@@ -54,6 +54,11 @@ class _Call:
             self.end(error)
 
 
+def _outcome_of(reply: Message) -> Message | NexusdError:
+    error = reply._raw.headers.get(REPLY_ERROR)
+    return reply if error is None else ResponderFailedError(f"the responder has failed: {error}")
+
+
 class Requests:
     """The requests of a client. All replies come to one topic, to which the first request subscribes."""
 
@@ -153,8 +158,7 @@ class Requests:
             for reply in replies:
                 # Otherwise it is late, or the second reply of a topic with several responders.
                 if (call := self._calls.get(reply.correlation_id)) is not None and call.outcome is None:
-                    error = reply._raw.headers.get(REPLY_ERROR)
-                    call.outcome = reply if error is None else ResponderFailedError(f"the responder has failed: {error}")
+                    call.outcome = _outcome_of(reply)
                     ended.append(call.ended)
             Signal.wake_together(ended)
 
