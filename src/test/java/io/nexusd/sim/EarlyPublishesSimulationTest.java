@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.proto.sidecar.AckMode;
+import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
@@ -97,6 +98,40 @@ class EarlyPublishesSimulationTest {
         sim.run(ofSeconds(30));
 
         assertThat(returned.payloads()).containsExactlyInAnyOrderElementsOf(numbers(0, 5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"power loss", "stop"})
+    void shouldNotRepeatTheFinishedJobsOfADeclaredGroupAfterARestart(String end) {
+        Simulation sim = servers().set("jobs.groups", "w/t");
+        sim.up(0).isolate(1);
+        startAlone(sim);
+        GrpcSubscription first = sim.node(1).client().subscribe(worker());
+        sim.node(1).client().publishNumbers("t", 0, 5);
+        long lastId = first.awaitMessages(5).messages().getLast().getDeliveryId();
+        sim.node(1)
+                .client()
+                .acknowledge(
+                        AckRequest.newBuilder().setSubscriptionId(first.id()).setUpTo(lastId));
+        sim.run(ofSeconds(2));
+        if (end.equals("stop")) {
+            sim.node(1).stop();
+        } else {
+            sim.node(1).vanish();
+        }
+        startAlone(sim);
+
+        sim.heal();
+        sim.run(ofSeconds(90));
+        GrpcSubscription second = sim.node(0).client().subscribe(worker());
+        sim.run(ofSeconds(30));
+
+        assertThat(second.payloads()).isEmpty();
+    }
+
+    private static void startAlone(Simulation sim) {
+        SimNode node = sim.node(1).start();
+        sim.await("a ready node", () -> node.isStarted() && node.isReady());
     }
 
     @Test

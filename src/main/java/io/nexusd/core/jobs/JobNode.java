@@ -117,6 +117,7 @@ public final class JobNode {
     private JobRules rules;
     private boolean mayWorkersDiffer;
     private boolean isStopDue;
+    private boolean isRestored;
 
     /** The workers that may have jobs from the last process. */
     private int formerWorkers;
@@ -197,7 +198,10 @@ public final class JobNode {
         rules = changed;
         store.setErrorLimit(changed.backlogBytes() / 8);
         replication.setEnabled(changed.hasStandby());
-        members.declare(changed.declared());
+        // A declaration would replace the row of its group, which says since when this node has made its jobs.
+        if (isRestored || !disk.isOn()) {
+            members.declare(changed.declared());
+        }
     }
 
     /** Sets the memory that is left for the jobs of other nodes, and how much more the only copies of a draining node may take. */
@@ -379,6 +383,8 @@ public final class JobNode {
 
     /** To be called after the last row, with the keys that have rows of jobs. The jobs themselves are read later. */
     public void onRestored(List<Extent> extents) {
+        isRestored = true;
+        members.declare(rules.declared());
         replication.onRestored(extents, format1.wasUsed());
         format1.onRestored(replication.servers().directory(), extents);
         formerWorkers = Math.max(replication.servers().workers(), format1.workers());
