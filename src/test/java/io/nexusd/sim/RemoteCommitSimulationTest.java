@@ -70,6 +70,29 @@ class RemoteCommitSimulationTest {
                 .isEqualTo(numbers(0, 5));
     }
 
+    /** The former holder waits for the takeover of the new one, which must not wait for the former holder in turn. */
+    @ParameterizedTest(name = "full mesh up to {0} nodes")
+    @ValueSource(ints = {32, 2})
+    void shouldConfirmAgainWhenTheNewHolderOfASessionIsKilledBeforeItHasReadTheLogs(int fullMeshLimit) {
+        Simulation sim = new Simulation(1, 4)
+                .set("data.dir", "data")
+                .set("mesh.full-mesh-limit", fullMeshLimit)
+                .up();
+        sim.node(2).client().publish("t", "before");
+        leaveDurable(sim, 0);
+        sim.slow(sim.select(2), sim.select(1), ofMillis(800));
+        sim.grpc(sim.node(1)).trySubscribe(durable());
+        sim.run(ofMillis(300));
+
+        sim.node(1).kill();
+        sim.heal();
+        sim.up(1).run(ofSeconds(10));
+
+        sim.node(2).client().publishNumbers("t", 0, 5);
+        assertThat(sim.grpc(sim.node(3)).subscribe(durable()).awaitMessages(5).payloads())
+                .isEqualTo(numbers(0, 5));
+    }
+
     @Test
     void shouldKeepThatForADeviceToo() {
         Simulation sim = mesh(1, 1);

@@ -52,7 +52,7 @@ final class Moves {
     /**
      * Creates the moves of a node.
      *
-     * @param isAwaited whether a node has ended, and its sessions are not known to run again
+     * @param isAwaited whether a node has ended, and its sessions are not known to run again; it begins to find that out
      * @param ask also reaches this node
      */
     Moves(
@@ -109,6 +109,11 @@ final class Moves {
     /** Whether a session may lack messages, and is not on this node. */
     boolean isAway(String key) {
         return byKey.containsKey(key) && !peers.self().equals(byKey.get(key).holder);
+    }
+
+    /** Whether a session is away on a node that still runs. The move to one that has ended lasts until its sessions are taken over. */
+    boolean isOnMember(String key) {
+        return isAway(key) && (byKey.get(key).holder == null || peers.isMember(byKey.get(key).holder));
     }
 
     /** Whether a sidecar in reach has yet to answer for a session. */

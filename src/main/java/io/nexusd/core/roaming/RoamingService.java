@@ -95,7 +95,7 @@ public final class RoamingService
      * Creates the service.
      *
      * @param directory the id of the data directory, which is known before {@link #restore}
-     * @param isAwaited whether a node has ended, and its sessions are not known to run again
+     * @param isAwaited whether a node has ended, and its sessions are not known to run again; it begins to find that out
      */
     public RoamingService(
             Bus bus,

@@ -90,7 +90,7 @@ final class SessionInquiries {
         } else {
             Id id = new Id(origin, question.getSerial());
             // Sessions that have just arrived get their routes before the reply.
-            outcome = (open.containsKey(id) ? Future.succeededFuture() : behind(Optional.empty(), List.of()))
+            outcome = (open.containsKey(id) ? Future.succeededFuture() : behind(Optional.empty(), List.of(), false))
                     .compose(any -> follow(id, ended, question.getTopicsList()));
         }
         return outcome.otherwise(failure -> SessionsContinued.newBuilder())
@@ -112,17 +112,23 @@ final class SessionInquiries {
         return SessionsContinued.newBuilder().setDone(true).addAllLacking(lacking);
     }
 
-    /** Those of some sessions that have yet to read a log, here or on the node to which they have moved. */
-    private Future<Set<String>> behind(Optional<NodeId> origin, List<String> keys) {
+    /**
+     * Those of some sessions that have yet to read a log, here or on the node to which they have moved.
+     *
+     * @param isForPublishes whether a session counts whose new holder has ended. Its move waits for that takeover, which must not wait for it
+     */
+    private Future<Set<String>> behind(Optional<NodeId> origin, List<String> keys, boolean isForPublishes) {
         return bus.request(Roaming.BEHIND, new Roaming.Readers(origin, keys)).map(reading -> {
             Set<String> all = new LinkedHashSet<>(reading.keys());
-            keys.stream().filter(moves::isAway).forEach(all::add);
+            keys.stream()
+                    .filter(isForPublishes ? moves::isAway : moves::isOnMember)
+                    .forEach(all::add);
             return all;
         });
     }
 
     private Future<SessionsContinued.Builder> answerForMoves(List<String> keys) {
-        return behind(Optional.empty(), keys).compose(lacking -> {
+        return behind(Optional.empty(), keys, false).compose(lacking -> {
             List<String> held = keys.stream().filter(routes.keys()::contains).toList();
             return (lacking.containsAll(held) ? Future.<Void>succeededFuture() : sessions.committed())
                     .onFailure(failure -> lacking.addAll(held))
@@ -141,7 +147,7 @@ final class SessionInquiries {
         }
         inquiry.needsCommit |= !inquiry.others.isEmpty();
         List<String> asked = List.copyOf(inquiry.others);
-        return behind(Optional.of(id.origin()), asked).compose(lacking -> {
+        return behind(Optional.of(id.origin()), asked, !topics.isEmpty()).compose(lacking -> {
             asked.stream().filter(key -> !lacking.contains(key)).forEach(inquiry.others::remove);
             if (!inquiry.others.isEmpty()) {
                 return notYet();

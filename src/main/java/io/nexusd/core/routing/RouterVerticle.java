@@ -173,7 +173,7 @@ public final class RouterVerticle extends VerticleBase {
                 disk,
                 jobs.node().replication().servers()::directory,
                 subscriptions.stored(),
-                holder -> takeovers.isAwaited(holder));
+                holder -> takeovers.watch(holder));
         state = new SharedStateService(vertx, bus, notes, retained, retainedStore, new OwnPublishes());
         takeovers = new Takeovers(
                 notes.peers(),

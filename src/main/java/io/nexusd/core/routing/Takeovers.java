@@ -123,6 +123,14 @@ final class Takeovers implements SessionRound.Questions {
         return byHolder.containsKey(holder) && byHolder.get(holder).hasEnded();
     }
 
+    /** As {@link #isAwaited}, and asks for these sessions until they run. */
+    boolean watch(NodeId holder) {
+        if (isAwaited(holder)) {
+            of(holder).watch();
+        }
+        return isAwaited(holder);
+    }
+
     boolean mayAnswer(NodeId peer) {
         return peers.isReachable(peer) || peers.isArriving(peer);
     }
