@@ -34,6 +34,35 @@ class MovedSessionSimulationTest {
         assertThat(device.received).hasSize(3);
     }
 
+    /** The other server has continued the session, and hands its copy over before the restarted one has begun to read the logs. */
+    @ParameterizedTest(name = "after {0} ms")
+    @ValueSource(ints = {2100, 2500, 2900, 3300})
+    void shouldKeepTheOrderWhenACopyIsMergedIntoASessionThatIsJustLoaded(int awayMs) {
+        Simulation sim = Visits.mesh(1, 2);
+        sim.node(1).disk().keepHistory();
+        MqttSubscriber device = new MqttSubscriber(sim.up(), "m", sim.select(1));
+        sim.await("its session", device::isSubscribed);
+        sim.run(ofSeconds(2));
+        // A restarted node reads the logs for an MQTT session only when it has compared such messages.
+        sim.publisher(0).retain("other").awaitConfirmed();
+        device.leave(ofSeconds(20));
+        sim.run(ofSeconds(1));
+        long snapshotNs = sim.world.nowNs();
+        Publisher publisher = sim.publisher(0).publish("m", 1).awaitConfirmed();
+        sim.node(1).rewindDisk(snapshotNs);
+        publisher.publish("m", 1);
+        sim.publisher(0).retain("other");
+        sim.run(ofMillis(awayMs));
+
+        sim.node(1).start();
+        sim.await("the takeover", () -> sim.node(0).log().stream().anyMatch(line -> line.contains("taking over")));
+        sim.run(ofMillis(50));
+        publisher.publish("m", 1);
+        sim.run(ofSeconds(30));
+
+        assertThat(device.arrivals).map(Receiver.Timed::what).isEqualTo(publisher.publications());
+    }
+
     @ParameterizedTest(name = "for {0} s, its node is killed: {1}")
     @CsvSource({"3, false", "24, false", "24, true"})
     void shouldKeepTheOrderOfStoredMessagesWhileTheLogWithAnEarlierOneIsAway(int seconds, boolean isKilled) {

@@ -106,12 +106,14 @@ public final class HeldSubscription {
                 .toList();
         Journal journal = mailbox.journal();
         long nowNs = System.nanoTime();
+        boolean hasYetToRead = ownPosition().isEmpty();
         for (Envelope envelope : messages) {
             QueuedMessage own = new QueuedMessage(envelope, 0, QueuedMessage.Kind.LIVE, true, nowNs);
             // Even a message behind the position may come again: the log of an origin that returns is read from its
             // absence on.
             mailbox.addMerged(
                     journal.share(own),
+                    hasYetToRead && isAhead(own),
                     itsPosition.filter(at -> at.mayLackEarlier(envelope)).isPresent());
         }
         SubscriberSink sink = session.sink();
@@ -202,9 +204,7 @@ public final class HeldSubscription {
 
     /** The position from which everything comes again that is not acknowledged; empty for a subscription that has not begun. */
     Optional<Position> processed() {
-        return session.mailbox()
-                .position()
-                .filter(own -> !isResuming())
+        return ownPosition()
                 .or(() -> broughtPosition)
                 .map(taken -> session.mailbox().beforeUnprocessed(taken).limitedTo(Position.MAX_ORIGINS));
     }
@@ -269,10 +269,13 @@ public final class HeldSubscription {
         return session.state() instanceof SessionState.Resuming;
     }
 
+    /** Empty until the subscription has begun to read from the position that it has brought. */
+    private Optional<Position> ownPosition() {
+        return session.mailbox().position().filter(own -> !isResuming());
+    }
+
     private Optional<Position> position() {
-        return session.mailbox()
-                .position()
-                .filter(own -> !isResuming())
+        return ownPosition()
                 .map(own -> own.limitedTo(Position.MAX_ORIGINS))
                 .or(() -> broughtPosition)
                 .map(at -> session.mailbox().isIncomplete() ? at.with(Position.Flag.INCOMPLETE) : at);

@@ -213,10 +213,11 @@ public final class Mailbox {
     /**
      * Adds a message of another copy of the session. It waits for the earlier ones of a log that is being read.
      *
-     * @param awaitsLog whether it does so even if that log is out of reach
+     * @param followsResume whether the subscription is about to read that log from a position before the message
+     * @param awaitsLog whether it waits even if that log is out of reach
      */
-    public void addMerged(QueuedMessage message, boolean awaitsLog) {
-        if (catchUp.willMerge(message.envelope()) && addIfRoom(message)) {
+    public void addMerged(QueuedMessage message, boolean followsResume, boolean awaitsLog) {
+        if ((followsResume || catchUp.willMerge(message.envelope())) && addIfRoom(message)) {
             catchUp.onStored(message.envelope(), awaitsLog);
             meters.targets(1);
         } else {
