@@ -19,6 +19,7 @@ import io.nexusd.proto.jobs.JobState;
 import io.nexusd.proto.jobs.JobView;
 import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.sim.load.Simulated;
+import io.nexusd.sim.world.SimDisk;
 import io.nexusd.testkit.LongRun;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,14 @@ class TwoDisksSimulationTest {
 
     private void lose(int node) {
         sim.node(node).vanish().disk().destroy();
+    }
+
+    private void failWrites(int node) {
+        sim.node(node).disk().setFailing(true);
+        assertThatThrownBy(() -> desk(node)
+                        .client()
+                        .publish(GrpcClient.message("other", "x").setRetain(true)))
+                .hasMessageContaining("cannot be written");
     }
 
     private void awaitTwoCopies(int node, int jobs) {
@@ -307,6 +316,61 @@ class TwoDisksSimulationTest {
         lose(0);
         sim.awaitMesh();
         assertThat(desk(2).take("w", "j/#")).containsExactlyInAnyOrderElementsOf(ids);
+    }
+
+    @ParameterizedTest(name = "its process drains: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldCopyTheJobsOfADiskThatCanOnlyBeRead(boolean drains) {
+        mesh(1, 2).up(0);
+        List<String> ids = put(0, 150, 1);
+        failWrites(0);
+
+        sim.up(1);
+        if (drains) {
+            sim.node(0).stop();
+            sim.node(0).disk().destroy();
+        } else {
+            sim.run(ofSeconds(10));
+            lose(0);
+        }
+        sim.run(ofSeconds(15));
+
+        assertThat(desk(1).take("w", "j/#")).containsExactlyInAnyOrderElementsOf(ids);
+    }
+
+    @Test
+    void shouldCopyWhatAFailingDiskYieldsBehindJobsThatItCannotRead() {
+        mesh(1, 2).up(0);
+        put(0, 2100, 1, DELAY_MS, 86_400_000);
+        SimDisk disk = sim.node(0).disk();
+        disk.damagePage(disk.select(StoredJobs::isJob));
+        List<String> ids = put(0, 150, 1);
+        failWrites(0);
+
+        sim.up(1).run(ofSeconds(10));
+        lose(0);
+        sim.run(ofSeconds(15));
+
+        assertThat(desk(1).take("w", "j/#")).containsExactlyInAnyOrderElementsOf(ids);
+    }
+
+    @ParameterizedTest(name = "the disk hangs: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldCopyAJobWhoseRowAFailingDiskHasYetToCommit(boolean hangs) {
+        mesh(1, 3).up(0, 1);
+        sim.run(ofSeconds(2));
+        sim.node(1).disk().setFailing(!hangs);
+        if (hangs) {
+            sim.node(1).disk().stall();
+        }
+        List<String> ids = put(0, 1, 1);
+
+        lose(0);
+        sim.up(2).run(ofSeconds(30));
+        lose(1);
+        sim.run(ofSeconds(15));
+
+        assertThat(desk(2).take("w", "j/#")).containsExactlyElementsOf(ids);
     }
 
     @Test

@@ -36,6 +36,9 @@ public final class Disk {
 
     private PendingChanges pending = new PendingChanges();
 
+    /** The changes of the commit that runs; null if none does. */
+    private PendingChanges committing;
+
     /** The outcome of the pending changes; null until somebody waits for it. */
     private Promise<Void> next;
 
@@ -47,7 +50,6 @@ public final class Disk {
 
     private Optional<String> failure = Optional.empty();
     private Storage.Room room = Storage.Room.ENOUGH;
-    private long committingBytes;
     private boolean isBusy;
 
     /** To be called on the event loop of the verticle. */
@@ -203,6 +205,20 @@ public final class Disk {
         return bus.request(Storage.SELECT, wanted).map(Storage.Page::rows);
     }
 
+    /** What a failing disk still yields of some ranges, followed by their rows that await a commit. Never fails. */
+    public Future<List<Row>> salvage(List<Storage.Range> ranges) {
+        List<Row> uncommitted = Stream.of(committing, pending)
+                .filter(Objects::nonNull)
+                .flatMap(changes -> ranges.stream().flatMap(changes::rows))
+                .toList();
+        if (room.isStalled()) {
+            return Future.succeededFuture(uncommitted);
+        }
+        return select(new Storage.Select(ranges, Integer.MAX_VALUE, true))
+                .otherwise(List.of())
+                .map(rows -> Stream.concat(rows.stream(), uncommitted.stream()).toList());
+    }
+
     /** Counts the committed rows of each key with a prefix. */
     public Future<List<Storage.Extent>> count(Table table, String prefix) {
         return bus.request(Storage.COUNT, new Storage.Keys(table, prefix)).map(Storage.Extents::all);
@@ -224,7 +240,7 @@ public final class Disk {
     }
 
     private void schedule() {
-        memory.set(committingBytes + pending.bytes());
+        memory.set((committing == null ? 0 : committing.bytes()) + pending.bytes());
         if (!isBusy) {
             isBusy = true;
             vertx.runOnContext(v -> commit());
@@ -236,7 +252,7 @@ public final class Disk {
         running = next == null ? Promise.promise() : next;
         pending = new PendingChanges();
         next = null;
-        committingBytes = batch.bytes();
+        committing = batch;
         committer
                 .apply(batch.changes())
                 .otherwise(e -> Optional.of("the data directory does not answer: " + e.getMessage()))
@@ -244,7 +260,7 @@ public final class Disk {
                     Promise<Void> outcome = running;
                     running = null;
                     failure = problem;
-                    committingBytes = 0;
+                    committing = null;
                     if (problem.isPresent()) {
                         onFailed(batch, outcome, problem.get());
                     } else {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The net effect of the changes that wait for a commit. A row is kept once, and adjacent deletions are joined, so that they grow with the
@@ -64,6 +65,11 @@ final class PendingChanges {
             puts.addAll(of.rows().values());
         });
         return new Changes(deletes, puts);
+    }
+
+    Stream<Row> rows(Range range) {
+        return Stream.ofNullable(byKey.get(new Key(range.table(), range.key())))
+                .flatMap(of -> of.rows().subMap(range.from(), true, range.to(), true).values().stream());
     }
 
     boolean isEmpty() {

@@ -222,6 +222,12 @@ public final class FakeDisk implements JobDisk {
                 () -> reply.accept(Optional.of(page).filter(rows -> !isFailing() && !unreadable.contains(table))));
     }
 
+    /** While it fails, it yields nothing. */
+    @Override
+    public void salvage(List<Storage.Range> ranges, Consumer<List<Row>> reply) {
+        reply.accept(List.of());
+    }
+
     /** The keys that have rows of jobs. */
     public List<Extent> jobExtents() {
         return JOB_TABLES.stream().flatMap(table -> extents(table, "").stream()).toList();

@@ -54,6 +54,9 @@ public interface JobDisk {
     /** Reads the committed rows in some ranges, without those that are damaged. The reply is empty if the read fails. */
     void select(Storage.Select wanted, Consumer<Optional<List<Row>>> reply);
 
+    /** Gets what a failing disk still yields of some ranges, followed by their rows that await a commit. */
+    void salvage(List<Storage.Range> ranges, Consumer<List<Row>> reply);
+
     /** Whether its commits take so long that other disks should get new jobs. */
     boolean isSlow();
 

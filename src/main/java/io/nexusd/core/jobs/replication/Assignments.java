@@ -349,7 +349,7 @@ final class Assignments {
         return sync.unconfirmed.isEmpty();
     }
 
-    /** Jobs that only a failing disk has follow when it works again. */
+    /** Jobs that only a failing disk has follow as it yields them. */
     private boolean hasSentAll(SegmentSync sync) {
         return sync.missing().isEmpty()
                 || (disk.isFailing() && sync.missing().stream().allMatch(slot -> sync.segment.inMemory(slot) == null));

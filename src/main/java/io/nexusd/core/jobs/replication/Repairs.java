@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
@@ -111,7 +112,7 @@ final class Repairs {
         }
         link.isRepairDue = false;
         List<SegmentSync> behind = new ArrayList<>(link.behind);
-        behind.sort(Comparator.comparing(sync -> !sync.isAwaited));
+        behind.sort(Comparator.comparing(this::needsSalvage).thenComparing(sync -> !sync.isAwaited));
         for (SegmentSync sync : behind) {
             if (isWindowFull(link)) {
                 return;
@@ -131,6 +132,13 @@ final class Repairs {
         }
     }
 
+    /** Whether only a failing disk has the missing jobs of a segment. The jobs in memory go first, so that they do not wait for it. */
+    private boolean needsSalvage(SegmentSync sync) {
+        return disk.isFailing()
+                && sync.missing().stream()
+                        .allMatch(slot -> sync.unconfirmed.get(slot) || sync.segment.inMemory(slot) == null);
+    }
+
     private boolean yieldsToWorkers(SegmentSync sync) {
         return sync.isCleared
                 && !sync.isAwaited
@@ -147,8 +155,10 @@ final class Repairs {
         Segment segment = sync.segment;
         BitSet slots = (BitSet) sync.missing().clone();
         slots.andNot(sync.unconfirmed);
-        if ((isDeferred && !sync.isAwaited && syncs.isOwner(sync) && !link.node.equals(sync.heir))
-                || disk.isFailing()) {
+        boolean salvages = needsSalvage(sync);
+        if (disk.isFailing()
+                ? !salvages
+                : isDeferred && !sync.isAwaited && syncs.isOwner(sync) && !link.node.equals(sync.heir)) {
             sync.missing().stream()
                     .filter(slot -> segment.inMemory(slot) == null)
                     .forEach(slots::clear);
@@ -174,7 +184,7 @@ final class Repairs {
             link.isRepairDue |= continues;
             link.repairPace.onMerged(slots.cardinality(), peers.clock().nowNs() - beganNs);
         };
-        reader.read(segment, slots, items -> {
+        Consumer<Optional<List<Item>>> onRead = items -> {
             List<Item> fitting = fitting(items.orElse(List.of()), limitBytes);
             if (fitting.isEmpty() || generation != sync.generation) {
                 end.accept(items.isPresent() && limitBytes == Long.MAX_VALUE);
@@ -183,7 +193,15 @@ final class Repairs {
                 draft.testsRoom = limitBytes == Long.MAX_VALUE;
                 send(link, draft, sync, fitting, end);
             }
-        });
+        };
+        if (salvages) {
+            // The segments take turns, since the disk may never yield the first ones.
+            link.behind.remove(sync);
+            link.behind.add(sync);
+            reader.salvage(segment, slots, onRead);
+        } else {
+            reader.read(segment, slots, onRead);
+        }
     }
 
     private static List<Item> fitting(List<Item> items, long limitBytes) {

@@ -239,6 +239,28 @@ public final class SegmentReader {
                 })));
     }
 
+    /**
+     * As {@link #read}, for jobs that only a failing disk has. It removes none from the copy, since they may be readable later. The reply is
+     * empty if it has found none.
+     */
+    public void salvage(Segment segment, BitSet slots, Consumer<Optional<List<Item>>> reply) {
+        disk.salvage(rows.ranges(segment.id, slots), page -> {
+            List<Item> items = new ArrayList<>();
+            FoundRows found = new FoundRows(page);
+            for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+                long revision = found.revision(slot);
+                if (segment.has(slot) && revision == segment.revision(slot)) {
+                    JobStatus status = rows.statusOf(found.state(slot));
+                    Optional<Envelope> message = found.message(slot);
+                    if (message.isPresent()) {
+                        items.add(new Item(slot, revision, RowStates.job(segment.group(), message.get(), status)));
+                    }
+                }
+            }
+            reply.accept(Optional.of(items).filter(any -> !any.isEmpty()));
+        });
+    }
+
     private void select(
             Segment segment, BitSet slots, boolean hasMessages, Consumer<Optional<Map<Integer, Item>>> reply) {
         Digest before = segment.digest();
@@ -262,23 +284,7 @@ public final class SegmentReader {
 
     /** Compares the rows with what the copy had before the read, and returns the jobs that are still current. */
     private Map<Integer, Item> check(Segment segment, BitSet slots, Digest before, List<Row> page) {
-        Map<Integer, Row> bodies = new HashMap<>();
-        Map<Integer, StoredJob> states = new HashMap<>();
-        for (Row row : page) {
-            StoredJob state = SegmentRows.stateOf(row);
-            if (state != null) {
-                if (!SegmentRows.isStatus(row)) {
-                    bodies.put(SegmentRows.slotOf(row), row);
-                }
-                states.merge(
-                        SegmentRows.slotOf(row),
-                        state,
-                        (one, other) -> other.getStatus().getRevision()
-                                        > one.getStatus().getRevision()
-                                ? other
-                                : one);
-            }
-        }
+        FoundRows found = new FoundRows(page);
         Map<Integer, Item> items = new HashMap<>();
         int damaged = 0;
         boolean isRetimed = false;
@@ -286,19 +292,18 @@ public final class SegmentReader {
             if (!segment.has(slot) || segment.revision(slot) != before.revision(slot)) {
                 continue;
             }
-            long revision =
-                    bodies.containsKey(slot) ? states.get(slot).getStatus().getRevision() : -1;
+            long revision = found.revision(slot);
             damaged += revision == segment.revision(slot) ? 0 : 1;
             if (revision != segment.revision(slot) && segment.inMemory(slot) != null) {
                 rows.putBody(segment, slot, segment.inMemory(slot));
             } else if (revision < 0) {
                 segment.forget(slot);
             } else {
-                JobStatus status = rows.statusOf(states.get(slot));
+                JobStatus status = rows.statusOf(found.state(slot));
                 if (revision != segment.revision(slot)) {
                     segment.setStatus(slot, revision, status);
                 }
-                Optional<Envelope> message = bodies.get(slot).message();
+                Optional<Envelope> message = found.message(slot);
                 if (message.isEmpty()
                         && segment.inMemory(slot) == null
                         && segment.index().differs(slot, status)) {

@@ -114,6 +114,14 @@ record JobStorage(Disk disk, DirectoryClock clock, Runnable wake) implements Job
     }
 
     @Override
+    public void salvage(List<Storage.Range> ranges, Consumer<List<Row>> reply) {
+        disk.salvage(ranges).onSuccess(rows -> {
+            reply.accept(rows);
+            wake.run();
+        });
+    }
+
+    @Override
     public boolean isSlow() {
         return disk.isSlow();
     }
