@@ -588,6 +588,29 @@ class StoredSessionsSimulationTest {
     }
 
     @Test
+    void shouldLetTimePassWhileAClientWaitsForAMirrorOnAFailingDisk() {
+        Simulation sim = mesh(1, 3).up(0, 1);
+        sleep(sim, 0, "d");
+        sim.node(0).client().publish("t/a", "waiting");
+        sim.up(2).run(ofSeconds(1));
+        sim.node(0).vanish();
+        Fault failure = sim.node(1).breakDisk(true);
+        sim.publisher(1).retain("other");
+        sim.run(ofSeconds(15));
+
+        // The search for the session lasts, because this node does not answer.
+        Fault cut = sim.isolate(2);
+        MqttDevice early = sim.mqtt(1);
+        early.send(MqttDevice.session("d", ofHours(1)).build());
+        sim.run(ofSeconds(1));
+        failure.end();
+        cut.end();
+        sim.run(ofSeconds(20));
+
+        assertReceives(sim, early, List.of("waiting"));
+    }
+
+    @Test
     void shouldNotKeepSendingASessionToABrokenDiskWhoseClientHasLeft() {
         Simulation sim = mesh(1, 3).up();
         sleep(sim, 0, "d");

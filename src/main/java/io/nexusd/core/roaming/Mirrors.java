@@ -59,6 +59,8 @@ final class Mirrors {
         private final Set<String> continued = new HashSet<>();
         /** The sessions that could not be read, with the memory that each had taken by then. */
         private final Map<String, Long> postponed = new HashMap<>();
+        /** Those that the disk has failed to read since the last tick. A failing disk answers at once, so a repetition has to wait. */
+        private final Set<String> failed = new HashSet<>();
 
         private State state;
         private OptionalLong downMs = OptionalLong.empty();
@@ -243,7 +245,9 @@ final class Mirrors {
     /** Continues the session of one of the {@link #holdersOf} first, because its client waits. */
     void takeOver(NodeId holder, String key) {
         Kept kept = byHolder.get(holder);
-        if (!kept.postponed.containsKey(key) || frontend.hasRoom(readBytes + kept.postponed.get(key), true)) {
+        boolean hasRoom =
+                !kept.postponed.containsKey(key) || frontend.hasRoom(readBytes + kept.postponed.get(key), true);
+        if (hasRoom && !kept.failed.contains(key)) {
             read(kept, key, true);
         }
     }
@@ -333,6 +337,9 @@ final class Mirrors {
             kept.pages.offer(key);
         } else {
             kept.postponed.put(key, read.bytes);
+            if (cause.isPresent() && !read.lacksRoom) {
+                kept.failed.add(key);
+            }
         }
     }
 
@@ -400,6 +407,7 @@ final class Mirrors {
     void tick() {
         long nowNs = peers.clock().nowNs();
         for (Kept kept : byHolder.values()) {
+            kept.failed.clear();
             if (kept.isFrozen) {
                 // An earlier attempt may have failed.
                 kept.pages.load();
