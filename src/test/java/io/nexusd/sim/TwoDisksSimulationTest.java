@@ -373,6 +373,30 @@ class TwoDisksSimulationTest {
         assertThat(desk(2).take("w", "j/#")).containsExactlyElementsOf(ids);
     }
 
+    @ParameterizedTest(name = "{0}, and the volume of node {1} is full")
+    @CsvSource({"MoveJobs, 0", "MoveJobs, 1", "RetryJobs, 0", "RetryJobs, 1"})
+    void shouldKeepBothDisksOfAJobThatAnOperatorChanges(String action, int full) {
+        mesh(1, 2).up();
+        boolean moves = action.equals("MoveJobs");
+        List<String> ids = put(0, 10, 2);
+        if (moves) {
+            desk(0).take("v", "j/#");
+        } else {
+            desk(0).fail("w", "j/#");
+        }
+        Fault fault = sim.node(full).breakDisk(false);
+        sim.await("the refusal", () -> sim.node(full).metric("nexusd_data_refusing") == 1);
+
+        desk(0).act(action, moves ? JobDesk.all("w").setTo("v") : JobDesk.all("w"));
+        sim.run(ofSeconds(1));
+        lose(1 - full);
+        sim.node(full).vanish();
+        fault.end();
+        sim.up().run(ofSeconds(70));
+
+        assertThat(desk(0).take(moves ? "v" : "w", "j/#")).hasSameSizeAs(ids);
+    }
+
     @Test
     void shouldNameANodeThatHasLeftWithTheOnlyCopies() {
         mesh(7, 2).set("jobs.standby", false).up();

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /** Applies the merges and comparisons of other nodes, and answers each after its commit. Does no I/O. Not thread-safe. */
 final class SegmentReceiver {
@@ -154,11 +155,18 @@ final class SegmentReceiver {
 
     /** The slots of the jobs that replace jobs of this node. They take the room of those, or a move would cost a job its second copy. */
     private BitSet successors(SegmentPart part) {
+        return successors(part, (former, slot) -> true);
+    }
+
+    /** Those whose predecessors meet a condition. */
+    private BitSet successors(SegmentPart part, BiPredicate<Segment, Integer> condition) {
         BitSet slots = new BitSet();
         for (Predecessor predecessor : part.getPredecessorsList()) {
             Segment segment =
                     table.get(SegmentCodec.decode(predecessor.getHead()).id());
-            slots.set(predecessor.getSuccessor(), segment != null && segment.has(predecessor.getSlot()));
+            int slot = predecessor.getSlot();
+            slots.set(
+                    predecessor.getSuccessor(), segment != null && segment.has(slot) && condition.test(segment, slot));
         }
         return slots;
     }
@@ -183,10 +191,11 @@ final class SegmentReceiver {
             PeerLink from, SegmentSync sync, SegmentPart part, List<JobCopy> jobs, BitSet taken, boolean toDisk) {
         Segment segment = sync.segment;
         BitSet news = new BitSet();
-        BitSet successors = successors(part);
+        // On a full volume too, a successor takes the row of its predecessor, which the same commit deletes.
+        BitSet successors = successors(part, (former, slot) -> !disk.isRefusing() || former.isOnDisk(slot));
         for (int i = 0; i < jobs.size(); i++) {
             int slot = part.getSlots(i);
-            boolean getsRow = toDisk || (successors.get(slot) && disk.isOn() && !disk.isRefusing());
+            boolean getsRow = toDisk || (successors.get(slot) && disk.isOn() && !disk.isFailing());
             news.set(
                     slot,
                     taken.get(slot)
