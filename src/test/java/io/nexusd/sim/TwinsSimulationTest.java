@@ -4,12 +4,15 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nexusd.proto.jobs.JobState;
+import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sidecar loses the owner of its jobs before the answer, and submits them again on its own side of a partition. */
@@ -88,6 +91,42 @@ class TwinsSimulationTest {
         assertThat(done).isPositive();
         assertThat(runsAtBothServers()).isEqualTo(JOBS - done);
         sim.checkNothingLost();
+    }
+
+    /** Lets the jobs fail at a server, and returns their number. */
+    private int failAt(int server) {
+        return new JobDesk(sim, server)
+                .work(JobDesk.worker("workers", "jobs"), AckRequest.newBuilder().setGiveUp(true))
+                .size();
+    }
+
+    @ParameterizedTest(name = "{0} at server {1}")
+    @CsvSource({"RetryJobs, 0", "RetryJobs, 1", "DeleteJobs, 0", "DeleteJobs, 1"})
+    void shouldNotRetryAJobAgainThatAnOperatorHasEndedOnOneSide(String action, int server) {
+        admitTwice();
+        int failed = failAt(server);
+        failAt(1 - server);
+        JobDesk desk = new JobDesk(sim, server);
+        desk.act(action, JobDesk.all("workers").setState(JobState.STATE_FAILED));
+        desk.take("workers", "jobs");
+        restartAndHeal();
+
+        desk.act("RetryJobs", JobDesk.all("workers"));
+
+        assertThat(failed).isPositive();
+        assertThat(runsAtBothServers()).isEqualTo(JOBS - failed);
+        assertThat(desk.group("workers").getFailed()).isZero();
+    }
+
+    @Test
+    void shouldRetryOneOfTwoAdmissionsThatHaveFailed() {
+        admitTwice();
+        assertThat(List.of(failAt(FIRST_OWNER), failAt(SECOND_OWNER))).doesNotContain(0);
+        restartAndHeal();
+
+        new JobDesk(sim, FIRST_OWNER).act("RetryJobs", JobDesk.all("workers"));
+
+        assertThat(runsAtBothServers()).isEqualTo(JOBS);
     }
 
     @Test

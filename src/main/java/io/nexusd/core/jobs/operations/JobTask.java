@@ -314,11 +314,19 @@ final class JobTask {
         }
         List<Step> overlapping = makesSuccessors() ? overlapping(segment) : List.of();
         List<Place> closed = new ArrayList<>();
+        List<JobId> ended = new ArrayList<>();
         for (Item item : items.get()) {
             step.slots().clear(item.slot());
-            if (store.segments().isOpen(segment, item.slot()) && visit(segment, item)) {
+            JobId id = item.job().id();
+            if (!store.segments().isOpen(segment, item.slot())) {
+                continue;
+            }
+            if (makesSuccessors() && yieldsToTwin(segment, item)) {
+                parts.effects().dropped(Removal.MOVED, item.job());
                 closed.add(new Place(segment, item.slot()));
-                JobId id = item.job().id();
+            } else if (visit(segment, item)) {
+                closed.add(new Place(segment, item.slot()));
+                ended.add(id);
                 overlapping.stream()
                         .filter(later -> later.mayHave(id.number(), id.number()))
                         .forEach(later -> later.replaced().add(id));
@@ -333,8 +341,20 @@ final class JobTask {
         changes.flush();
         if (!closed.isEmpty()) {
             isWaiting = true;
-            store.replace(closed, this::onCommitted);
+            store.replace(closed, outcome -> {
+                if (outcome.isCommitted()) {
+                    ended.forEach(parts.replication().twins()::onDone);
+                }
+                onCommitted(outcome);
+            });
         }
+    }
+
+    /** Whether a job ends without a successor, because another admission of it has ended or gets the successor. */
+    private boolean yieldsToTwin(Segment segment, Item item) {
+        Job loaded = store.segments().jobAt(segment, item.slot());
+        return (loaded == null || loaded.state() != State.LEASED)
+                && store.isSuperseded(item.job().id(), segment);
     }
 
     /** The later steps with jobs that another process has admitted at the same time. */

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * What the servers know of jobs that may have been admitted twice, because the answer to their submission was lost. The two admissions are in
  * different segments, whose ends do not merge. So the servers share facts by the id of the job, and keep them like deduplication ids. A fact is
- * never revoked, and none lets both admissions end unless a worker has done the job. Does no I/O. Not thread-safe.
+ * never revoked, and none lets both admissions end unless the job is finished or has a successor. Does no I/O. Not thread-safe.
  */
 public final class Twins {
     /** The other admission may be behind a partition, or on a stopped server. */
@@ -26,7 +26,7 @@ public final class Twins {
         UNANSWERED,
         /** A server has admitted and confirmed a repeated submission of the job. */
         READMITTED,
-        /** A worker has done the job, after one of the other facts. */
+        /** After one of the other facts, the job was done, cancelled or deleted, or has got a dead letter or a successor. */
         DONE
     }
 
@@ -61,7 +61,7 @@ public final class Twins {
         unsent.addAll(entries);
     }
 
-    /** A worker has done a job of this node. */
+    /** A job of this node has ended in such a way that no other admission of it may run. A successor has to be committed first. */
     public void onDone(JobId job) {
         if (!isEmpty()) {
             UUID digest = digestOf(job);
@@ -71,7 +71,7 @@ public final class Twins {
         }
     }
 
-    /** Whether a worker has done another admission of a job. */
+    /** Whether another admission of a job has ended in that way. */
     public boolean isDone(JobId job) {
         return !isEmpty() && knows(Fact.DONE, digestOf(job));
     }

@@ -172,10 +172,15 @@ public final class JobStore {
         }
     }
 
-    /** Ends a waiting job, and returns true, if another admission of it is done or runs instead. A twin at this node would end with the job. */
+    /** Whether another admission of a job is done or runs instead. A twin at this node would end with the job. */
+    public boolean isSuperseded(JobId job, Segment segment) {
+        return replication.twins().isDone(job)
+                || (replication.twins().isReplaced(job, segment.id.series()) && !twins.containsKey(get(job)));
+    }
+
+    /** Ends a waiting job, and returns true, if it {@link #isSuperseded}. */
     public boolean yieldToTwin(Job job) {
-        boolean yields = replication.twins().isDone(job.id)
-                || (replication.twins().isReplaced(job.id, job.owned.segment.id.series()) && !twins.containsKey(job));
+        boolean yields = isSuperseded(job.id, job.owned.segment);
         if (yields) {
             job.receipt = null;
             drop(job, Removal.MOVED);
@@ -439,6 +444,7 @@ public final class JobStore {
     /** Removes a detached job that its worker has done. */
     public void completeDetached(Job job, JobData result) {
         countEnd(job, true);
+        replication.twins().onDone(job.id);
         effects.delivered(job.copy());
         end(job, Ending.done(0, result));
     }
@@ -514,6 +520,7 @@ public final class JobStore {
     /** The same for a tracked job. */
     public void complete(Job job, boolean isDone, Ending outcome) {
         countEnd(job, isDone);
+        replication.twins().onDone(job.id);
         drop(job, isDone ? Removal.DONE : Removal.MOVED, outcome);
     }
 
@@ -552,9 +559,6 @@ public final class JobStore {
         queue.deadLetters += isDone || isExpired(job) || job.isLeaving() ? 0 : 1;
         settle(job, isDone);
         job.isDone = isDone;
-        if (isDone) {
-            replication.twins().onDone(job.id);
-        }
     }
 
     /** Ends a job. The caller accounts for it. */
