@@ -8,6 +8,7 @@ import io.nexusd.sim.load.Simulated;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ids and order keys when the servers that run have only a part of them. The first node is the key owner. */
@@ -81,6 +82,43 @@ class KeysAfterFaultsSimulationTest {
         full.end();
 
         assertRememberedOnceADiskReturns("newest");
+    }
+
+    @ParameterizedTest(name = "the standby is killed after {0} s, and the key owner returns after {1} s")
+    @CsvSource({"2, 4", "0, 12", "3, 1"})
+    void shouldWaitForTheStandbyWhenTheKeyOwnerReturnsWithAnEmptyDisk(int killS, int returnS) {
+        start(3);
+        SimNode standby = standbyOf(publishId(0, "id"));
+        finishJobs();
+        sim.run(ofSeconds(2));
+
+        sim.node(0).loseDisk();
+        // Neither of the others can then get the ids.
+        Fault cut = sim.isolate(sim.nodes().indexOf(standby));
+        sim.after(ofSeconds(killS), standby::kill);
+        sim.after(ofSeconds(returnS), sim.node(0)::start);
+        sim.run(ofSeconds(15));
+        cut.end();
+
+        assertRememberedOnceADiskReturns("id");
+    }
+
+    @Test
+    void shouldKeepWaitingForTheStandbyWhenTheOnlyWitnessOfItsEndStops() {
+        start(3);
+        SimNode standby = standbyOf(publishId(0, "id"));
+        finishJobs();
+        sim.run(ofSeconds(2));
+        sim.node(0).loseDisk();
+        standby.kill();
+        sim.run(Checker.SETTLE);
+        SimNode witness = sim.node(survivor());
+        sim.up(0).run(ofSeconds(3));
+        publishId(0, "other");
+
+        witness.stop();
+
+        assertRememberedOnceADiskReturns("id");
     }
 
     private Publication publishOrdered() {

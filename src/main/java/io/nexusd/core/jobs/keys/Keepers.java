@@ -11,8 +11,8 @@ final class Keepers {
      * Whether the running nodes may lack the latest keys. That some node has keys proves little: a former partner keeps older ids, and a drain
      * that was cut short may have passed on only the ordered jobs.
      *
-     * @param keepers the names of the servers that had all ids, and knew of all ordered jobs; empty if the holder has not stated them
-     * @param isRunning tests the name of a node
+     * @param keepers the directories that had all ids, and knew of all ordered jobs; empty if the holder has not stated them
+     * @param isRunning tests the id of a directory. A name would not do, because a server may return with an empty disk
      * @param hasAnyKeys whether any running node has ids or ordered jobs of the group
      */
     static boolean areAway(List<String> keepers, Predicate<String> isRunning, boolean hasAnyKeys) {

@@ -495,8 +495,7 @@ public final class KeyHolders {
     private List<String> keepersOf(KeyClaim claim) {
         Optional<NodeId> partner =
                 replication.idPartner().filter(node -> whereabouts.isReplicaOfOrdered(claim.group, node));
-        return Stream.concat(Stream.of(peers.self()), partner.stream())
-                .map(peers::name)
+        return Stream.concat(Stream.of(servers.directory()), partner.stream().map(servers::storeOf))
                 .toList();
     }
 
@@ -534,11 +533,6 @@ public final class KeyHolders {
 
     private boolean isRunning(String process) {
         return process.equals(peers.self().value()) || peers.isMember(new NodeId(process));
-    }
-
-    private boolean isRunningUnder(String name) {
-        return Stream.concat(Stream.of(peers.self()), peers.members().stream())
-                .anyMatch(node -> peers.name(node).equals(name));
     }
 
     /** All nodes that may have keys have answered, and none knows a higher claim. */
@@ -587,7 +581,7 @@ public final class KeyHolders {
                 : servers.awaited().isEmpty()
                                 && Keepers.areAway(
                                         claim.holder.getKeepersList(),
-                                        this::isRunningUnder,
+                                        servers::isRunning,
                                         haveOthersKeys || hasKeys(claim))
                         ? stranded.stream().distinct().toList()
                         : servers.awaited();

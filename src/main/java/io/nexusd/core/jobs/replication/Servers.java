@@ -76,12 +76,16 @@ public final class Servers {
     private boolean hasWarned;
     private long startedNs;
 
+    /** Until then, the end of a server counts as one together with that of a directory which has been replaced. */
+    private long lossUntilNs;
+
     Servers(NotePeers peers, JobDisk disk, JobEffects effects, Supplier<JobRules> rules) {
         this.peers = peers;
         this.disk = disk;
         this.effects = effects;
         this.rules = rules;
         age = new DirectoryAge(disk);
+        lossUntilNs = peers.clock().nowNs();
     }
 
     /** Takes a row of {@link Table#SERVERS}. */
@@ -134,6 +138,23 @@ public final class Servers {
         return own.getName();
     }
 
+    /** The id of the data directory of a member, or of its process if it has none that this node knows. */
+    public String storeOf(NodeId member) {
+        return byDirectory.values().stream()
+                .filter(server -> member.equals(server.node))
+                .map(server -> server.directory)
+                .findAny()
+                .orElse(member.value());
+    }
+
+    /** Whether this node or a member has the directory or the process with an id. */
+    public boolean isRunning(String store) {
+        Server server = byDirectory.get(store);
+        return store.equals(directory())
+                || (server != null && server.node != null)
+                || peers.isMember(new NodeId(store));
+    }
+
     /** Whether an earlier process has used the data directory. */
     public boolean isRestart() {
         return isRestart;
@@ -169,6 +190,7 @@ public final class Servers {
                 greeting.addRanLater(server.directory);
             }
         }
+        away(this::isStranded).forEach(server -> greeting.putStranded(server.directory, server.row.getName()));
         return greeting.build();
     }
 
@@ -184,7 +206,7 @@ public final class Servers {
                     .filter(server -> server.row.getName().equals(peers.name(from))
                             && (server.node == null || !peers.isReachable(server.node)))
                     .toList()
-                    .forEach(this::forget);
+                    .forEach(this::onReplaced);
         }
         Server server =
                 byDirectory.computeIfAbsent(directory, first -> new Server(directory, StoredServer.newBuilder(), 0));
@@ -212,6 +234,35 @@ public final class Servers {
             }
         });
         away(other -> greeting.getRanLaterList().contains(other.directory)).forEach(other -> other.hasRunLater = true);
+        greeting.getStrandedMap().forEach((id, name) -> adopt(id, name, greeting.getEndedOrDefault(id, 0), server));
+    }
+
+    /** Notes a stranded server that this node has never met, so that the keys still wait for it when the witnesses of its end stop. */
+    private void adopt(String directory, String name, long endedAt, Server witness) {
+        boolean isKnown = byDirectory.containsKey(directory)
+                || name.equals(peers.name(peers.self()))
+                || byDirectory.values().stream()
+                        .anyMatch(server -> server.row.getName().equals(name));
+        if (!isKnown && endedAt != 0) {
+            StoredServer.Builder row = StoredServer.newBuilder()
+                    .setName(name)
+                    .setPhase(StoredServer.Phase.ENDED)
+                    .setChangedAt(endedAt)
+                    .setOnSameHost(witness.row.getOnSameHost())
+                    .setStranded(true);
+            byDirectory.put(directory, new Server(directory, row, peers.clock().nowNs()));
+            store(byDirectory.get(directory));
+        }
+    }
+
+    private void onReplaced(Server server) {
+        if (server.node != null) {
+            onDown(server.node, false);
+        }
+        if (server.wasMet && server.awaySinceNs + RESTART_NS - lossUntilNs > 0) {
+            lossUntilNs = server.awaySinceNs + RESTART_NS;
+        }
+        forget(server);
     }
 
     /** A member was removed. Returns whether it was a server with a disk. */
@@ -220,10 +271,11 @@ public final class Servers {
                 .filter(server -> member.equals(server.node))
                 .findAny();
         found.ifPresent(server -> {
-            List<Server> justBefore = peers.isDraining(member)
-                    ? List.of()
-                    : away(other -> other.wasMet && isRestarting(other)).toList();
-            server.row.setStranded(!justBefore.isEmpty());
+            boolean hasFailed = !peers.isDraining(member);
+            List<Server> justBefore = away(other -> hasFailed && other.wasMet && isRestarting(other))
+                    .toList();
+            boolean followsLoss = hasFailed && lossUntilNs - peers.clock().nowNs() > 0;
+            server.row.setStranded(followsLoss || !justBefore.isEmpty());
             justBefore.forEach(other -> {
                 other.row.setStranded(true);
                 store(other);
@@ -304,7 +356,11 @@ public final class Servers {
 
     /** The names of the absent servers that have ended at about the same time as another one, as long as the keys wait for them. */
     public List<String> stranded() {
-        return names(away(server -> server.row.getStranded() && isWithinHolderWait(server)));
+        return names(away(this::isStranded));
+    }
+
+    private boolean isStranded(Server server) {
+        return server.row.getStranded() && isWithinHolderWait(server);
     }
 
     /** Whether a server with a disk has gone within the last day, and has neither returned nor retired. It may be running behind a partition. */
