@@ -20,6 +20,9 @@ enum Excuse {
             "operating/failures.md", "The messages that were on their way to such a session are lost with it."),
     SESSION_LOST("clients/mqtt.md", "a session without `data.dir` is lost"),
     SESSION_OUT_OF_REACH("clients/mqtt.md", "The client then gets a new session"),
+    LOST_SESSION_AWAITED(
+            "reference/limits.md",
+            "publishes fail as unconfirmed after the end of a sidecar whose sessions no server has | 5 min"),
     DURABLE_BUFFER_LOST("concepts/safety.md", "a server's own buffers need a data directory to survive a kill."),
     ERROR_OF_DISK("operating/failures.md", "The node logs an error that names `data.dir`"),
     ERROR_OF_DRAIN("operating/failures.md", "The node logs an error with what it could not hand over"),

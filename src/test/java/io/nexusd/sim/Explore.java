@@ -4,6 +4,7 @@ import io.nexusd.sim.RandomRun.Step;
 import io.nexusd.sim.load.InSimLoader;
 import io.nexusd.sim.world.World;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -12,6 +13,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,6 +27,7 @@ import picocli.CommandLine.Option;
         description = "Runs random simulations of whole nodes.")
 public final class Explore implements Callable<Integer> {
     private static final int SEEDS_PER_REPORT = 50;
+    private static final int SEED_MINUTES = 10;
 
     @Option(names = "--seed", description = "The first seed; by default a random one.")
     private long seed = new SplittableRandom().nextLong(1_000_000_000_000L);
@@ -66,6 +70,7 @@ public final class Explore implements Callable<Integer> {
                         && !(failsFast && failures > 0)
                         && (seconds == 0 || System.nanoTime() - startNs < seconds * 1_000_000_000L);
                 runs++) {
+            CompletableFuture<Void> end = watch(seed + runs);
             try {
                 Object fingerprint = run(seed + runs, drawn, most == 1, excuses);
                 if (most == 1) {
@@ -79,6 +84,7 @@ public final class Explore implements Callable<Integer> {
                 }
                 System.out.println("FAILED seed " + (seed + runs) + ": " + failure.getMessage() + "\n");
             }
+            end.complete(null);
             if ((runs + 1) % SEEDS_PER_REPORT == 0) {
                 System.err.printf(
                         "%d seeds, %d failed, %d s%n",
@@ -93,6 +99,22 @@ public final class Explore implements Callable<Integer> {
                 "%d of %d seeds from %d failed, in %d s%n",
                 failures, runs, seed, (System.nanoTime() - startNs) / 1_000_000_000);
         return failures == 0 ? 0 : 1;
+    }
+
+    /** Ends the program unless the result is completed in time, because nothing can stop a task of the simulation that spins. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The program ends.
+    private static CompletableFuture<Void> watch(long seed) {
+        CompletableFuture<Void> end = new CompletableFuture<Void>().orTimeout(SEED_MINUTES, TimeUnit.MINUTES);
+        end.exceptionally(timeout -> {
+            System.out.println("FAILED seed " + seed + ": it has not ended within " + SEED_MINUTES + " minutes");
+            Thread.getAllStackTraces().entrySet().stream()
+                    .filter(thread -> thread.getKey().getName().equals("simulation"))
+                    .flatMap(thread -> Arrays.stream(thread.getValue()))
+                    .forEach(frame -> System.out.println("    at " + frame));
+            System.exit(1);
+            return null;
+        });
+        return end;
     }
 
     /** Runs a seed, adds to the counts of excuses, and returns its fingerprint. Throws if it breaks a promise. */

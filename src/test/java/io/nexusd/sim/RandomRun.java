@@ -78,6 +78,8 @@ final class RandomRun {
     /** The steps of the first part of a run. */
     private static final Set<Step> ENDS = Set.of(Step.AIMED, Step.LOSE_DISK, Step.LOSE_POWER, Step.LYING_DISK);
 
+    private static final Duration LOST_SESSION_WAIT = Duration.ofMinutes(5);
+
     private static final int LARGE_JOB_BYTES = 64 * 1024;
 
     /** About 20 jobs, so that those of each kind spill. */
@@ -197,9 +199,33 @@ final class RandomRun {
         return violations.isEmpty() ? standstills() : violations;
     }
 
-    /** After the recovery, each node confirms publishes, and the old subscribers and workers get them. Nothing excuses a failure. */
+    /** After the recovery, each node confirms publishes, and the old subscribers and workers get them. */
     private List<String> standstills() {
+        List<Publication> stalled = probe();
+        if (sim.excuses.apply(
+                Excuse.LOST_SESSION_AWAITED,
+                !stalled.isEmpty() && stalled.stream().allMatch(this::awaitsLostSession))) {
+            sim.run(LOST_SESSION_WAIT);
+            stalled = probe();
+        }
+        return stalled.stream()
+                .limit(1)
+                .map(message -> "no progress for " + message + ", failure: " + message.failure)
+                .toList();
+    }
 
+    /** Whether a publish waits for the sessions of a sidecar that has ended, whose copy a destroyed disk may have had. */
+    private boolean awaitsLostSession(Publication message) {
+        return sim.daemons.values().stream().anyMatch(daemon -> daemon.diskLostNs != Timeline.OPEN)
+                && sim.nodes().stream()
+                        .filter(SimNode::isSidecar)
+                        .anyMatch(node -> String.valueOf(message.failure)
+                                .contains(
+                                        "'" + node + "' may not have stored it, because no server has a current copy"));
+    }
+
+    /** Publishes through all nodes, and returns the messages that were not confirmed or have not arrived. */
+    private List<Publication> probe() {
         List<Publisher> all = new ArrayList<>(publishers.subList(0, 2));
         IntStream.range(0, sim.nodes().size()).filter(i -> sim.node(i).isUp()).forEach(i -> all.add(sim.publisher(i)));
         long sinceNs = sim.world.nowNs();
@@ -213,10 +239,7 @@ final class RandomRun {
                 .flatMap(messages -> messages)
                 .filter(message -> message.sentNs >= sinceNs);
         sim.runUntil(() -> open.get().findAny().isEmpty(), Checker.SETTLE, ofMillis(250));
-        return open.get()
-                .limit(1)
-                .map(message -> "no progress for " + message + ", failure: " + message.failure)
-                .toList();
+        return open.get().toList();
     }
 
     private void begin() {
