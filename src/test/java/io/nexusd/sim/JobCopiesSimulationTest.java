@@ -307,4 +307,23 @@ class JobCopiesSimulationTest {
         sim.worker("w", "j", 0);
         sim.checkNothingLost();
     }
+
+    @Test
+    void shouldUseTheRoomOfSeveralServersForOneSegment() {
+        Simulation sim = new Simulation(9, 5)
+                .memory(Heap.MIN_LIMIT_BYTES)
+                .declare("w", "j")
+                .up();
+        int jobs = (int) (sim.node(0).daemon().backlogBytes() * 0.92 / 66_000);
+        List.of(0, 1, 2, 3, 4)
+                .forEach(node -> sim.publisher(node).publish("j", jobs, 65_536).awaitAnswers());
+
+        sim.node(3).kill();
+        sim.run(ofSeconds(20));
+        sim.copyRule.sample();
+
+        assertThat(sim.copyRule.late()).isEmpty();
+        sim.worker("w", "j", 0);
+        sim.checkNothingLost();
+    }
 }

@@ -554,9 +554,7 @@ class TwoDisksSimulationTest {
         ids.addAll(put(0, 2, 2, ORDER_KEY, "k"));
         Fault full = sim.node(1).breakDisk(fails);
         Fault failure = sim.node(0).breakDisk(true);
-        assertThatThrownBy(() -> desk(0).client()
-                        .publish(GrpcClient.message("other", "x").setRetain(true)))
-                .hasMessageContaining("cannot be written");
+        failWrites(0);
         sim.run(ofSeconds(2));
 
         sim.node(0).stop();

@@ -351,8 +351,7 @@ final class Assignments {
 
     /** Jobs that only a failing disk has follow as it yields them. */
     private boolean hasSentAll(SegmentSync sync) {
-        return sync.missing().isEmpty()
-                || (disk.isFailing() && sync.missing().stream().allMatch(slot -> sync.segment.inMemory(slot) == null));
+        return sync.missing().isEmpty() || (disk.isFailing() && sync.missesOnlyRows());
     }
 
     /** Makes the heirs the owners, once they have all jobs of all the segments. */

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /** The segments into which this process admits jobs, one for each series. Does no I/O. Not thread-safe. */
 final class OpenSegments {
     /** A segment is the unit of a repair and of a handover, so its size is limited too. */
-    private static final long SEGMENT_BYTES = 1024 * 1024;
+    static final long SEGMENT_BYTES = 1024 * 1024;
 
     /** A segment can finish only once it is closed. It stays open while it has open jobs, or rare jobs would get a segment each. */
     private static final long IDLE_NS = TimeUnit.MINUTES.toNanos(1);

@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Brings each target the older jobs that its digest lacks, one segment in each merge. Does no I/O. Not thread-safe. */
 final class Repairs {
@@ -87,12 +89,12 @@ final class Repairs {
         return link.hasRoom() && (link.hasDiskRoom() || mayUseMemory(link, segment));
     }
 
-    /** Whether a node that has declined jobs has the memory for any job that the target of a segment lacks. */
+    /** Whether a node that has declined jobs has the memory for any job of a segment that is only on this node. */
     boolean takesPart(PeerLink link, SegmentSync sync) {
         Segment segment = sync.segment;
         return !link.hasRoom()
                 && mayUseMemory(link, segment)
-                && sync.missing().stream()
+                && sync.uncopied().stream()
                         .mapToObj(segment::inMemory)
                         .anyMatch(job -> (job == null ? segment.jobBytes() : Segment.bytes(job)) <= link.roomBytes());
     }
@@ -111,8 +113,11 @@ final class Repairs {
             return;
         }
         link.isRepairDue = false;
-        List<SegmentSync> behind = new ArrayList<>(link.behind);
-        behind.sort(Comparator.comparing(this::needsSalvage).thenComparing(sync -> !sync.isAwaited));
+        Map<Boolean, List<SegmentSync>> bySalvage = link.behind.stream()
+                .sorted(Comparator.comparing(sync -> !sync.isAwaited))
+                .collect(Collectors.partitioningBy(this::needsSalvage));
+        List<SegmentSync> behind = new ArrayList<>(bySalvage.get(false));
+        behind.addAll(bySalvage.get(true));
         for (SegmentSync sync : behind) {
             if (isWindowFull(link)) {
                 return;
@@ -134,9 +139,7 @@ final class Repairs {
 
     /** Whether only a failing disk has the missing jobs of a segment. The jobs in memory go first, so that they do not wait for it. */
     private boolean needsSalvage(SegmentSync sync) {
-        return disk.isFailing()
-                && sync.missing().stream()
-                        .allMatch(slot -> sync.unconfirmed.get(slot) || sync.segment.inMemory(slot) == null);
+        return disk.isFailing() && sync.missesOnlyRows();
     }
 
     private boolean yieldsToWorkers(SegmentSync sync) {
@@ -153,7 +156,7 @@ final class Repairs {
 
     private void begin(PeerLink link, SegmentSync sync) {
         Segment segment = sync.segment;
-        BitSet slots = (BitSet) sync.missing().clone();
+        BitSet slots = takes(link, segment) ? (BitSet) sync.missing().clone() : sync.uncopied();
         slots.andNot(sync.unconfirmed);
         boolean salvages = needsSalvage(sync);
         if (disk.isFailing()

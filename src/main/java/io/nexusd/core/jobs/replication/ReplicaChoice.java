@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,6 +36,9 @@ final class ReplicaChoice {
     private final Repairs repairs;
     private final Supplier<JobRules> rules;
 
+    /** The memory that this node has left for the jobs of other nodes. */
+    private final LongSupplier roomBytes;
+
     /** The nodes that can take over from this node; null until they are needed in the present review. */
     private List<PeerLink> heirs;
 
@@ -51,13 +55,14 @@ final class ReplicaChoice {
 
     private DrainPhase phase = DrainPhase.PUBLISHES;
 
-    ReplicaChoice(ReplicationParts parts, Repairs repairs, Supplier<JobRules> rules) {
+    ReplicaChoice(ReplicationParts parts, Repairs repairs, Supplier<JobRules> rules, LongSupplier roomBytes) {
         peers = parts.peers();
         disk = parts.disk();
         links = parts.links();
         syncs = parts.syncs();
         this.rules = rules;
         this.repairs = repairs;
+        this.roomBytes = roomBytes;
     }
 
     /** Forgets what was found of the members. */
@@ -221,6 +226,7 @@ final class ReplicaChoice {
         boolean evensOut = sync.heir == null
                 && !sync.isAdmittedHere
                 && isCrowded()
+                && sync.segment.missingJobs() == 0
                 && ownedBytes - bytes > replica.ownedBytes + bytes / 2
                 && !peers.placement().isBelow(replica.node);
         if (evensOut) {
@@ -230,7 +236,7 @@ final class ReplicaChoice {
         return evensOut || replica.node.equals(sync.heir);
     }
 
-    /** A server with all jobs of a segment for which this node has found no room; null for none. */
+    /** A server with all jobs of a segment for which this node has found no room, or else one with that room; null for none. */
     PeerLink fullerCopy(SegmentSync sync) {
         Segment segment = sync.segment;
         if (segment.isOrdered() || segment.missingJobs() == 0 || peers.clock().nowNs() - sync.completeNs < REPAIR_NS) {
@@ -243,7 +249,16 @@ final class ReplicaChoice {
                 .filter(node -> links.isServer(node) && links.peek(node).isFit())
                 .min(Comparator.naturalOrder())
                 .map(links::to)
+                .or(() -> isFull() ? links.best(ReplicaChoice::hasRoomForSegment) : Optional.empty())
                 .orElse(null);
+    }
+
+    private boolean isFull() {
+        return !disk.isOn() && roomBytes.getAsLong() < OpenSegments.SEGMENT_BYTES;
+    }
+
+    private static boolean hasRoomForSegment(PeerLink link) {
+        return link.isFit() && link.hasRoom() && link.roomBytes() >= OpenSegments.SEGMENT_BYTES;
     }
 
     /** A lower rank keeps no second copy, so it gets jobs only when no equal node has room or may be about to return. */

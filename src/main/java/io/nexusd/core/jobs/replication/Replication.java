@@ -110,7 +110,7 @@ public final class Replication {
         receiver = new SegmentReceiver(peers, table, disk, syncs, links, servers, ids);
         repairs = new Repairs(peers, disk, effects, reader, syncs, sender);
         ReplicationParts parts = new ReplicationParts(peers, table, disk, effects, freezes, syncs, links, servers);
-        ReplicaChoice choice = new ReplicaChoice(parts, repairs, rules);
+        ReplicaChoice choice = new ReplicaChoice(parts, repairs, rules, receiver::roomBytes);
         admitting = new OpenSegments(parts);
         assignments = new Assignments(parts, choice, admitting);
         spares = new SpareCopies(parts, sender);
@@ -566,6 +566,7 @@ public final class Replication {
                     sync.isInTransit = false;
                     syncs.retarget(sync, null);
                 }
+                sync.partialCopies.remove(member);
             }
         }
     }

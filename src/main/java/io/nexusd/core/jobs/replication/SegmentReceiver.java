@@ -62,6 +62,10 @@ final class SegmentReceiver {
         reserveBytes = reserve;
     }
 
+    long roomBytes() {
+        return roomBytes;
+    }
+
     void onCompare(PeerLink from, long serial, Compare compare) {
         for (FinishedSeries series : compare.getFinishedList()) {
             table.merge(series).forEach(segment -> syncs.merge(from, Head.finished(segment.id), false));

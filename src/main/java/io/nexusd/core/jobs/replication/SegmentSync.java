@@ -47,6 +47,9 @@ final class SegmentSync {
     /** The older jobs that the target lacks, or has with an earlier status. */
     private final BitSet missing = new BitSet(0);
 
+    /** The jobs of the former targets that had room for only some. They keep these jobs until the present target has them too. */
+    final Map<NodeId, BitSet> partialCopies = new HashMap<>(0);
+
     /** Null while there is no target. */
     PeerLink target;
 
@@ -143,6 +146,35 @@ final class SegmentSync {
             missing.and(segment.bodies());
         }
         return missing;
+    }
+
+    /** Whether memory has none of the jobs that a repair would bring. */
+    boolean missesOnlyRows() {
+        return missing().stream().allMatch(slot -> unconfirmed.get(slot) || segment.inMemory(slot) == null);
+    }
+
+    /** The missing jobs that no former target has either. */
+    BitSet uncopied() {
+        BitSet slots = (BitSet) missing().clone();
+        partialCopies.values().forEach(slots::andNot);
+        return slots;
+    }
+
+    /** Another node, or none, is about to become the target. */
+    void notePartialCopy(PeerLink next) {
+        if (target != null && isCompared) {
+            // The other nodes delete the jobs that the target has.
+            partialCopies.values().removeIf(copy -> !copy.intersects(missing()));
+            BitSet copy = segment.bodies();
+            copy.andNot(missing());
+            copy.andNot(unconfirmed);
+            if (!missing().isEmpty() && !copy.isEmpty()) {
+                partialCopies.put(target.node, copy);
+            }
+        }
+        if (next != null) {
+            partialCopies.remove(next.node);
+        }
     }
 
     /** Whether the target lacks an older job. */

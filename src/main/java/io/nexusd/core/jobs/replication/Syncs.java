@@ -153,6 +153,11 @@ final class Syncs {
             sync.target.changed.remove(sync);
             sync.target.behind.remove(sync);
         }
+        if (isOwner(sync)) {
+            sync.notePartialCopy(target);
+        } else {
+            sync.partialCopies.clear();
+        }
         sync.target = target;
         sync.generation++;
         sync.isCompared = false;

@@ -7,7 +7,6 @@ import io.nexusd.bus.Storage.Row;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.RowStates;
-import io.nexusd.model.Envelope;
 import io.nexusd.model.JobStatus;
 import io.nexusd.proto.jobs.StoredJob;
 import java.util.ArrayDeque;
@@ -248,17 +247,19 @@ public final class SegmentReader {
             List<Item> items = new ArrayList<>();
             FoundRows found = new FoundRows(page);
             for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
-                long revision = found.revision(slot);
-                if (segment.has(slot) && revision == segment.revision(slot)) {
-                    JobStatus status = rows.statusOf(found.state(slot));
-                    Optional<Envelope> message = found.message(slot);
-                    if (message.isPresent()) {
-                        items.add(new Item(slot, revision, RowStates.job(segment.group(), message.get(), status)));
-                    }
+                if (segment.has(slot) && found.revision(slot) == segment.revision(slot)) {
+                    itemOf(segment, found, slot).ifPresent(items::add);
                 }
             }
             reply.accept(Optional.of(items).filter(any -> !any.isEmpty()));
         });
+    }
+
+    /** Empty if the read has left out the message. */
+    private Optional<Item> itemOf(Segment segment, FoundRows found, int slot) {
+        return found.message(slot)
+                .map(message -> RowStates.job(segment.group(), message, rows.statusOf(found.state(slot))))
+                .map(job -> new Item(slot, found.revision(slot), job));
     }
 
     private void select(
@@ -303,16 +304,14 @@ public final class SegmentReader {
                 if (revision != segment.revision(slot)) {
                     segment.setStatus(slot, revision, status);
                 }
-                Optional<Envelope> message = found.message(slot);
-                if (message.isEmpty()
+                Optional<Item> item = itemOf(segment, found, slot);
+                if (item.isEmpty()
                         && segment.inMemory(slot) == null
                         && segment.index().differs(slot, status)) {
                     segment.setStatus(slot, revision, status);
                     isRetimed = true;
                 }
-                if (message.isPresent()) {
-                    items.put(slot, new Item(slot, revision, RowStates.job(segment.group(), message.get(), status)));
-                }
+                item.ifPresent(read -> items.put(read.slot(), read));
             }
         }
         if (damaged > 0) {

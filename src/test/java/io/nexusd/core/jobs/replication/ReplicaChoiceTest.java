@@ -73,6 +73,18 @@ class ReplicaChoiceTest extends OwnerFixture {
         assertThat(holders(segment)).isEqualTo("self full");
     }
 
+    @ParameterizedTest(name = "room for {0} bytes here, and for {1} at the replica")
+    @CsvSource({"0, 9000000, replica self", "0, 1000, self replica", "9000000, 9000000, self replica"})
+    void shouldHandOverASegmentForWhoseMissingJobsOnlyAnotherServerHasRoom(long own, long other, String expected) {
+        removeDisk();
+        peer("replica").state.setRoomBytes(other);
+        Segment segment = own(PLAIN, 3, jobs(PLAIN, 1));
+        replication.setRoom(own, 0);
+        pass(3 * SECOND);
+        review();
+        assertThat(holders(segment)).isEqualTo(expected);
+    }
+
     @Test
     void shouldMoveAReplicaFromMemoryToADisk() {
         peer("memory", Rank.SERVER);
