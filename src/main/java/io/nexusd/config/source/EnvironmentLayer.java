@@ -80,7 +80,7 @@ public final class EnvironmentLayer {
     static ConfigLayer read(KeyTable keys, Map<String, String> variables) {
         EnvironmentLayer layer = new EnvironmentLayer(keys, variables, name -> "environment " + name);
         layer.read(true);
-        return new ConfigLayer(layer.values, List.of(), limited(layer.warnings()));
+        return new ConfigLayer(layer.values, List.of(), layer.warnings());
     }
 
     /**
@@ -142,9 +142,13 @@ public final class EnvironmentLayer {
                         name, "is not the name of a key and is ignored" + Suggestion.nearest(name, prefixed())));
         Stream<Problem> overriddenNames =
                 overridden.entrySet().stream().map(entry -> problem(entry.getKey(), entry.getValue()));
-        return Stream.of(ignored, overriddenNames, unknown)
-                .flatMap(each -> each)
-                .toList();
+        // The search for a similar name takes long, so only the warnings that are shown get one.
+        Stream<Problem> first =
+                Stream.concat(Stream.concat(ignored, overriddenNames), unknown).limit(MAX_WARNINGS);
+        long more = links.size() + overridden.size() + unknown().count() - MAX_WARNINGS;
+        Problem rest =
+                new Problem("environment", "", "", "has " + more + " more ignored variables that start with " + PREFIX);
+        return (more > 0 ? Stream.concat(first, Stream.of(rest)) : first).toList();
     }
 
     /** Returns names with the prefix of keys that are neither keys nor known to belong to other software. */
@@ -169,19 +173,6 @@ public final class EnvironmentLayer {
 
     private Problem problem(String name, String rule) {
         return new Problem(name, "", sourceOf.apply(name), rule);
-    }
-
-    private static List<Problem> limited(List<Problem> warnings) {
-        if (warnings.size() <= MAX_WARNINGS) {
-            return warnings;
-        }
-        List<Problem> first = new ArrayList<>(warnings.subList(0, MAX_WARNINGS));
-        first.add(new Problem(
-                "environment",
-                "",
-                "",
-                "has " + (warnings.size() - MAX_WARNINGS) + " more ignored variables that start with " + PREFIX));
-        return first;
     }
 
     /** True if a file with this name in a configuration directory contains the value of a key. */
