@@ -74,6 +74,7 @@ class RemovalTest {
                         "OwnedSegments.update",
                         "OwnedSegments.countLeaving",
                         "JobTask.change",
+                        "JobTask.yieldToTwin",
                         "JobChanges.moveDeferred",
                         "Batch.settle",
                         "Intake.dropLate",

@@ -321,8 +321,7 @@ final class JobTask {
             if (!store.segments().isOpen(segment, item.slot())) {
                 continue;
             }
-            if (makesSuccessors() && yieldsToTwin(segment, item)) {
-                parts.effects().dropped(Removal.MOVED, item.job());
+            if (makesSuccessors() && yieldToTwin(segment, item)) {
                 closed.add(new Place(segment, item.slot()));
             } else if (visit(segment, item)) {
                 closed.add(new Place(segment, item.slot()));
@@ -350,11 +349,15 @@ final class JobTask {
         }
     }
 
-    /** Whether a job ends without a successor, because another admission of it has ended or gets the successor. */
-    private boolean yieldsToTwin(Segment segment, Item item) {
+    /** Accounts for a job, and returns true, if it ends without a successor because another admission of it has ended or gets the successor. */
+    private boolean yieldToTwin(Segment segment, Item item) {
         Job loaded = store.segments().jobAt(segment, item.slot());
-        return (loaded == null || loaded.state() != State.LEASED)
+        boolean yields = (loaded == null || loaded.state() != State.LEASED)
                 && store.isSuperseded(item.job().id(), segment);
+        if (yields) {
+            parts.effects().dropped(Removal.MOVED, item.job());
+        }
+        return yields;
     }
 
     /** The later steps with jobs that another process has admitted at the same time. */

@@ -38,14 +38,14 @@ class TwinsTest extends JobFixture {
 
     @ParameterizedTest
     @CsvSource({"UNANSWERED, true", "READMITTED, true", "UNANSWERED, false"})
-    void shouldRecordThatAJobInDoubtIsDone(Fact fact, boolean isDone) {
+    void shouldRecordThatAJobInDoubtIsDoneOrHasADeadLetter(Fact fact, boolean isDone) {
         Job job = admit(job(), JobStore.Entry.AT_ONCE, fact);
         Job other = admit(job());
 
         store.complete(job, isDone);
         store.complete(other, true);
 
-        assertThat(replication.twins().isDone(job.id)).isEqualTo(isDone);
+        assertThat(replication.twins().isDone(job.id)).isTrue();
         assertThat(replication.twins().isDone(other.id)).isFalse();
     }
 
