@@ -43,6 +43,8 @@ class Outbox:
         self._room = Signal(self.lock)
         self._waiting: deque[Batch] = deque()
         self._sent: deque[Batch] = deque()
+        # Whether several callers have awaited the last batch.
+        self._has_company = False
         self._messages = 0
         self._bytes = 0
         self._unreported: NexusdError | None = None
@@ -136,12 +138,16 @@ class Outbox:
             raise fresh(failure)
 
     def send(self) -> None:
-        """Writes what waits on this thread, if the stream is free."""
+        """Has what waits written. A lone caller writes by itself, and concurrent callers share a write."""
         # The end of a write starts the next one.
         if (sender := self.sender) is not None and sender.is_writing:
             return
         with self.lock:
-            if self.sender is not None:
+            if self.sender is None:
+                return
+            if self._sent or self._has_company:
+                self.sender.write_soon()
+            else:
                 self.sender.write_now()
 
     def is_large_sent(self) -> bool:
@@ -165,6 +171,7 @@ class Outbox:
     def answer(self, responses: Sequence[pb.PublishResponse]) -> None:
         with self.lock:
             if self._sent:
+                self._has_company = len(self._sent[0].awaited) > 1
                 self._settle(self._sent.popleft(), responses)
                 if self._waiting:
                     self.send()

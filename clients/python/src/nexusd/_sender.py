@@ -89,13 +89,39 @@ class Sender:
                     if self._is_ending:
                         self._is_over = True
                     continue
-                if self.operations is not None:
-                    self.write_now()
-                    continue
-                self.is_writing = True
-                request = b"".join(self.queue.popleft())
-            yield request
-            self._on_sent(True)
+                request = self._take() if self.operations is None else None
+            if request is None:
+                self._write_unlocked()
+            else:
+                yield request
+                self._on_sent(True)
+
+    def _take(self) -> bytes:
+        self.is_writing = True
+        return b"".join(self.queue.popleft())
+
+    def _write_unlocked(self) -> None:
+        """As `write_now`, for a thread of the client that does not hold the lock.
+
+        Other threads run while gRPC writes, and would all queue for the lock.
+        """
+        writer = object()
+        try:
+            with self._lock:
+                if self.is_writing or self._is_over:
+                    return
+                if (operations := self.operations) is None or not _fork_gate.enter(writer):
+                    self.write_soon()
+                    return
+                if not self.queue:
+                    self._fill(self)
+                if not self.queue:
+                    return
+                sending = operations.sending(self._take(), self._on_sent)
+            with operations.call_lock, operations.channel_lock:
+                operations.due.update(sending)
+        finally:
+            _fork_gate.leave(writer)
 
     def _on_sent(self, is_written: bool) -> None:
         with self._lock:
@@ -105,6 +131,6 @@ class Sender:
                 return
             if not self.queue and self._on_written is not None:
                 self._on_written()
-            self.write_now()
             if self._is_ending:
                 self.write_soon()
+        self._write_unlocked()
