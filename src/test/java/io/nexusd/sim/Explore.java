@@ -6,6 +6,7 @@ import io.nexusd.sim.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -47,6 +48,11 @@ public final class Explore implements Callable<Integer> {
     @Option(names = "--harsh", description = "Draws all faults, whatever --steps says.")
     private boolean isHarsh;
 
+    @Option(
+            names = "--swarm",
+            description = "Lets each seed choose some of the faults, so that rare combinations follow each other more often.")
+    private boolean isSwarm;
+
     @Option(names = "--fail-fast", description = "Ends at the first seed that fails.")
     private boolean failsFast;
 
@@ -72,7 +78,7 @@ public final class Explore implements Callable<Integer> {
                 runs++) {
             CompletableFuture<Void> end = watch(seed + runs);
             try {
-                Object fingerprint = run(seed + runs, drawn, most == 1, excuses);
+                Object fingerprint = run(seed + runs, isSwarm ? some(drawn, seed + runs) : drawn, most == 1, excuses);
                 if (most == 1) {
                     System.out.println("fingerprint " + fingerprint);
                 }
@@ -99,6 +105,14 @@ public final class Explore implements Callable<Integer> {
                 "%d of %d seeds from %d failed, in %d s%n",
                 failures, runs, seed, (System.nanoTime() - startNs) / 1_000_000_000);
         return failures == 0 ? 0 : 1;
+    }
+
+    /** About a quarter of the faults. Every mesh can have a start, so the choice is never empty. */
+    private static Set<Step> some(Set<Step> steps, long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        Set<Step> chosen = EnumSet.of(Step.START);
+        steps.stream().sorted().filter(step -> random.nextInt(4) == 0).forEach(chosen::add);
+        return chosen;
     }
 
     /** Ends the program unless the result is completed in time, because nothing can stop a task of the simulation that spins. */
