@@ -152,7 +152,7 @@ public final class Servers {
         Server server = byDirectory.get(store);
         return store.equals(directory())
                 || (server != null && server.node != null)
-                || peers.isMember(new NodeId(store));
+                || peers.members().stream().map(NodeId::value).anyMatch(store::equals);
     }
 
     /** Whether an earlier process has used the data directory. */
