@@ -121,7 +121,8 @@ final class SeriesChanges {
             return -1;
         }
         thinnedBefore = run.last() + 1;
-        Run thinned = run.without(leaving::contains);
+        // A body may be written into a block that is deleted whole. The rest of its run must not be written back.
+        Run thinned = run.without(number -> leaving.contains(number) || deleted.contains(number));
         if (thinned == null) {
             deletes.add(series.runs(run.last(), run.last()));
         } else if (!thinned.equals(run)) {

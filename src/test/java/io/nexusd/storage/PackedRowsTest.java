@@ -131,6 +131,13 @@ class PackedRowsTest {
     }
 
     @Test
+    void shouldKeepOnlyTheBodyThatACommitWritesIntoASegmentThatItDeletes() throws Exception {
+        commit(List.of(), bodies(0, 1024, BYTES));
+        commit(List.of(jobs(0, 1024)), bodies(300, 1, BYTES));
+        assertScan(Integer.MAX_VALUE);
+    }
+
+    @Test
     void shouldOpenTheRowsOfFormat2AndAddRunsToThem() throws Exception {
         for (Entry body : bodies(0, 20, BYTES)) {
             commit(List.of(), List.of(body));
