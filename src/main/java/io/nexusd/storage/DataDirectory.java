@@ -27,6 +27,9 @@ final class DataDirectory {
     static final String DATABASE = Settings.Data.DATABASE;
     static final String LOG_FILE = DATABASE + "-wal";
     static final String LOG_INDEX = DATABASE + "-shm";
+
+    /** SQLite's rollback journal. It exists only while a new, restored or rebuilt database is given its write-ahead log. */
+    static final String JOURNAL = DATABASE + "-journal";
     /** A checked backup that is about to become the database. */
     static final String RESTORED = DATABASE + ".restored";
 
@@ -109,6 +112,7 @@ final class DataDirectory {
                 create(cluster);
             }
             LogPairing.check(path);
+            rollBackJournal();
             for (boolean isRepeated = false; ; isRepeated = true) {
                 try {
                     return checkAndOpen(cluster);
@@ -134,6 +138,15 @@ final class DataDirectory {
             throw failure(e);
         } catch (IOException e) {
             throw unusable(path, e);
+        }
+    }
+
+    /** A connection that only reads, as that of the check, refuses a database whose journal a kill has left. */
+    private void rollBackJournal() throws SQLException {
+        if (Files.exists(path.resolve(JOURNAL))) {
+            try (Connection writer = Format.connect(file(), false)) {
+                Format.number(writer, "PRAGMA application_id");
+            }
         }
     }
 
@@ -217,6 +230,8 @@ final class DataDirectory {
         if (Files.exists(path.resolve(LOG_FILE))) {
             throw damaged("it is missing, although its log " + LOG_FILE + " exists", null);
         }
+        // SQLite would apply the journal of a deleted database to the new one.
+        Files.deleteIfExists(path.resolve(JOURNAL));
         Path draft = path.resolve(DATABASE + ".new");
         Files.deleteIfExists(draft);
         Files.deleteIfExists(path.resolve(DATABASE + ".new-journal"));

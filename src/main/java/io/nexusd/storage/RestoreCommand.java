@@ -69,6 +69,7 @@ public final class RestoreCommand {
                         DataDirectory.DATABASE,
                         DataDirectory.LOG_FILE,
                         DataDirectory.LOG_INDEX,
+                        DataDirectory.JOURNAL,
                         LogPairing.MARK,
                         Rebuild.REBUILT)
                 .map(directory::resolve)

@@ -234,6 +234,42 @@ class StorageCommandsTest {
         assertThat(jobs(data)).isEqualTo(10);
     }
 
+    /** The files of a node that was killed while it gave a new or restored database its log. That step uses a rollback journal. */
+    private Path killedAtItsFirstStart(Path backup) throws Exception {
+        Path starting = parent.resolve("starting");
+        assertThat(restore(backup, starting)).isZero();
+        try (Connection connection = Format.connect(starting.resolve("nexusd.db"), false);
+                Statement sql = connection.createStatement()) {
+            // Without syncs, the journal is valid before the commit.
+            sql.executeUpdate("PRAGMA synchronous = OFF; BEGIN IMMEDIATE; PRAGMA user_version = 0");
+            Path killed = copy(starting, "killed at the start");
+            assertThat(killed.resolve("nexusd.db-journal")).isNotEmptyFile();
+            return killed;
+        }
+    }
+
+    @Test
+    void shouldStartAfterAKillDuringTheFirstStart() throws Exception {
+        assertThat(jobs(killedAtItsFirstStart(old))).isEqualTo(10);
+    }
+
+    @Test
+    void shouldStartEmptyBesideTheJournalOfADeletedDatabase() throws Exception {
+        Path data = killedAtItsFirstStart(old);
+        Files.delete(data.resolve("nexusd.db"));
+
+        assertThat(jobs(data)).isZero();
+    }
+
+    @Test
+    void shouldRestoreAfterAKillDuringTheFirstStart() throws Exception {
+        Path data = killedAtItsFirstStart(old);
+
+        assertThat(restore(killed(), data)).isZero();
+
+        assertThat(jobs(data)).isEqualTo(11);
+    }
+
     @Test
     void shouldSurviveAKillAtAnyPointOfTheMigration() throws Exception {
         Database migrated = Database.open(copy(old, "migrated"), "default");
