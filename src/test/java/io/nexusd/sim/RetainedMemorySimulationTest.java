@@ -9,6 +9,7 @@ import io.nexusd.launch.Node;
 import io.nexusd.sim.load.Simulated;
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Retained messages on a node whose memory other holders have taken. */
@@ -33,6 +34,28 @@ class RetainedMemorySimulationTest {
 
         others.set(0);
         sim.await("all messages", () -> sim.node(1).metric("nexusd_retained_messages") == 11);
+    }
+
+    @Test
+    void shouldNotCallAMapLiveThatLacksAValueOnANodeWithoutRoom() {
+        Simulation sim = new Simulation(2, 3);
+        sim.node(0).set("node.role", "sidecar");
+        sim.node(2).set("node.role", "sidecar").set("retained.max-bytes", 20_000);
+        Watcher watcher = new Watcher(sim.up(), "flags/#", 2);
+        // As in a large mesh, the publisher's node sends no direct copy to the watcher's node.
+        sim.cut(List.of(sim.node(0)), List.of(sim.node(2)));
+        sim.run(Duration.ofSeconds(30));
+        for (int i = 0; i < 400; i++) {
+            retain(sim, "other/" + i, 100);
+        }
+        sim.run(Duration.ofSeconds(10));
+        assertThat(watcher.isLive()).isTrue();
+
+        retain(sim, "flags/new", 100);
+        sim.run(Duration.ofSeconds(31));
+
+        assertThat(watcher.texts()).isEmpty();
+        assertThat(watcher.isLive()).isFalse();
     }
 
     private static void retain(Simulation sim, String topic, int bytes) {

@@ -114,7 +114,7 @@ final class RetainedRelay {
     void onNote(NodeId from, Retained note) {
         for (Change change : note.getChangesList()) {
             Version version = version(change);
-            if (store.wants(version)) {
+            if (store.wantsOrReports(version)) {
                 wanted.merge(
                         version.topic(),
                         want(version, from),
@@ -151,7 +151,7 @@ final class RetainedRelay {
                     || fetching.contains(one.version().topic())) {
                 return false;
             }
-            if (!store.wants(one.version())) {
+            if (!store.wantsOrReports(one.version())) {
                 return true;
             }
             if (one.version().cleared()) {

@@ -418,8 +418,7 @@ public final class RetainedStore {
     /** Whether a version of another node would be stored here. */
     boolean wants(Version version) {
         Version known = known(version.topic());
-        boolean isPresent = !version.cleared() && PresentValues.isMarked(version.messageId());
-        if (isPresent && isHostGone.test(version.source())) {
+        if (isOfGoneHost(version)) {
             return false;
         }
         if (known != null) {
@@ -427,6 +426,21 @@ public final class RetainedStore {
         }
         // Without a list of the missing messages, each comparison would fetch them again.
         return version.cleared() || !(isOff() || missing.hasUnlisted());
+    }
+
+    /** As {@link #wants}, for a caller that drops an unwanted version. The listener learns of a value that is left out for lack of room. */
+    boolean wantsOrReports(Version version) {
+        if (wants(version)) {
+            return true;
+        }
+        if (missing.hasUnlisted() && known(version.topic()) == null && !isOfGoneHost(version)) {
+            listener.onMissing(version.topic());
+        }
+        return false;
+    }
+
+    private boolean isOfGoneHost(Version version) {
+        return !version.cleared() && PresentValues.isMarked(version.messageId()) && isHostGone.test(version.source());
     }
 
     public int size() {

@@ -240,7 +240,7 @@ final class RetainedSync {
 
         private void want(List<Version> versions) {
             for (Version version : versions) {
-                if (!store.wants(version) || ignored.contains(version.messageId())) {
+                if (!store.wantsOrReports(version) || ignored.contains(version.messageId())) {
                     continue;
                 }
                 if (version.cleared()) {
