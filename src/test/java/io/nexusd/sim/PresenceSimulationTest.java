@@ -162,6 +162,34 @@ class PresenceSimulationTest {
                 .containsExactly("set s/a second", "left s/a", "set s/a first", "cleared s/a", "set s/a first");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"reconnects", "changes its value", "outlives its sidecar"})
+    void shouldKeepTheRetainedMessageThatHidesAValueWhoseClient(String event) {
+        Simulation sim = new Simulation(14, 2);
+        sim.node(0).set("node.role", "sidecar");
+        Application app = sim.up().application(0);
+        Presence presence = announce(app, "s/a", "up");
+        Watcher watcher = watcher(sim, 1, 1);
+        sim.node(1).client().publish(GrpcClient.message("s/a", "hidden").setRetain(true));
+        sim.run(ofSeconds(1));
+
+        switch (event) {
+            case "reconnects" -> app.breakConnection();
+            case "changes its value" -> app.await(client -> presence.updateAsync(Message.of("s/a", "new")));
+            default -> {
+                sim.slow(List.of(sim.node(0)), List.of(sim.node(1)), ofMillis(50));
+                sim.node(0).kill().start();
+            }
+        }
+        sim.run(ofSeconds(15));
+        assertThat(watcher.news()).containsExactly("set s/a hidden");
+
+        sim.node(1).client().publish(GrpcClient.message("s/a", "").setRetain(true));
+        sim.run(ofSeconds(3));
+        assertThat(watcher.news())
+                .containsExactly("cleared s/a", event.equals("changes its value") ? "set s/a new" : "set s/a up");
+    }
+
     @Test
     void shouldLookLikeRetainedMessagesToPlainAndMqttSubscribers() {
         Simulation sim =

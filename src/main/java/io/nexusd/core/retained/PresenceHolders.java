@@ -141,7 +141,8 @@ final class PresenceHolders {
         Hold hold = byHandle.get(handle.value());
         if (hold != null) {
             remove(hold);
-            if (!isDraining && !store.has(hold.value.topic())) {
+            String topic = hold.value.topic();
+            if (!isDraining && !store.has(topic) && !store.hidesPresentValues(topic)) {
                 // This node has no room for the value, but other nodes may have it.
                 depart(hold.value);
             }
@@ -245,6 +246,10 @@ final class PresenceHolders {
 
     private Future<Optional<String>> publish(Hold hold, String id) {
         Envelope before = hold.value;
+        if (store.hidesPresentValues(before.topic())) {
+            // The value would replace a confirmed message. It is published when the topic becomes empty.
+            return Future.succeededFuture(Optional.empty());
+        }
         Envelope renewed = before.withId(PresentValues.valueId(id))
                 .publishedAt(store.timestampFor(before.topic(), System.currentTimeMillis()));
         Envelope published = PresentValues.lasting(renewed, 0, System.nanoTime());

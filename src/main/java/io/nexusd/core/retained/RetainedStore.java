@@ -254,6 +254,12 @@ public final class RetainedStore {
         return held.containsKey(topic);
     }
 
+    /** Whether a topic has a message that is no present value, also if this store has no room for that message. */
+    boolean hidesPresentValues(String topic) {
+        Version known = known(topic);
+        return known != null && !known.cleared() && !PresentValues.isMarked(known.messageId());
+    }
+
     /** Removes expired messages; true if there were any. */
     boolean reap(long nowNs) {
         tombstones.reap(nowNs);

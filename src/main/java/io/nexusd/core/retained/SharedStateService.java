@@ -23,6 +23,9 @@ public final class SharedStateService implements NoteExchange.Protocol {
     /** The longest time for which a read waits until this node has caught up. */
     private static final long READ_WAIT_NS = 3_000_000_000L;
 
+    /** The same for an announcement. It is short, because the grace period of the value may be running. */
+    private static final long ANNOUNCE_WAIT_NS = 1_000_000_000L;
+
     /** A watch ends when this node has lagged for so many ticks. A comparison after a short break of a link takes less. */
     private static final int MAX_LAGGING_TICKS = 3;
 
@@ -40,6 +43,8 @@ public final class SharedStateService implements NoteExchange.Protocol {
 
     private record WaitingRead(SharedState.Read request, long untilNs, Promise<Page> reply) {}
 
+    private record WaitingValue(Envelope value, long untilNs, Promise<SharedState.Opened> reply) {}
+
     private final NoteExchange notes;
     private final RetainedMessages retained;
     private final RetainedStore store;
@@ -51,6 +56,9 @@ public final class SharedStateService implements NoteExchange.Protocol {
 
     /** The oldest first. The open calls bound them. */
     private final ArrayDeque<WaitingRead> reads = new ArrayDeque<>();
+
+    /** In the order of their arrival, so that no change or withdrawal overtakes its value. The open calls bound them. */
+    private final ArrayDeque<WaitingValue> announcements = new ArrayDeque<>();
 
     /** Creates the service, and registers the handlers of its requests. */
     public SharedStateService(
@@ -87,7 +95,7 @@ public final class SharedStateService implements NoteExchange.Protocol {
         bus.answer(SharedState.WATCH, request -> Future.succeededFuture(watches.open(request)));
         bus.answer(SharedState.NEXT_CHANGES, this::nextChanges);
         bus.on(SharedState.UNWATCH, watches::close);
-        bus.answer(SharedState.ANNOUNCE, request -> publishing.whenOpen(() -> holders.announce(request.value())));
+        bus.answer(SharedState.ANNOUNCE, request -> publishing.whenOpen(() -> announce(request.value())));
         bus.answer(SharedState.AWAIT_END, holders::ended);
         bus.on(SharedState.RELEASE, holders::release);
     }
@@ -95,6 +103,30 @@ public final class SharedStateService implements NoteExchange.Protocol {
     /** The access rules have changed. */
     public void onRulesChanged() {
         holders.onRulesChanged();
+    }
+
+    private Future<SharedState.Opened> announce(Envelope value) {
+        if (announcements.isEmpty() && isKnown(value.topic())) {
+            return holders.announce(value);
+        }
+        WaitingValue waiting = new WaitingValue(value, System.nanoTime() + ANNOUNCE_WAIT_NS, Promise.promise());
+        announcements.add(waiting);
+        notes.wake();
+        return waiting.reply().future();
+    }
+
+    /** A node that has just started may lack the retained message that hides a present value, and the value would replace it. */
+    private boolean isKnown(String topic) {
+        return store.has(topic) || retained.lag().isEmpty();
+    }
+
+    private void announceDue() {
+        while (!announcements.isEmpty()
+                && (isKnown(announcements.element().value().topic())
+                        || announcements.element().untilNs() - System.nanoTime() <= 0)) {
+            WaitingValue due = announcements.remove();
+            holders.announce(due.value()).onComplete(due.reply());
+        }
     }
 
     private Future<Page> read(SharedState.Read request) {
@@ -130,8 +162,9 @@ public final class SharedStateService implements NoteExchange.Protocol {
 
     @Override
     public boolean advance() {
+        announceDue();
         holders.advance();
-        if (reads.isEmpty() && !watches.areStarting() && laggingTicks == 0) {
+        if (reads.isEmpty() && announcements.isEmpty() && !watches.areStarting() && laggingTicks == 0) {
             return false;
         }
         Optional<String> lag = retained.lag();
@@ -147,10 +180,10 @@ public final class SharedStateService implements NoteExchange.Protocol {
         if (lag.isEmpty()) {
             laggingTicks = 0;
             watches.start(nowNs - startedNs >= RETURN_NS);
-            return watches.areStarting();
+            return watches.areStarting() || !announcements.isEmpty();
         }
         // A watch may wait for a server for hours, during which the tick is enough.
-        return retained.catchUp() || !reads.isEmpty();
+        return retained.catchUp() || !reads.isEmpty() || !announcements.isEmpty();
     }
 
     @Override
