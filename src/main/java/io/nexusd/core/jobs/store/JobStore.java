@@ -273,7 +273,8 @@ public final class JobStore {
             table.keyQueues.onUnloading(job);
         }
         table.close(job, Transition.UNLOAD);
-        if (!backlog().of(copy.group()).isCatchingUp) {
+        // No read is about to load a delayed or failed job, so nothing would free its body.
+        if (!backlog().of(copy.group()).isCatchingUp || copy.status().phase() != JobStatus.Phase.READY) {
             replication.uncache(job.owned.segment, job.slot);
         }
         segments.onUnloaded(job.owned, job.slot, copy);

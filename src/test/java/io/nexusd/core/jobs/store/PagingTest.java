@@ -171,6 +171,18 @@ class PagingTest extends JobFixture {
     }
 
     @Test
+    void shouldKeepNoBodyOfADelayedOrFailedJobThatLeavesDuringTheLastRead() {
+        admit(4, GROUP, failed());
+        spill(1, GROUP, JobStatus.NEW);
+        paging.advance();
+        spill(job(GROUP, delayed(DAY)));
+        spill(job(GROUP, failed()));
+        assertThat(work()).hasSize(1);
+        assertThat(store.spilled()).isEqualTo(2);
+        assertThat(replication.bodyBytes()).isEqualTo(store.bytes());
+    }
+
+    @Test
     void shouldStartAKeyBehindALargeBacklogWithTheFirstRead() {
         JobCopy first = spillOrdered(3 * Segment.JOBS, "busy").get(0);
         JobCopy late = spillOrdered(1, "late").get(0);
