@@ -4,6 +4,7 @@ import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -88,6 +89,11 @@ public final class GroupQueue {
     /** The jobs in a state. Delayed and avoiding ones are kept together. */
     public Set<Job> jobs(State state) {
         return Collections.unmodifiableSet(index(state));
+    }
+
+    /** Whether a job is in one of these states. */
+    boolean hasAny(State... states) {
+        return Arrays.stream(states).anyMatch(state -> !index(state).isEmpty());
     }
 
     private Set<Job> index(State state) {

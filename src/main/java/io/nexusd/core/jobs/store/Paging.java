@@ -33,6 +33,8 @@ public final class Paging {
 
     private static final int SHED_PAGES = 4;
 
+    private static final long TICK_NS = 1_000_000_000L;
+
     /** The jobs that one step reads. */
     static final class Page {
         private final Map<OwnedSegment, BitSet> slots = new LinkedHashMap<>();
@@ -223,7 +225,25 @@ public final class Paging {
         if (disk.isOn() && !disk.isFailing()) {
             ordered.shed();
             shedWaiting();
+            shedIdle();
         }
+    }
+
+    /** Retries, failed jobs and the backlog of a group that nobody works on never free their memory, so they make room for idle workers. */
+    private void shedIdle() {
+        if (room.isNearlyFull() && backlog.active().stream().anyMatch(room::isStarving)) {
+            store.unloadNewest(this::isIdle, room::isNearlyFull, Integer.MAX_VALUE);
+        }
+    }
+
+    /** Whether no worker is likely to get a job before the next tick. A delayed job with a key would return at once. */
+    private boolean isIdle(Job job) {
+        return switch (job.state) {
+            case FAILED -> true;
+            case DELAYED -> job.order == null && job.dueNs - clock.nowNs() > TICK_NS;
+            case WAITING, BLOCKED -> !store.queue(job.id.group()).hasAny(Job.State.LEASED, Job.State.DETACHED);
+            case NEW, UNCONFIRMED, AVOIDING, UNCERTAIN, LEASED, DETACHED, CLOSED -> false;
+        };
     }
 
     public long bytes() {

@@ -276,6 +276,22 @@ public final class Room {
                                 < limit() + margin());
     }
 
+    /** Whether the workers of a group have no job to take, and the memory has no room for the jobs that they would take from the disk. */
+    boolean isStarving(DiskBacklog.OfGroup onDisk) {
+        Group group = groups.get(onDisk.group);
+        GroupQueue queue = store.queue(onDisk.group);
+        return onDisk.plain() + onDisk.ordered() > 0
+                && group != null
+                && group.workers() > 0
+                && (queue == null || !queue.hasAny(Job.State.WAITING, Job.State.UNCONFIRMED, Job.State.UNCERTAIN))
+                && !(hasMemoryForPage() && isRunningOut(onDisk.group));
+    }
+
+    /** Whether less than a margin is free, of the limit or of the memory. */
+    boolean isNearlyFull() {
+        return store.bytes() > limit() - margin() || !hasMemory(margin());
+    }
+
     /** Whether delayed jobs may be read from the disk. */
     boolean hasRoomForDelayed(String key, boolean isDue) {
         return hasMemoryForPage() && (store.bytes() < limit() - margin() || (isDue && isRunningOut(key)));

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PagingTest extends JobFixture {
     @BeforeEach
@@ -180,6 +181,62 @@ class PagingTest extends JobFixture {
         assertThat(work()).hasSize(1);
         assertThat(store.spilled()).isEqualTo(2);
         assertThat(replication.bodyBytes()).isEqualTo(store.bytes());
+    }
+
+    @Test
+    void shouldRunTheJobsBehindMoreRetriesThanTheMemoryHolds() {
+        List<JobCopy> retried = spill(200, GROUP, JobStatus.NEW);
+        JobId last = spill(1, GROUP, JobStatus.NEW).get(0).id();
+        for (int second = 0; second < 60 && store.get(last) == null; second++) {
+            for (Job job : offered()) {
+                if (!job.id.equals(last)) {
+                    store.lease(job, SELF, 0);
+                    store.retry(job, JobStatus.due(1, HOUR, "oops", nowNs), false);
+                }
+            }
+            pass(SECOND);
+            paging.tick();
+        }
+        assertThat(work()).containsExactly(last);
+
+        pass(HOUR + 2 * SECOND);
+        paging.tick();
+        assertThat(work()).containsExactlyInAnyOrderElementsOf(ids(retried));
+    }
+
+    @Test
+    void shouldReadTheJobsOfAGroupWithARetryBesideTwoIdleBacklogs() {
+        admit(1, GROUP, JobStatus.due(1, HOUR, "oops", nowNs));
+        admit(128, OTHER);
+        JobId waiting = spill(1, GROUP, JobStatus.NEW).get(0).id();
+        paging.tick();
+        assertThat(offered()).map(job -> job.id).contains(waiting);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReadJobsWhenOtherDataHasLeftNoMemory(boolean areFailed) {
+        admit(10, OTHER, areFailed ? failed() : JobStatus.NEW);
+        effects.memoryBytes = store.memory();
+        JobId waiting = spill(1, GROUP, JobStatus.NEW).get(0).id();
+        paging.tick();
+        assertThat(offered()).map(job -> job.id).contains(waiting);
+    }
+
+    @Test
+    void shouldMakeRoomOnlyForIdleWorkersAndOnlyWithJobsThatNoWorkerNeeds() {
+        Job retry = admit(job(GROUP, JobStatus.due(1, HOUR, "oops", nowNs)));
+        Job due = admit(job(GROUP, JobStatus.due(1, SECOND / 2, "oops", nowNs)));
+        store.lease(admit(75, OTHER).get(0), SELF, 0);
+        Job waiting = admit(job());
+        spill(1, GROUP, JobStatus.NEW);
+        paging.tick();
+        assertThat(store.spilled()).isOne();
+
+        store.lease(waiting, SELF, 0);
+        paging.tick();
+        assertThat(store.spilled()).isEqualTo(2);
+        assertThat(store.all()).contains(due).doesNotContain(retry);
     }
 
     @Test
