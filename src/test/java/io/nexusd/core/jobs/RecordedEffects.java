@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** Records the effects of a node, and keeps its ledger. */
 public final class RecordedEffects implements JobEffects {
@@ -35,6 +36,10 @@ public final class RecordedEffects implements JobEffects {
     public final List<Packed> log = new ArrayList<>();
 
     public long memoryBytes = Long.MAX_VALUE / 2;
+
+    /** The part of that memory which the store does not hold. */
+    public LongSupplier otherBytes = () -> 0;
+
     /** The jobs that have entered the ledger and not left it. */
     public long balance;
 
@@ -62,7 +67,7 @@ public final class RecordedEffects implements JobEffects {
 
     @Override
     public long memoryLeft(long ownedBytes) {
-        return memoryBytes - ownedBytes;
+        return memoryBytes - otherBytes.getAsLong() - ownedBytes;
     }
 
     @Override

@@ -94,9 +94,9 @@ public final class Room {
         return store.bytes() < 2 * limit() + margin() && hasMemory(2L * pageBytes());
     }
 
-    /** Whether the memory has room for the index of a further job on the disk. */
+    /** Whether the memory has room for the index of a further job on the disk. It leaves room for pages, since only workers can shrink it. */
     public boolean hasRoomForIndex(long jobBytes) {
-        return replication.overheadBytes() < limit() || hasMemory(jobBytes);
+        return replication.overheadBytes() < limit() || hasMemory(jobBytes + margin());
     }
 
     /** The room that delayed jobs leave for failed ones. With a disk, it is what failed jobs keep in memory. */

@@ -7,6 +7,7 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobId;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.Rank;
@@ -237,6 +238,19 @@ class PagingTest extends JobFixture {
         paging.tick();
         assertThat(store.spilled()).isEqualTo(2);
         assertThat(store.all()).contains(due).doesNotContain(retry);
+    }
+
+    @Test
+    void shouldReadJobsWhenPublishersHaveFilledTheMemoryWithTheirIndex() {
+        effects.memoryBytes = 3 * rules.backlogBytes;
+        effects.otherBytes = replication::overheadBytes;
+        admit(1, GROUP, failed());
+        while (room.hasRoomForIndex(JOB_BYTES)) {
+            spill(job(JobHeaders.DEDUP_ID, "id" + store.spilled()));
+            settle();
+        }
+        long spilled = store.spilled();
+        assertThat(work()).hasSize((int) spilled);
     }
 
     @Test
