@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.store;
 import io.nexusd.model.JobStatus;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** The errors of jobs. Many jobs fail for one reason, so each text is kept and charged once. Not thread-safe. */
 public final class ErrorTexts {
@@ -21,9 +22,15 @@ public final class ErrorTexts {
     }
 
     private final Map<String, Entry> entries = new HashMap<>();
+    private final BooleanSupplier hasDisk;
     private long limitBytes = MIN_LIMIT_BYTES;
     private long textBytes;
     private long users;
+
+    /** Creates the errors of a node. If it has a disk, a failed job always keeps its error, and leaves the memory instead. */
+    ErrorTexts(BooleanSupplier hasDisk) {
+        this.hasDisk = hasDisk;
+    }
 
     public void setLimit(long bytes) {
         limitBytes = Math.max(MIN_LIMIT_BYTES, bytes);
@@ -34,7 +41,9 @@ public final class ErrorTexts {
         if (status.error().isEmpty()) {
             return status;
         }
-        boolean fits = textBytes < limitBytes || entries.containsKey(status.error());
+        boolean fits = textBytes < limitBytes
+                || entries.containsKey(status.error())
+                || (status.isFailed() && hasDisk.getAsBoolean());
         Entry entry = entries.computeIfAbsent(fits ? status.error() : NOT_KEPT, Entry::new);
         textBytes += entry.users++ == 0 ? sizeOf(entry) : 0;
         users++;
@@ -50,6 +59,11 @@ public final class ErrorTexts {
                 textBytes -= sizeOf(entry);
             }
         }
+    }
+
+    /** Whether the texts take more than the limit divided by a number. */
+    boolean exceed(int divisor) {
+        return textBytes > limitBytes / divisor;
     }
 
     public long bytes() {

@@ -83,7 +83,7 @@ public final class JobStore {
         this.effects = effects;
         this.replication = replication;
         backlog = new DiskBacklog(clock, groups.changes());
-        table = new JobTable(peers, groups, backlog);
+        table = new JobTable(peers, groups, backlog, replication.disk());
         table.keyQueues.keepHoldsIn(replication.ids());
         leaseWrites = new LeaseWrites(clock, this::write);
         segments = new OwnedSegments(peers, groups, effects, this);

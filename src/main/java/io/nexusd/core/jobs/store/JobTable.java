@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.NotePeers;
+import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.groups.GroupChanges;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.store.Job.State;
@@ -24,7 +25,7 @@ final class JobTable {
     /** The queues that may have something to offer. */
     final Set<GroupQueue> changed = new LinkedHashSet<>();
 
-    final ErrorTexts errors = new ErrorTexts();
+    final ErrorTexts errors;
     final PrincipalBytes byPrincipal = new PrincipalBytes();
     final KeyQueues keyQueues;
     long bytes;
@@ -46,8 +47,9 @@ final class JobTable {
     private final GroupChanges changes;
     long serial;
 
-    JobTable(NotePeers peers, GroupTable groups, DiskBacklog backlog) {
+    JobTable(NotePeers peers, GroupTable groups, DiskBacklog backlog, JobDisk disk) {
         this.peers = peers;
+        errors = new ErrorTexts(disk::isOn);
         changes = groups.changes();
         keyQueues = new KeyQueues(groups, this, backlog);
     }

@@ -259,7 +259,10 @@ public final class Room {
     }
 
     boolean hasRoomForFailed() {
-        return hasMemoryForPage() && isHalfEmpty() && store.table().failedBytes < failedShare() / 4;
+        return hasMemoryForPage()
+                && isHalfEmpty()
+                && store.table().failedBytes < failedShare() / 4
+                && !store.table().errors.exceed(8);
     }
 
     /** Whether a group has no job for its workers in memory. Jobs that wait for their time or their key do not keep further ones out. */
@@ -299,15 +302,20 @@ public final class Room {
 
     /** Takes failed jobs beyond their share out of the memory. The oldest stay, because they expire first. */
     void advance() {
-        while (spills() && !disk.isFailing() && store.table().failedBytes > failedShare()) {
+        while (spills() && !disk.isFailing() && (store.table().failedBytes > failedShare() || hasTooManyErrors())) {
             Job latest = mostFailed().failed().last();
             // A quarter of the share stays even if the jobs are large, or they would return at once.
-            if (store.table().failedBytes - Job.bytes(latest.message) < failedShare() / 4
+            if ((store.table().failedBytes - Job.bytes(latest.message) < failedShare() / 4 && !hasTooManyErrors())
                     || !latest.owned.segment.isOnDisk(latest.slot)) {
                 return;
             }
             store.unload(latest);
         }
+    }
+
+    /** Failed jobs leave half of the room for errors to the jobs that are retried. */
+    private boolean hasTooManyErrors() {
+        return store.table().failedBytes > 0 && store.table().errors.exceed(2);
     }
 
     /** To be called about once a second. */

@@ -254,6 +254,25 @@ class PagingTest extends JobFixture {
     }
 
     @Test
+    void shouldKeepTheErrorsOfMoreFailedJobsThanTheMemoryHoldsErrors() {
+        rules.backlogBytes = 8 << 20;
+        List<String> errors = IntStream.range(0, 1500)
+                .mapToObj(number -> number + "x".repeat(1000))
+                .toList();
+        for (String error : errors) {
+            Job job = admit(job());
+            store.lease(job, SELF, 0);
+            store.fail(job, JobStatus.failed(1, 0, error, nowNs));
+            room.advance();
+        }
+        paging.tick();
+        offered();
+        assertThat(stored(GROUP)).map(job -> job.status().error()).isEqualTo(errors);
+        assertThat(store.all()).isNotEmpty().allMatch(job -> job.status.error().endsWith("x"));
+        assertThat(store.table().errors.bytes()).isLessThan(1 << 20);
+    }
+
+    @Test
     void shouldStartAKeyBehindALargeBacklogWithTheFirstRead() {
         JobCopy first = spillOrdered(3 * Segment.JOBS, "busy").get(0);
         JobCopy late = spillOrdered(1, "late").get(0);
