@@ -3,7 +3,6 @@ package io.nexusd.core.jobs.store;
 import io.nexusd.core.jobs.context.OrderKey;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.groups.GroupTable.Group;
-import io.nexusd.core.jobs.replication.Durability;
 import io.nexusd.core.jobs.replication.IdStore;
 import io.nexusd.core.jobs.segment.SegmentIndex;
 import io.nexusd.core.jobs.store.Job.State;
@@ -26,6 +25,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -389,7 +389,7 @@ public final class KeyQueues {
     }
 
     /** Blocks and unblocks jobs after the last changes. To be called before any job is granted. */
-    void advance(Durability durability) {
+    void advance(Consumer<Runnable> awaitEnds) {
         if (revision != groups.revision()) {
             revision = groups.revision();
             List.copyOf(byName.values()).forEach(this::rescope);
@@ -409,7 +409,7 @@ public final class KeyQueues {
         if (!unconfirmed.isEmpty()) {
             List<KeyQueue> queues = List.copyOf(unconfirmed);
             unconfirmed.clear();
-            durability.awaitSuccess(() -> {
+            awaitEnds.accept(() -> {
                 queues.forEach(queue -> queue.unconfirmedEnds--);
                 changed.addAll(queues);
             });

@@ -6,6 +6,7 @@ import io.nexusd.core.jobs.JobFixture;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
+import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
@@ -89,6 +90,37 @@ class KeyQueuesTest extends JobFixture {
         standby.lags = true;
         store.drop(admit(ordered("k")), Removal.DELETED);
         assertThat(isOffered(job)).isTrue();
+    }
+
+    @Test
+    void shouldStartAJobOnlyWhenTheDiskHasTheEndOfTheTrackedJobBefore() {
+        Job tracked = admit(job(
+                JobHeaders.ORDER_KEY,
+                "k",
+                JobHeaders.ORDER_NUMBER,
+                "1",
+                JobHeaders.KEEP_MS,
+                "1000",
+                JobHeaders.TRACKED_BY,
+                "shop"));
+        assertThat(tracked.isTracked).isTrue();
+        Job next = admit(ordered("k"));
+        assertThat(isOffered(tracked)).isTrue();
+        store.lease(tracked, SELF, 0);
+        store.complete(tracked, true, Ending.of(Removal.DONE));
+
+        store.advanceKeys();
+        store.advanceOutcomes();
+        replication.advance();
+        // The disk answers for what it has got so far, and then hangs.
+        disk.answer();
+        disk.hangs = true;
+        replication.release();
+        store.advanceKeys();
+        assertThat(next.state()).isEqualTo(State.BLOCKED);
+
+        disk.hangs = false;
+        assertThat(isOffered(next)).isTrue();
     }
 
     @Test
