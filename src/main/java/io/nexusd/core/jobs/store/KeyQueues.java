@@ -353,17 +353,24 @@ public final class KeyQueues {
         queue.jobs.remove(job);
         count(queue, job, -1);
         queue.unblocked = job.equals(queue.unblocked) ? null : queue.unblocked;
-        if (queue.jobs.isEmpty()) {
-            // The confirmation of the next publish follows that of this end.
-            queue.group.queues.remove(queue.key);
-            hidden.remove(queue);
-        } else if (wasAhead) {
+        // The confirmation of the next publish follows that of this end, but a job from the disk may start at once.
+        if (wasAhead
+                && (!queue.jobs.isEmpty()
+                        || !backlog.withOrderedJobs(queue.group.name).isEmpty())) {
             queue.unconfirmedEnds++;
             queue.progressNs = table.nowNs();
             unconfirmed.add(queue);
         }
-        if (queue.group.queues.isEmpty()) {
-            byName.remove(queue.group.name);
+        removeIfUnused(queue);
+    }
+
+    private void removeIfUnused(KeyQueue queue) {
+        if (queue.jobs.isEmpty() && queue.unconfirmedEnds == 0) {
+            queue.group.queues.remove(queue.key, queue);
+            hidden.remove(queue);
+            if (queue.group.queues.isEmpty()) {
+                byName.remove(queue.group.name, queue.group);
+            }
         }
     }
 
@@ -411,6 +418,7 @@ public final class KeyQueues {
             unconfirmed.clear();
             awaitEnds.accept(() -> {
                 queues.forEach(queue -> queue.unconfirmedEnds--);
+                queues.forEach(this::removeIfUnused);
                 changed.addAll(queues);
             });
         }

@@ -108,6 +108,21 @@ class PagingTest extends JobFixture {
     }
 
     @Test
+    void shouldOfferAnOrderedJobFromTheDiskOnlyWhenTheStandbyHasTheEndBefore() {
+        standby.join(Rank.SERVER_WITH_DISK);
+        Job first = admit(ordered("k"));
+        Job second = admit(ordered("k"));
+        assertThat(offered()).containsExactly(first);
+        store.unload(second);
+        standby.lags = true;
+        store.lease(first, SELF, 0);
+        store.complete(first, true);
+        assertThat(offered()).isEmpty();
+        standby.lags = false;
+        assertThat(offered()).map(job -> job.id).containsExactly(second.id);
+    }
+
+    @Test
     void shouldGoOnWithoutAJobWhoseRowIsLost() {
         List<JobCopy> jobs = spillOrdered(3, "k");
         settle();
