@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.jobs.intake.Acceptance;
 import io.nexusd.model.JobOutcome.Result;
+import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.KeyHolder;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -125,6 +126,28 @@ class OpenIdMeshTest {
         owner.work();
         mesh.pass(SECOND);
 
+        assertThat(publish(holder).isDuplicate()).isFalse();
+    }
+
+    @Test
+    void shouldKeepALentIdThroughTheRetryOfAnOperator() {
+        List.of("a", "b", "c").forEach(mesh::withDisk);
+        MeshNode owner = mesh.nodes.get(0);
+        String first = owner.publish("j/1", DEDUP_ID, "report", DELAY_MS, String.valueOf(24 * HOUR))
+                .messageId();
+        passMinutes(6);
+        MeshNode holder = appointServerWithoutTheJob();
+        assertDuplicate(holder, first);
+
+        owner.run(JobCommand.newBuilder()
+                .setVerb(JobCommand.Verb.RETRY)
+                .addGroups(GROUP)
+                .addIds(first));
+        assertDuplicate(holder, first);
+        passMinutes(6);
+        assertDuplicate(holder, first);
+        assertThat(owner.work()).containsExactly(first);
+        mesh.pass(SECOND);
         assertThat(publish(holder).isDuplicate()).isFalse();
     }
 

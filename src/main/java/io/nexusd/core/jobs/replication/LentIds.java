@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.replication;
 import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.context.JobRules;
 import io.nexusd.core.jobs.segment.OpenId;
+import io.nexusd.core.jobs.segment.OpenIds;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
@@ -24,12 +25,14 @@ public final class LentIds {
     private final MeshClock clock;
     private final Syncs syncs;
     private final IdStore ids;
+    private final OpenIds openIds;
     private final Supplier<JobRules> rules;
 
-    LentIds(MeshClock clock, Syncs syncs, IdStore ids, Supplier<JobRules> rules) {
+    LentIds(MeshClock clock, Syncs syncs, IdStore ids, OpenIds openIds, Supplier<JobRules> rules) {
         this.clock = clock;
         this.syncs = syncs;
         this.ids = ids;
+        this.openIds = openIds;
         this.rules = rules;
     }
 
@@ -84,11 +87,23 @@ public final class LentIds {
                 name, id.digest(), messageId.getMostSignificantBits(), messageId.getLeastSignificantBits(), untilNs);
     }
 
+    /** Whether the retry of an operator continues a job, so that its id stays in use. A twin is no successor, and has the same number. */
+    private boolean hasSuccessor(OpenId id, JobCopy job) {
+        OpenId successor = openIds.find(id.digest(), other -> {
+            JobCopy copy = other.segment.inMemory(other.slot);
+            return copy != null
+                    && !other.hasFailed()
+                    && other.messageId().equals(id.messageId())
+                    && copy.message().number() != job.message().number();
+        });
+        return successor != null;
+    }
+
     /** A job is about to end or to fail, so its id lasts only for the rest of its window. */
     void onEnding(SegmentSync sync, int slot) {
         OpenId id = sync.hasLentIds ? sync.segment.id(slot) : null;
         JobCopy job = id == null ? null : sync.segment.inMemory(slot);
-        if (job == null) {
+        if (job == null || hasSuccessor(id, job)) {
             return;
         }
         String name = SharedFilter.nameOf(job.group());

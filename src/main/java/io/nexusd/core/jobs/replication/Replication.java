@@ -101,7 +101,7 @@ public final class Replication {
         IdTable idTable = new IdTable();
         idSender = new IdSender(syncs, table.ids(), new IdBacklog(idTable, peers.clock()));
         ids = new IdStore(peers.clock(), disk, idTable, idSender::add, idSender::addAll);
-        lentIds = new LentIds(peers.clock(), syncs, ids, rules);
+        lentIds = new LentIds(peers.clock(), syncs, ids, table.ids(), rules);
         twins = new Twins(peers, links, ids);
         deferredEnds = new DeferredEnds(peers.clock(), table, syncs);
         durability = new Durability(
