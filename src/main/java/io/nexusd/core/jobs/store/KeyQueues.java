@@ -361,6 +361,8 @@ public final class KeyQueues {
             queue.progressNs = table.nowNs();
             unconfirmed.add(queue);
         }
+        // An empty queue may get the jobs of other groups when the scopes are revised.
+        queue.horizon = queue.jobs.isEmpty() ? 0 : queue.horizon;
         removeIfUnused(queue);
     }
 
