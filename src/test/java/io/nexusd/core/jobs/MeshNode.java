@@ -54,6 +54,7 @@ final class MeshNode {
     Sender sender = Sender.UNKNOWN;
     long receipt;
     int jobBytes = JOB_BYTES;
+    long ttlMs;
     boolean isFrozen;
     /** Whether its drain has ended. */
     boolean hasLeft;
@@ -153,8 +154,24 @@ final class MeshNode {
     }
 
     Envelope message(String topic, String... headers) {
-        return JobFixture.message(peers, disk.wallMs(), topic, jobBytes, headers)
-                .sentBy(sender);
+        Envelope message = JobFixture.message(peers, disk.wallMs(), topic, jobBytes, headers);
+        return (ttlMs == 0 ? message : withTtl(message)).sentBy(sender);
+    }
+
+    private Envelope withTtl(Envelope message) {
+        return new Envelope(
+                        message.messageId(),
+                        message.topic(),
+                        message.payload(),
+                        message.contentType(),
+                        message.timestampMs(),
+                        message.source(),
+                        false,
+                        "",
+                        ttlMs,
+                        message.headers(),
+                        mesh.nowNs + ttlMs * 1_000_000)
+                .numbered(message.number());
     }
     /** Submits a job, also to this node itself. */
     List<Acceptance> submit(String topic, String... headers) {

@@ -98,6 +98,28 @@ class OpenIdMeshTest {
         }
     }
 
+    @ParameterizedTest(name = "after a restart: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldFreeTheIdOfAJobThatExpiresOnTheDisk(boolean restarts) {
+        MeshNode server = mesh.withDisk("a");
+        MeshNode sidecar = mesh.sidecar("s");
+        sidecar.publish(40, DELAY_MS, String.valueOf(HOUR));
+        sidecar.jobBytes = 100_000;
+        sidecar.ttlMs = 8 * 60_000;
+        String first = sidecar.publish("j/1", DEDUP_ID, "report", DELAY_MS, String.valueOf(HOUR))
+                .messageId();
+        if (restarts) {
+            mesh.kill(server);
+            mesh.restart(server);
+        }
+        passMinutes(6);
+        assertDuplicate(sidecar, first);
+
+        passMinutes(3);
+
+        assertThat(publish(sidecar)).matches(again -> again.copies().isJob() && !again.isDuplicate());
+    }
+
     private MeshNode appointServerWithoutTheJob() {
         MeshNode holder =
                 mesh.nodes.stream().filter(node -> node.copies() == 0).findAny().orElseThrow();

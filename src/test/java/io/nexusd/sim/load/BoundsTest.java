@@ -49,7 +49,7 @@ class BoundsTest {
 
     /** Times, ratios, and numbers that are part of a format. */
     private static final Pattern NO_BOUND = Pattern.compile(
-            ".*_(NS|MS|DIVISOR)|.*_NS_PER_.*|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|CANCELLED|FNV_PRIME|HASH_MULTIPLIER|NONE|UNCOUNTED");
+            ".*_(NS|MS|DIVISOR)|.*_NS_PER_.*|MAX_NUMBER|OUT_OF_SEQUENCE|END|MARK|CANCELLED|FNV_PRIME|HASH_MULTIPLIER|NONE|NEVER|UNCOUNTED");
 
     @Test
     void shouldListEveryLargeConstant() throws IOException {

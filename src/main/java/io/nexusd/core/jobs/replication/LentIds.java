@@ -61,7 +61,7 @@ public final class LentIds {
         List<IdTable.Entry> due = new ArrayList<>();
         sync.segment.forEachId(id -> {
             IdTable.Entry known = ids.get(name, id.digest());
-            if (!id.hasFailed()
+            if (id.isInUse(nowNs)
                     && (!isReplica || sync.lacks(id.slot))
                     && (known == null || known.untilNs() - nowNs < loanNs / 2)) {
                 due.add(entry(name, id, nowNs + loanNs));

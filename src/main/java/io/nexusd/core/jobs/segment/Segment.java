@@ -173,14 +173,15 @@ public final class Segment {
             addId(
                     slot,
                     memory.digests.ofId(group(), job.message().topic(), job.principal(), stated),
-                    UUID.fromString(job.message().messageId()));
+                    UUID.fromString(job.message().messageId()),
+                    job.message().expiresNs());
         }
     }
 
-    void addId(int slot, UUID digest, UUID messageId) {
+    void addId(int slot, UUID digest, UUID messageId, long expiresNs) {
         if (ids.get(slot) == null) {
             hasHadIds = true;
-            ids.set(slot, new OpenId(this, slot, digest, messageId));
+            ids.set(slot, new OpenId(this, slot, digest, messageId, OpenId.expirySecond(expiresNs)));
             memory.ids.add(ids.get(slot));
         }
     }

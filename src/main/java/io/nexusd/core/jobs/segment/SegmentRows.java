@@ -7,6 +7,7 @@ import io.nexusd.core.cluster.MeshClock;
 import io.nexusd.core.jobs.context.JobDisk;
 import io.nexusd.core.jobs.context.RowStates;
 import io.nexusd.model.Bytes;
+import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobStatus;
 import io.nexusd.proto.jobs.SegmentHead;
@@ -16,6 +17,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The rows of segments in the data directory. A job has one row with its body, and after its first change a second row with its status, so
@@ -111,6 +113,9 @@ final class SegmentRows {
         OpenId id = segment.id(slot);
         if (id != null) {
             state.addId(id.high).addId(id.low).addId(id.messageHigh).addId(id.messageLow);
+            if (id.expiresSecond != OpenId.NEVER) {
+                state.setExpiresMs(disk.rowMs() + TimeUnit.NANOSECONDS.toMillis(job.message().expiresNs() - clock.nowNs()));
+            }
         }
         if (segment.isTracked(slot)) {
             TrackedIndex.Key key = TrackedIndex.Key.of(job.message().messageId());
@@ -143,6 +148,12 @@ final class SegmentRows {
                 ? SegmentCodec.decode(
                         state.getStatus(), disk.rowMs() - disk.correctionMs(state.getWrittenMs()), clock.nowNs())
                 : JobStatus.NEW;
+    }
+
+    long expiresNsOf(StoredJob state) {
+        return state.getExpiresMs() == 0
+                ? Envelope.NEVER
+                : clock.nowNs() + TimeUnit.MILLISECONDS.toNanos(state.getExpiresMs() - disk.rowMs());
     }
 
     /** Null for a row that the database has found damaged. */
