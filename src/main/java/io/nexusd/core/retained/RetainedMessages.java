@@ -8,6 +8,7 @@ import io.nexusd.bus.Retention;
 import io.nexusd.bus.Routing;
 import io.nexusd.bus.Storage;
 import io.nexusd.codec.EventSize;
+import io.nexusd.core.cluster.Drainable;
 import io.nexusd.core.cluster.NoteExchange;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.disk.Disk;
@@ -250,6 +251,11 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     /** Completes when the loaded messages may be delivered: the peers have had their turn to clear or replace them. */
     public Future<Void> checked() {
         return checked;
+    }
+
+    /** Creates the part of a retirement that waits until other servers have stored the messages of this node. */
+    public Drainable newHandover() {
+        return new RetainedHandover(notes.peers(), store, requests);
     }
 
     /** The reason why this node may lack retained messages of its mesh; empty if it has caught up. */

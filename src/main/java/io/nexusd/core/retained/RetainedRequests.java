@@ -71,6 +71,12 @@ final class RetainedRequests {
         this.peers = peers;
     }
 
+    /** Begins a request that belongs to no burst. The result completes when the request ends. */
+    Future<Void> open(Request request) {
+        bySerial.put(request.serial, request);
+        return request.stored.future();
+    }
+
     /** Makes a request one of the present burst. */
     void include(Request request) {
         burst.add(request);

@@ -253,8 +253,11 @@ public final class RouterVerticle extends VerticleBase {
 
     private void listenToDrain() {
         retainedDrain = new RetainedDrain(notes.peers());
-        Departure departure =
-                new Departure(notes, List.of(new JobDrain(jobs), roaming, replay, retainedDrain), disk, meters);
+        Departure departure = new Departure(
+                notes,
+                List.of(new JobDrain(jobs), roaming, replay, retainedDrain, retained.newHandover()),
+                disk,
+                meters);
         bus.answer(
                 Lifecycle.FLUSH_ROUTES,
                 flush -> DrainWait.until(
