@@ -214,4 +214,20 @@ class StoredRetainedSimulationTest {
 
         assertThat(state(sim, 0)).containsExactly("taken");
     }
+
+    @ParameterizedTest(name = "disk {0} fails, and disk {1} is slow")
+    @CsvSource({"0, 1", "0, 2", "1, 0", "1, 2", "2, 0", "2, 1"})
+    void shouldConfirmFromTwoDisksIfAThirdFails(int failing, int slow) {
+        Simulation sim = mesh(3, 4);
+        sim.node(3).set("node.role", "sidecar").set("data.dir", "memory");
+        sim.up();
+        sim.node(failing).disk().setFailing(true);
+        sim.node(slow).disk().setLatency(ofMillis(300));
+        sim.node(3).client().publish(retained("s/a", "kept"));
+        sim.nodes().forEach(SimNode::vanish);
+
+        assertThat(sim.select(0, 1, 2))
+                .filteredOn(server -> server.disk().rows(Table.RETAINED) == 1)
+                .hasSize(2);
+    }
 }

@@ -21,6 +21,10 @@ final class RetainedCommits {
     private final class Commit extends RetainedRequests.Request {
         private final Set<NodeId> refusers = new HashSet<>(0);
         private final Set<String> denied = new HashSet<>(0);
+
+        /** The keeper at the beginning of the burst, which {@link RetainedReplicas} has left out. */
+        private final Optional<NodeId> firstKeeper = placement.keeper();
+
         private String refusal = "";
 
         Commit() {
@@ -38,13 +42,26 @@ final class RetainedCommits {
                 server = null;
             }
             if (answer.getRefusal().isEmpty() || versions.isEmpty()) {
-                end(denied.isEmpty() ? null : new RetainedPublishes.DeniedException(denied));
+                onStored(from);
             } else if (server != null) {
                 server = null;
                 refusers.add(from);
                 refusal =
                         "the server " + peers.name(from) + " cannot store the retained message: " + answer.getRefusal();
             }
+        }
+
+        private void onStored(NodeId keeper) {
+            Throwable failure = denied.isEmpty() ? null : new RetainedPublishes.DeniedException(denied);
+            if (versions.isEmpty() || firstKeeper.equals(Optional.of(keeper))) {
+                end(failure);
+                return;
+            }
+            // This keeper may be the replica of the burst, so both answers may stand for one disk.
+            Set<NodeId> unsuitable = new HashSet<>(refusers);
+            unsuitable.add(keeper);
+            firstKeeper.ifPresent(unsuitable::add);
+            endAfter(replicas.copy(versions, unsuitable), failure);
         }
 
         @Override
@@ -72,6 +89,7 @@ final class RetainedCommits {
     private final NotePeers peers;
     private final Placement placement;
     private final RetainedRequests requests;
+    private final RetainedReplicas replicas;
 
     /** As the keeper that answered last has stated it. A sidecar has only the topics that it may read, so its own store says too little. */
     private Optional<RetainedRoom> keeperRoom = Optional.empty();
@@ -79,9 +97,10 @@ final class RetainedCommits {
     private NodeId roomOwner;
     private boolean isRoomInDoubt;
 
-    RetainedCommits(NotePeers peers, RetainedRequests requests) {
+    RetainedCommits(NotePeers peers, RetainedRequests requests, RetainedReplicas replicas) {
         this.peers = peers;
         this.requests = requests;
+        this.replicas = replicas;
         placement = peers.placement();
     }
 

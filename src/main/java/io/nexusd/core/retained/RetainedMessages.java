@@ -176,8 +176,8 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
                 topic -> !subscriptionsOfTopic.apply(topic).isEmpty(),
                 this::onFetched);
         requests = new RetainedRequests(peers);
-        commits = new RetainedCommits(peers, requests);
         replicas = new RetainedReplicas(peers, requests);
+        commits = new RetainedCommits(peers, requests, replicas);
         catchUp = new RetainedCatchUp(peers, sync);
         hosts = new PresenceHosts(peers.self().value());
         checks = new PresenceChecks(bus, peers.self(), store, this::take, sync::clearIgnored);

@@ -2,8 +2,11 @@ package io.nexusd.core.retained;
 
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.model.NodeId;
+import io.nexusd.proto.notes.Wire.Retained.Change;
 import io.nexusd.proto.notes.Wire.RetainedStored;
+import io.vertx.core.Future;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -79,6 +82,13 @@ final class RetainedReplicas {
         Optional<NodeId> replica = choose(unsuitable);
         replica.ifPresent(any -> requests.include(new Copy(unsuitable)));
         return replica;
+    }
+
+    /** Completes when a further server has committed these versions, or none can. */
+    Future<Void> copy(List<Change> versions, Set<NodeId> unsuitable) {
+        Copy copy = new Copy(unsuitable);
+        copy.versions.addAll(versions);
+        return requests.open(copy);
     }
 
     private Optional<NodeId> choose(Set<NodeId> unsuitable) {

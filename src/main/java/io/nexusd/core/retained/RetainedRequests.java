@@ -57,6 +57,12 @@ final class RetainedRequests {
             bySerial.remove(serial);
             stored.complete(null, failure);
         }
+
+        /** As {@link #end}, but the publishes also wait for a further request, which never fails. */
+        final void endAfter(Future<Void> further, Throwable failure) {
+            bySerial.remove(serial);
+            further.onSuccess(v -> stored.complete(null, failure));
+        }
     }
 
     private final NotePeers peers;

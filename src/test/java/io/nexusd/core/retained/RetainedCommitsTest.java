@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class RetainedCommitsTest extends JobFixture {
     private final RetainedRequests requests = new RetainedRequests(peers);
-    private final RetainedCommits commits = new RetainedCommits(peers, requests);
+    private final RetainedCommits commits = new RetainedCommits(peers, requests, new RetainedReplicas(peers, requests));
 
     private Future<Void> publish() {
         commits.beginBurst();
