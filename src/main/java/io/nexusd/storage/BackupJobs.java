@@ -41,6 +41,7 @@ public final class BackupJobs implements JobBackup {
     private final Connection connection;
     private final Statements statements;
     private final LogWatch watch;
+    private DeletedRows deleted;
     private long aheadMs;
     private long damagedRows;
 
@@ -72,6 +73,7 @@ public final class BackupJobs implements JobBackup {
             // All later reads see the same rows, even in the directory of a running node.
             connection.setAutoCommit(false);
             Format.content(connection);
+            deleted = new DeletedRows(connection);
             read(
                     Table.CLOCK,
                     "",
@@ -116,7 +118,9 @@ public final class BackupJobs implements JobBackup {
         select.setLong(3, body.number() + 1);
         try (ResultSet row = select.executeQuery()) {
             return row.next()
-                    ? Optional.of(StoredJobCodec.ofSegment(Format.entry(row).state(), aheadMs))
+                    ? Optional.of(Format.entry(row))
+                            .filter(status -> !deleted.contains(status))
+                            .map(status -> StoredJobCodec.ofSegment(status.state(), aheadMs))
                     : Optional.empty();
         } catch (Format.ChecksumException e) {
             // The scan counts that row next.
@@ -164,8 +168,12 @@ public final class BackupJobs implements JobBackup {
         try (ResultSet rows = select.executeQuery()) {
             while (rows.next()) {
                 try {
+                    Database.Entry stored = Format.entry(rows);
+                    if (deleted.contains(stored)) {
+                        continue;
+                    }
                     long id = rows.getLong(7) * Run.MAX_MEMBERS;
-                    for (Database.Entry member : Run.unpack(Format.entry(rows))) {
+                    for (Database.Entry member : Run.unpack(stored)) {
                         consumer.accept(new Row(id++, member));
                     }
                 } catch (Format.ChecksumException e) {

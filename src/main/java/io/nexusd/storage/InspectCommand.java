@@ -57,11 +57,15 @@ public final class InspectCommand {
         connection.setAutoCommit(false);
         Format.Content content = Format.check(connection, true);
         Inventory inventory = new Inventory();
+        DeletedRows deleted = new DeletedRows(connection);
         try (Statement sql = connection.createStatement();
                 ResultSet rows =
                         sql.executeQuery("SELECT " + Format.COLUMNS + " FROM entries ORDER BY tbl, key, number")) {
             while (rows.next()) {
-                Run.unpack(Format.entry(rows)).forEach(inventory::add);
+                Database.Entry row = Format.entry(rows);
+                if (!deleted.contains(row)) {
+                    Run.unpack(row).forEach(inventory::add);
+                }
             }
         }
         return """

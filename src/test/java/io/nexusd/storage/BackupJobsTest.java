@@ -15,10 +15,14 @@ import io.nexusd.model.JobBackup.State;
 import io.nexusd.proto.jobs.RevisedStatus;
 import io.nexusd.proto.jobs.StoredJob;
 import io.nexusd.proto.jobs.StoredReplica;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -172,5 +176,34 @@ class BackupJobsTest {
 
         Files.writeString(file, "no database ".repeat(100));
         assertThatThrownBy(() -> scan("w", 0)).hasMessageContainingAll("cannot be read", "nexusd data inspect");
+    }
+
+    @Test
+    void shouldLeaveOutTheRowsOfAnUnfinishedDeletion() throws Exception {
+        String key = "p1 " + GROUP;
+        for (int job = 0; job < 5; job++) {
+            add(Table.SEGMENT_JOBS, key, 2L * job, NONE, "in a run " + job);
+        }
+        add(Table.SEGMENT_JOBS, key, 100, NONE, "alone");
+        add(Table.SEGMENT_JOBS, key, 2048, NONE, "later");
+        add(Table.SEGMENT_REPLICAS, key, 100, NONE, "replica");
+        store();
+        // A large purge leaves such notes until its last step.
+        try (Connection connection = Format.connect(dir.resolve("nexusd.db"), false);
+                PreparedStatement note = connection.prepareStatement("INSERT INTO deletions VALUES (?, ?, ?, ?)")) {
+            for (long first : List.of(0L, Run.rowNumber(0))) {
+                note.setInt(1, Table.SEGMENT_JOBS.id());
+                note.setString(2, key);
+                note.setLong(3, first);
+                note.setLong(4, first + 2047);
+                note.executeUpdate();
+            }
+        }
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(text, true, ISO_8859_1);
+        InspectCommand.run(new String[] {"inspect", dir.toString()}, out, out);
+
+        assertThat(scan("w", 0)).containsOnlyKeys("later", "replica");
+        assertThat(text.toString(ISO_8859_1)).contains("groups: 1\n  'w' on 'a b': 1 jobs");
     }
 }
