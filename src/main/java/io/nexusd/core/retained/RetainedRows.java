@@ -1,5 +1,6 @@
 package io.nexusd.core.retained;
 
+import io.nexusd.bus.Retention.Version;
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.disk.Disk;
 import io.nexusd.model.Bytes;
@@ -82,8 +83,9 @@ final class RetainedRows {
 
     private void write(String topic) {
         Envelope message = store.held(topic);
-        if (message == null && store.tombstones().get(topic) != null) {
-            message = RetainedSync.clearing(store.tombstones().get(topic));
+        if (message == null || PresentValues.isValue(message)) {
+            Version tombstone = store.tombstones().lasting(topic);
+            message = tombstone == null ? null : RetainedSync.clearing(tombstone);
         }
         if (message == null) {
             disk.delete(Table.RETAINED, topic, 0, 0);

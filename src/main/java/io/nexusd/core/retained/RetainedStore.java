@@ -149,7 +149,7 @@ public final class RetainedStore {
             removed(before, PresentValues.isMarked(version.messageId()) ? Kind.LEFT : Kind.CLEARED, version);
             return OfferResult.NEWER;
         }
-        tombstones.remove(version.topic());
+        tombstones.removeFor(version);
         if (envelope.expiredAt(nowNs)) {
             tombstones.add(version, nowNs);
             removed(before, Kind.EXPIRED, version);
@@ -190,8 +190,12 @@ public final class RetainedStore {
 
     /** Whether a message is a present value whose departure this store may have forgotten. */
     boolean mayHaveDeparted(Envelope message) {
+        Version known = known(message.topic());
+        // A lasting tombstone outlives the departures that follow it.
         return PresentValues.isValue(message)
-                && known(message.topic()) == null
+                && (known == null
+                        || (known.equals(tombstones.lasting(message.topic()))
+                                && VersionOrder.isNewer(version(message), known)))
                 && !isHostGone.test(message.source())
                 && tombstones.mayHaveForgotten(message.timestampMs());
     }

@@ -57,11 +57,11 @@ final class RetainedTombstones {
         return departures.size();
     }
 
-    /** Adds a tombstone in place of the message of this version. */
+    /** Adds a tombstone in place of the message of this version, or a departure in place of a present value. */
     void add(Version version, long nowNs) {
         Version clearing =
                 new Version(version.topic(), version.timestampMs(), version.source(), version.messageId(), true);
-        remove(version.topic());
+        removeFor(version);
         if (PresentValues.isMarked(version.messageId())) {
             departures.put(version.topic(), new Tombstone(clearing, nowNs));
             if (departures.size() > MAX_DEPARTURES) {
@@ -72,7 +72,7 @@ final class RetainedTombstones {
         byTopic.put(version.topic(), new Tombstone(clearing, nowNs));
         watcher.accept(version.topic());
         if (byTopic.size() > MAX_TOMBSTONES) {
-            remove(byTopic.keySet().iterator().next());
+            removeLasting(byTopic.keySet().iterator().next());
         }
     }
 
@@ -86,17 +86,32 @@ final class RetainedTombstones {
         return timestampMs <= forgottenMs;
     }
 
-    /** Removes the tombstone of a topic that has a message again. */
-    void remove(String topic) {
-        departures.remove(topic);
+    /**
+     * Removes what a newer version of a topic replaces. A present value and its departure leave the lasting tombstone in place, because
+     * they end much earlier and are not stored.
+     */
+    void removeFor(Version newer) {
+        departures.remove(newer.topic());
+        if (!PresentValues.isMarked(newer.messageId())) {
+            removeLasting(newer.topic());
+        }
+    }
+
+    private void removeLasting(String topic) {
         if (byTopic.remove(topic) != null) {
             watcher.accept(topic);
         }
     }
 
-    /** The version of the tombstone of a topic, or null. */
+    /** The version of the newest tombstone of a topic, which may be a departure, or null. */
     Version get(String topic) {
-        Tombstone tombstone = byTopic.getOrDefault(topic, departures.get(topic));
+        Tombstone departure = departures.get(topic);
+        return departure == null ? lasting(topic) : departure.version();
+    }
+
+    /** The version of the tombstone of a topic that is no departure, or null. */
+    Version lasting(String topic) {
+        Tombstone tombstone = byTopic.get(topic);
         return tombstone == null ? null : tombstone.version();
     }
 
@@ -118,7 +133,7 @@ final class RetainedTombstones {
             if (nowNs - oldest.createdNs() <= (byTopic.size() > keptLong ? KEEP_NS : KEEP_LONG_NS)) {
                 return;
             }
-            remove(oldest.version().topic());
+            removeLasting(oldest.version().topic());
         }
     }
 }

@@ -486,4 +486,34 @@ class RetainedMessagesTest {
         router.run(() -> router.bus.publish(Lifecycle.STARTED));
         assertThat(hashes).containsExactly(store.hash());
     }
+
+    @Test
+    void shouldKeepAStoredTombstoneBeneathAPresentValueAndItsDeparture() {
+        long nowMs = System.currentTimeMillis();
+        load();
+        arrive(message("a", nowMs - 2, 0), TestValues.present("peer", "client", "a", "here", nowMs));
+        assertThat(store.has("a")).isTrue();
+        arrive(TestValues.present("peer", "client", "a", "", nowMs + 1));
+        assertThat(store.has("a")).isFalse();
+        reapAfter(Duration.ofHours(2));
+
+        arrive(message("a", nowMs - 3));
+
+        assertThat(held()).isEmpty();
+        assertThat(router.rows)
+                .map(row -> row.message().orElseThrow().messageId())
+                .containsExactly("a" + (nowMs - 2));
+    }
+
+    @Test
+    void shouldNotStoreAPresentValueWhenTheTombstoneBeneathItEnds() {
+        long nowMs = System.currentTimeMillis();
+        load();
+        arrive(message("a", nowMs - 2, 0), TestValues.present("peer", "client", "a", "here", nowMs));
+
+        reapAfter(Duration.ofDays(31));
+
+        assertThat(store.has("a")).isTrue();
+        assertThat(router.rows).isEmpty();
+    }
 }

@@ -45,4 +45,16 @@ class RetainedTombstonesTest {
         assertThat(tombstones.get("0")).isNull();
         assertThat(changed).containsExactly("further", "0");
     }
+
+    @Test
+    void shouldDoubtAPresentValueAboveATombstoneWhenItsDepartureIsForgotten() {
+        RetainedStore store = new RetainedStore(10, 1 << 20);
+        store.tombstones().keepLong(1);
+        store.offer(TestValues.withPayload("a", 2, 0), NOW);
+        store.offer(TestValues.present("host", "client", "a", "", 4), NOW);
+        store.reap(NOW + 2 * HOUR);
+
+        assertThat(store.mayHaveDeparted(TestValues.present("host", "client", "a", "here", 3)))
+                .isTrue();
+    }
 }
