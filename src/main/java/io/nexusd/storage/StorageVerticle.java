@@ -41,6 +41,9 @@ public final class StorageVerticle extends VerticleBase {
     /** A directory that is full may change between refusing and accepting with every commit. */
     private static final long LOG_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
+    /** A failed read counts for this long, because no further read may come. A reader that still waits repeats its read earlier. */
+    private static final long READ_FAILURE_NS = TimeUnit.MINUTES.toNanos(1);
+
     private record Maintained(Database.Usage usage, boolean isDeleting) {}
 
     private final Bus bus;
@@ -71,6 +74,7 @@ public final class StorageVerticle extends VerticleBase {
     private Optional<String> readFailure = Optional.empty();
     private Optional<String> logged = Optional.empty();
     private long quietUntilNs = System.nanoTime();
+    private long lastReadNs;
     private long timer;
     private boolean isMaintaining;
     private boolean isProbing;
@@ -180,6 +184,7 @@ public final class StorageVerticle extends VerticleBase {
         return watched(() -> new Storage.Page(RowCodec.decode(table, rows.call())))
                 .andThen(result -> {
                     readFailure = Optional.ofNullable(result.cause()).map(e -> failure("read", e));
+                    lastReadNs = System.nanoTime();
                     report();
                 });
     }
@@ -209,6 +214,9 @@ public final class StorageVerticle extends VerticleBase {
         long before = steps;
         steps = database.steps();
         silentTicks = operations > 0 && steps == before ? silentTicks + 1 : 0;
+        if (System.nanoTime() - lastReadNs > READ_FAILURE_NS) {
+            readFailure = Optional.empty();
+        }
         report();
         probeIfDue();
         if (!isMaintaining) {

@@ -223,4 +223,21 @@ class DiskBacklogSimulationTest {
 
         assertThat(publisher.confirmed()).hasSize(761);
     }
+
+    @Test
+    void shouldStopReportingAFailedReadThatNobodyRepeats() {
+        Simulation sim = Visits.mesh(1, 1).up();
+        Visits visits = new Visits(sim).come(0).leave();
+        sim.publisher(0).publish("t/a", 1500, 20_000).awaitConfirmed();
+        sim.run(ofMinutes(1));
+        sim.node(0).disk().setFailingSelects(true);
+        visits.come(0).leave();
+        sim.run(ofSeconds(5));
+        sim.node(0).disk().setFailingSelects(false);
+        assertThat(sim.node(0).metric("nexusd_data_refusing")).isOne();
+
+        sim.run(ofMinutes(2));
+
+        assertThat(sim.node(0).metric("nexusd_data_refusing")).isZero();
+    }
 }

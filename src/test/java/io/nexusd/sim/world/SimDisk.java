@@ -63,6 +63,7 @@ public final class SimDisk implements Database {
     private long commits;
     private long writtenBytes;
     private boolean isFailing;
+    private boolean failsSelects;
     private boolean isFull;
     private final Map<Storage.Share, Long> shares = new HashMap<>();
     /** The operations that wait while it hangs; otherwise null. */
@@ -71,6 +72,11 @@ public final class SimDisk implements Database {
     /** Makes every commit fail, or ends that. */
     public void setFailing(boolean failing) {
         isFailing = failing;
+    }
+
+    /** Makes every read of ranges fail, or ends that. */
+    public void setFailingSelects(boolean failing) {
+        failsSelects = failing;
     }
 
     /** Lets other files take the free room of the volume, or ends that. */
@@ -209,7 +215,10 @@ public final class SimDisk implements Database {
     }
 
     @Override
-    public List<Entry> select(Storage.Select wanted) {
+    public List<Entry> select(Storage.Select wanted) throws StorageException {
+        if (failsSelects) {
+            throw new StorageException("disk I/O error");
+        }
         List<Entry> page = new ArrayList<>();
         long room = wanted.maxBytes();
         for (Storage.Range range : wanted.ranges()) {
