@@ -12,6 +12,7 @@ import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -172,6 +173,37 @@ class MirrorSimulationTest {
         sim.run(ofSeconds(1));
 
         assertThat(valve.texts()).isEqualTo(numbers(0, 51));
+    }
+
+    /** The server returns with a stored message ahead of its position, and the log has lost that message and the next ones. */
+    @Test
+    void shouldKeepWhatOnlyTheKeeperHasWhenTheKilledServerReturnsLate() {
+        Simulation sim = mesh(3);
+        sim.node(2).set("node.role", "sidecar");
+        leaveSessions(sim.up());
+        // So many sessions read the log before their copies arrive.
+        List<String> ids = numbers(0, 60);
+        for (String id : ids) {
+            MqttDevice device = sim.mqtt(0);
+            device.connect(id);
+            device.subscribe("t");
+            device.disconnect();
+        }
+        sim.run(ofSeconds(2));
+        publish(sim.node(2), 0, 5, 0);
+        sim.node(0).kill();
+        sim.run(ofSeconds(10));
+        publish(sim.node(2), 5, 10, 20_000);
+        sim.run(ofMinutes(3));
+        publish(sim.node(2), 10, 15, 0);
+
+        sim.up(0).awaitMesh();
+        sim.run(ofSeconds(10));
+
+        List<MqttDevice> fleet = ids.stream().map(id -> sim.mqtt(0)).toList();
+        IntStream.range(0, ids.size()).forEach(i -> fleet.get(i).connect(ids.get(i)));
+        assertGets(sim, 0, numbers(0, 15));
+        assertThat(fleet.stream().map(MqttDevice::texts).distinct()).containsExactly(numbers(0, 15));
     }
 
     @Test

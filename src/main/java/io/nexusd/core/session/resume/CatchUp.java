@@ -321,6 +321,8 @@ public final class CatchUp {
         boolean isLost = found.progress() == Progress.LOST;
         if (isNewLoss) {
             journal.onGap(origin, after);
+            // A stored message may lie within the gap. Its run must not grow across the rest of the gap.
+            journal.onGap(origin, Math.max(after, found.evictedThrough()));
         }
         boolean precedesFloor =
                 !found.messages().isEmpty() && found.messages().get(0).number() <= cursor.floor();

@@ -11,7 +11,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +30,8 @@ public final class PassedMessages {
     private final List<Run> closed = new ArrayList<>(0);
     /** The runs that grow, by origin. */
     private final Map<String, Run> open = new LinkedHashMap<>(2, 1, true);
-    /** The number after which an origin has a gap that the session has yet to pass. */
-    private final Map<String, Long> gaps = new BoundedMap<>(MAX_RUNS);
+    /** The numbers after which an origin has gaps that the session has yet to pass. */
+    private final Map<String, NavigableSet<Long>> gaps = new BoundedMap<>(MAX_RUNS);
 
     private boolean isChanged;
 
@@ -43,8 +45,11 @@ public final class PassedMessages {
 
     /** Lets the growing run of an origin end at a number; false if it has none, or a gap lies between. */
     boolean extend(String origin, long number) {
-        if (!gaps.isEmpty() && number > gaps.getOrDefault(origin, Long.MAX_VALUE)) {
-            gaps.remove(origin);
+        NavigableSet<Long> ahead = gaps.isEmpty() ? null : gaps.get(origin);
+        if (ahead != null && ahead.removeIf(after -> after < number)) {
+            if (ahead.isEmpty()) {
+                gaps.remove(origin);
+            }
             Optional.ofNullable(open.remove(origin)).ifPresent(closed::add);
         }
         boolean grows =
@@ -76,7 +81,7 @@ public final class PassedMessages {
 
     /** Messages of an origin after this number are missing. */
     void onGap(String origin, long after) {
-        gaps.put(origin, after);
+        gaps.computeIfAbsent(origin, first -> new TreeSet<>()).add(after);
     }
 
     /** Adds the runs of an earlier process, of another node or of another copy. */

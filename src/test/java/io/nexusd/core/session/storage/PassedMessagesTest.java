@@ -31,6 +31,16 @@ class PassedMessagesTest {
     }
 
     @Test
+    void shouldEndARangeAtEachOfSeveralGaps() {
+        passed.add("a", 1);
+        List.of(1, 5).forEach(after -> passed.onGap("a", after));
+        List.of(3, 7, 9).forEach(number -> passed.add("a", number));
+
+        assertThat(IntStream.range(0, 11).filter(number -> passed.contains("a", number)))
+                .containsExactly(1, 3, 7, 8, 9);
+    }
+
+    @Test
     void shouldForgetTheOldestClosedRangeFirst() {
         PassedMessages earlier = new PassedMessages();
         earlier.add("new", 9);
