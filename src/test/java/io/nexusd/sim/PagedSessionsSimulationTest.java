@@ -288,6 +288,48 @@ class PagedSessionsSimulationTest {
                 .allSatisfy(device -> assertThat(trimmed(device.texts())).isEqualTo(numbers(0, each)));
     }
 
+    /** After the longer absence, the origin logs no longer have the messages in the pages of the keeper. */
+    @ParameterizedTest(name = "for {0} s")
+    @ValueSource(ints = {15, 200})
+    void shouldRepeatNothingThatAKeeperHasPutIntoPagesWhileTheServerWasAway(int awayS) {
+        int devices = 60;
+        int each = 20;
+        int meanwhile = 5;
+        sim = new Simulation(1, 3).set("mqtt.port", 1883).set("memory.limit-bytes", MEMORY_BYTES);
+        sim.nodes().subList(0, 2).forEach(node -> node.set("data.dir", "data"));
+        sim.node(2).set("node.role", "sidecar");
+        sim.up();
+        for (int i = 0; i < devices; i++) {
+            MqttDevice device = sim.mqtt(0);
+            device.connect("device-" + i);
+            device.subscribe("t/" + i);
+            device.disconnect();
+        }
+        sim.run(ofSeconds(2));
+        for (int round = 0; round < each + meanwhile; round++) {
+            if (round == each) {
+                sim.node(0).kill();
+            }
+            for (int i = 0; i < devices; i++) {
+                sim.node(2).client().publish("t/" + i, round + " ".repeat(5000));
+            }
+            sim.run(ofSeconds(round < each ? 0 : awayS / meanwhile));
+        }
+
+        sim.up(0).awaitMesh();
+        sim.run(ofSeconds(10));
+
+        List<MqttDevice> fleet =
+                IntStream.range(0, devices).mapToObj(i -> sim.mqtt(i % 2)).toList();
+        IntStream.range(0, devices).forEach(i -> fleet.get(i).connect("device-" + i));
+        sim.run(ofSeconds(30));
+        assertThat(fleet.stream()
+                        .map(device -> String.join(",", device.texts()))
+                        .distinct())
+                .containsExactly(String.join(",", numbers(0, each + meanwhile)));
+        sim.nodes().forEach(SimNode::awaitBalance);
+    }
+
     @Test
     void shouldKeepWhatIsPublishedDuringATakeoverThatOutlastsTheAgeOfTheLogs() {
         sim = new Simulation(1, 3).set("mqtt.port", 1883).set("history.linger-ms", 5000);

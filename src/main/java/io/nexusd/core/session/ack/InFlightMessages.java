@@ -173,6 +173,14 @@ public final class InFlightMessages {
         }
     }
 
+    /** Removes and returns the deferred messages that meet a condition. */
+    public List<QueuedMessage> removeDeferred(Predicate<QueuedMessage> condition) {
+        List<QueuedMessage> removed = new ArrayList<>();
+        deferred.view().removeIf(message -> condition.test(message) && removed.add(message));
+        removed.forEach(this::uncount);
+        return removed;
+    }
+
     /** No page is left. */
     public void parkDeferred() {
         while (!deferred.view().isEmpty()) {

@@ -133,7 +133,7 @@ public final class Mailbox {
 
     /** Lets a stored session have its backlog on the disk. To be called before it gets messages. */
     void pageWith(PageReads reads, SubscriberSink sink) {
-        pager = new Pager(journal, this::isLossless, sink, acknowledged, reads, meters, onProgress);
+        pager = new Pager(journal, this::isLossless, this::isCatchingUp, sink, acknowledged, reads, meters, onProgress);
     }
 
     /** Null unless it is stored. */

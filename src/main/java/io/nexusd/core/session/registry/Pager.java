@@ -10,7 +10,9 @@ import io.nexusd.proto.notes.Wire.BacklogPage;
 import io.nexusd.telemetry.Meters;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ final class Pager implements SessionPages.Reader {
     private record Wait(long pageId, long offers, long sinceNs) {}
 
     private final BooleanSupplier isLossless;
+    private final BooleanSupplier isCatchingUp;
     private final Journal journal;
     private final SessionPages pages;
     private final SubscriberSink sink;
@@ -55,12 +58,14 @@ final class Pager implements SessionPages.Reader {
     Pager(
             Journal journal,
             BooleanSupplier isLossless,
+            BooleanSupplier isCatchingUp,
             SubscriberSink sink,
             AcknowledgedDeliveries deliveries,
             PageReads reads,
             Meters meters,
             Runnable flush) {
         this.isLossless = isLossless;
+        this.isCatchingUp = isCatchingUp;
         this.sink = sink;
         this.deliveries = deliveries;
         this.reads = reads;
@@ -197,6 +202,27 @@ final class Pager implements SessionPages.Reader {
         counted = pages.messages();
         park(messages);
         flush.run();
+    }
+
+    @Override
+    public Set<String> withdraw(List<QueuedMessage> messages) {
+        Set<String> ids = liveIds(messages);
+        List<QueuedMessage> removed = inFlight.removeDeferred(message -> message.kind() != QueuedMessage.Kind.RETAINED
+                && ids.contains(message.envelope().messageId()));
+        meters.dropped(Meters.Dropped.SUPERSEDED, removed.size());
+        return liveIds(removed);
+    }
+
+    private static Set<String> liveIds(List<QueuedMessage> messages) {
+        return messages.stream()
+                .filter(message -> message.kind() != QueuedMessage.Kind.RETAINED)
+                .map(message -> message.envelope().messageId())
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        return isCatchingUp.getAsBoolean();
     }
 
     @Override

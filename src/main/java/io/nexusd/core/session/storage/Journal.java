@@ -167,7 +167,12 @@ public final class Journal implements SessionPages.Owner {
     public void onPassed(Envelope message) {
         if (notesPassed) {
             passed.add(message.source(), message.number());
+            pages.onPassed(message, this::keepsLive);
         }
+    }
+
+    private boolean keepsLive(Envelope message) {
+        return keeps(new QueuedMessage(message, 0, Kind.LIVE, true, 0));
     }
 
     /** The position moves to the end of what a log had. */

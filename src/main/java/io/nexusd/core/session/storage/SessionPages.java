@@ -9,6 +9,8 @@ import io.nexusd.proto.notes.Wire.PageAnswer;
 import io.nexusd.proto.notes.Wire.StoredPage;
 import io.nexusd.proto.notes.Wire.Title;
 import io.vertx.core.Future;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +45,12 @@ public final class SessionPages {
 
         /** Takes messages that precede all pages. */
         void take(List<QueuedMessage> messages);
+
+        /** Removes its own copies of some messages from those that wait in memory behind the pages, and returns their ids. */
+        Set<String> withdraw(List<QueuedMessage> messages);
+
+        /** Whether it is reading origin logs. */
+        boolean isCatchingUp();
 
         /** Pages were added or have arrived. */
         void onPagesChanged();
@@ -80,6 +89,9 @@ public final class SessionPages {
 
     private Title writtenEpoch;
     private Reader reader;
+    /** The awaited pages that a merge has added, by id. Without an entry, a page is taken whole. */
+    private Map<Long, MergedPage> merged = Map.of();
+
     private long listBytes;
     private long storedBytes;
     private long awaitedBytes;
@@ -255,7 +267,35 @@ public final class SessionPages {
             lacking.forEach(this::addLast);
         }
         if (reader != null && lacking.size() + replaced.size() > 0) {
+            noteMerged(lacking);
             reader.onPagesChanged();
+        }
+    }
+
+    private void noteMerged(List<BacklogPage> added) {
+        PassedMessages before = new PassedMessages();
+        before.addAll(journal.passed().encode());
+        merged = new HashMap<>(merged);
+        for (BacklogPage page : added) {
+            if (!isHere(page) && page.getFilters() == journal.filtersDigest()) {
+                merged.put(page.getId(), new MergedPage(page, before));
+                store.charge(merged.get(page.getId()).heldBytes());
+            }
+        }
+    }
+
+    private void forgetMerged(long id) {
+        if (merged.containsKey(id)) {
+            store.charge(-merged.remove(id).heldBytes());
+        }
+    }
+
+    /** The position moves past a message, which the session may keep. */
+    void onPassed(Envelope message, Predicate<Envelope> isKept) {
+        if (!merged.isEmpty()) {
+            merged.values().stream()
+                    .filter(page -> page.mayBring(message) && isKept.test(message))
+                    .forEach(page -> page.onTaken(message));
         }
     }
 
@@ -286,7 +326,7 @@ public final class SessionPages {
             return answer;
         }
         offers++;
-        if (content.size() == offered.getMessages() && isLacking(offered) && hasRoomFor(offered)) {
+        if (content.size() == offered.getMessages() && isLacking(offered) && isWanted(offered)) {
             take(offered, content);
             answer.setDone(true);
         } else {
@@ -294,9 +334,14 @@ public final class SessionPages {
         }
         due().filter(page -> !isHere(page))
                 .findFirst()
-                .filter(this::hasRoomFor)
+                .filter(this::isWanted)
                 .ifPresent(page -> answer.addWanted(page.getId()));
-        return !answer.getDone() && hasRoomFor(offered) ? answer.addWanted(offered.getId()) : answer;
+        return !answer.getDone() && isWanted(offered) ? answer.addWanted(offered.getId()) : answer;
+    }
+
+    /** The page of another copy waits for the logs, whose messages the session would otherwise get twice. */
+    private boolean isWanted(BacklogPage page) {
+        return hasRoomFor(page) && !(merged.containsKey(page.getId()) && reader.isCatchingUp());
     }
 
     private boolean isLacking(BacklogPage page) {
@@ -318,14 +363,23 @@ public final class SessionPages {
     private void take(BacklogPage offered, List<QueuedMessage> content) {
         Optional<Long> row = rowOf(offered.getId());
         boolean hasSameFilters = offered.getFilters() == journal.filtersDigest();
-        List<QueuedMessage> lacking = content.stream()
-                .filter(message -> row.isPresent()
-                        || !(hasSameFilters ? journal.knows(message.envelope()) : journal.holds(message.envelope())))
-                .toList();
+        List<QueuedMessage> lacking = merged.containsKey(offered.getId())
+                ? removeRepetitions(row.orElseThrow(), content)
+                : content.stream()
+                        .filter(message -> row.isPresent()
+                                || !(hasSameFilters
+                                        ? journal.knows(message.envelope())
+                                        : journal.holds(message.envelope())))
+                        .toList();
         if (lacking.isEmpty()) {
+            if (row.isPresent()) {
+                remove(row.get());
+                reader.onPagesChanged();
+            }
             return;
         }
         row.ifPresent(this::unlist);
+        forgetMerged(offered.getId());
         if (!canStore()) {
             reader.take(lacking);
             return;
@@ -340,6 +394,36 @@ public final class SessionPages {
         if (reader != null) {
             reader.onPagesChanged();
         }
+    }
+
+    /**
+     * Returns the messages that stay in a page of another copy. If the page has any new message, a repeated message keeps the earlier of its
+     * two places, so that the new message overtakes none.
+     */
+    private List<QueuedMessage> removeRepetitions(long row, List<QueuedMessage> content) {
+        MergedPage page = merged.get(pages.get(row).getId());
+        List<BacklogPage> awaited = pages.values().stream()
+                .filter(other -> other.getId() != pages.get(row).getId() && !isHere(other))
+                .toList();
+        Predicate<Envelope> isAwaited = message -> mayHave(awaited, message);
+        if (page.repeats(content.stream().map(QueuedMessage::envelope).toList(), isAwaited)) {
+            return List.of();
+        }
+        if (!canStore()) {
+            return content;
+        }
+        Set<String> withdrawn = reader.withdraw(content);
+        return content.stream()
+                .filter(message -> withdrawn.contains(message.envelope().messageId())
+                        || !page.precedesMerge(message.envelope())
+                        || isAwaited.test(message.envelope())
+                        || mayHave(pages.tailMap(row, false).values(), message.envelope()))
+                .toList();
+    }
+
+    private static boolean mayHave(Collection<BacklogPage> some, Envelope message) {
+        return some.stream()
+                .anyMatch(page -> Pages.overlaps(page, message.source(), message.number(), message.number()));
     }
 
     // The list and its rows
@@ -400,6 +484,7 @@ public final class SessionPages {
 
     private void remove(long row) {
         BacklogPage page = unlist(row);
+        forgetMerged(page.getId());
         if (isHere(page)) {
             store.delete(page.getId());
         }
@@ -442,6 +527,7 @@ public final class SessionPages {
     void close(boolean hasMoved) {
         for (BacklogPage page : pages.values()) {
             count(page, -1);
+            forgetMerged(page.getId());
             if (isHere(page) && hasMoved) {
                 store.leave(page.getId());
             } else if (isHere(page)) {
