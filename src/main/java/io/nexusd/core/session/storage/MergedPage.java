@@ -3,6 +3,7 @@ package io.nexusd.core.session.storage;
 import io.nexusd.model.Envelope;
 import io.nexusd.proto.notes.Wire.BacklogPage;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /**
@@ -18,7 +19,7 @@ final class MergedPage {
     /** The messages taken in since. A run would also cover the messages of a lost log, and a set would grow with the page. */
     private int laterMessages;
 
-    private long sumOfLaterNumbers;
+    private long sumOfLaterHashes;
 
     MergedPage(BacklogPage page, PassedMessages before) {
         this.page = page;
@@ -33,7 +34,12 @@ final class MergedPage {
     /** The session has taken in a message that the page {@link #mayBring}. */
     void onTaken(Envelope message) {
         laterMessages++;
-        sumOfLaterNumbers += message.number();
+        sumOfLaterHashes += hash(message);
+    }
+
+    /** Different sets of consecutive numbers often have the same sum. */
+    private static long hash(Envelope message) {
+        return new SplittableRandom(message.number() + message.source().hashCode()).nextLong();
     }
 
     /**
@@ -45,7 +51,7 @@ final class MergedPage {
         List<Envelope> later =
                 content.stream().filter(message -> !precedesMerge(message)).toList();
         return later.size() == laterMessages
-                && later.stream().mapToLong(Envelope::number).sum() == sumOfLaterNumbers
+                && later.stream().mapToLong(MergedPage::hash).sum() == sumOfLaterHashes
                 && content.stream().filter(this::precedesMerge).noneMatch(isAwaited);
     }
 
