@@ -1,6 +1,7 @@
 package io.nexusd.core.jobs.store;
 
 import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.segment.SegmentIndex;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -20,8 +21,12 @@ final class OrderedChoice {
     /** A pass over fewer jobs needs no pause. The timer that would end it takes far longer than the pass. */
     private static final int FREE_JOBS = 16;
 
-    /** The end of the pause of a group, and the state of the store in which its last pass has found nothing. */
-    private record Pause(long untilNs, long backlogRevision, long sizeChanges) {}
+    /**
+     * The end of the pause of a group, and the state of the store in which its last pass has found nothing.
+     *
+     * @param dueSecond when the first of the retries is due that the pass has left on the disk
+     */
+    private record Pause(long untilNs, long backlogRevision, long sizeChanges, int dueSecond) {}
 
     private final MeshClock clock;
     private final JobStore store;
@@ -38,8 +43,10 @@ final class OrderedChoice {
     void choose(DiskBacklog.OfGroup group, Paging.Page page) {
         KeyQueues keys = store.keyQueues();
         Pause pause = pauses.get(group.group);
+        int nextSecond = SegmentIndex.second(clock.nowNs()) + 1;
         if (page.isFull()
                 || (pause != null
+                        && pause.dueSecond() > nextSecond
                         && pause.backlogRevision() == store.backlog().revision()
                         && pause.sizeChanges() == keys.sizeChanges())) {
             return;
@@ -54,13 +61,20 @@ final class OrderedChoice {
         // A key is refilled from half of its part on, so that a read brings several of its jobs.
         bytes.replaceAll((key, size) -> size > quota / 2 ? quota : size);
         long looked = bytes.size();
+        int throughSecond = room.hasRoomForRetries() ? Integer.MAX_VALUE : nextSecond;
+        int firstDueSecond = Integer.MAX_VALUE;
         for (OwnedSegment owned : group.withWaiting) {
             BitSet slots = owned.segment.isOrdered() ? owned.waiting : new BitSet();
             for (int slot = slots.nextSetBit(0);
                     slot >= 0 && !page.isFull();
                     slot = slots.nextSetBit(slot + 1), looked++) {
                 int key = owned.segment.index().keyHash(slot);
-                if (bytes.getOrDefault(key, 0L) < quota) {
+                int dueSecond = owned.segment.index().dueSecond(slot);
+                if (dueSecond > throughSecond) {
+                    // The later jobs of the key cannot start before this retry either.
+                    bytes.put(key, quota);
+                    firstDueSecond = Math.min(firstDueSecond, dueSecond);
+                } else if (bytes.getOrDefault(key, 0L) < quota) {
                     bytes.merge(key, owned.segment.jobBytes(), Long::sum);
                     page.add(owned, slot);
                 }
@@ -75,7 +89,8 @@ final class OrderedChoice {
                 new Pause(
                         clock.nowNs() + (looked < FREE_JOBS ? 0 : looked * PAUSE_NS_PER_JOB),
                         store.backlog().revision(),
-                        keys.sizeChanges()));
+                        keys.sizeChanges(),
+                        firstDueSecond));
     }
 
     private long keyBytes() {

@@ -236,14 +236,26 @@ public final class Paging {
         }
     }
 
-    /** Whether no worker is likely to get a job before the next tick. A delayed job with a key would return at once. */
+    /** Whether no worker is likely to get a job before the next tick. */
     private boolean isIdle(Job job) {
         return switch (job.state) {
             case FAILED -> true;
-            case DELAYED -> job.order == null && job.dueNs - clock.nowNs() > TICK_NS;
-            case WAITING, BLOCKED -> !store.queue(job.id.group()).hasAny(Job.State.LEASED, Job.State.DETACHED);
+            // OrderedChoice reads a retry up to two seconds before it is due.
+            case DELAYED -> job.dueNs - clock.nowNs() > (job.order == null ? TICK_NS : 2 * TICK_NS);
+            case WAITING -> !isRunning(job.id.group());
+            // A blocked job that stayed would have the retry before it read again at once.
+            case BLOCKED ->
+                !isRunning(job.id.group())
+                        || store.keyQueues()
+                                .blocker(job)
+                                .filter(first -> first.state == Job.State.DELAYED && isIdle(first))
+                                .isPresent();
             case NEW, UNCONFIRMED, AVOIDING, UNCERTAIN, LEASED, DETACHED, CLOSED -> false;
         };
+    }
+
+    private boolean isRunning(String group) {
+        return store.queue(group).hasAny(Job.State.LEASED, Job.State.DETACHED);
     }
 
     public long bytes() {

@@ -258,6 +258,11 @@ public final class Room {
                         || (group != null && group.workers() > 0 && (isRunningOut(key) || fitsInMargin(group, 0))));
     }
 
+    /** Whether ordered jobs may be read long before their retry is due. */
+    boolean hasRoomForRetries() {
+        return isHalfEmpty() && hasMemory(2 * margin());
+    }
+
     boolean hasRoomForFailed() {
         return hasMemoryForPage()
                 && isHalfEmpty()

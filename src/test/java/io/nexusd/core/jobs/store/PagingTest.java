@@ -220,6 +220,42 @@ class PagingTest extends JobFixture {
         assertThat(work()).containsExactlyInAnyOrderElementsOf(ids(retried));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void shouldRunAKeyBehindMoreOrderedRetriesThanTheMemoryHolds(int jobsPerKey) {
+        List<List<JobId>> keys = IntStream.range(0, 200)
+                .mapToObj(key -> ids(spillOrdered(jobsPerKey, "k" + key)))
+                .toList();
+        JobId last = spillOrdered(1, "last").get(0).id();
+        for (int second = 0; second < 60 && store.get(last) == null; second++) {
+            for (Job job : offered()) {
+                if (!job.id.equals(last)) {
+                    store.lease(job, SELF, 0);
+                    store.retry(job, JobStatus.due(1, HOUR, "oops", nowNs), false);
+                }
+            }
+            pass(SECOND);
+            paging.tick();
+        }
+        assertThat(offered()).map(job -> job.id).containsExactly(last);
+        store.complete(store.get(last), true);
+        assertThat(offered()).isEmpty();
+        int reads = disk.reads.size();
+        pass(MINUTE);
+        paging.tick();
+        assertThat(offered()).isEmpty();
+        assertThat(disk.reads).hasSize(reads);
+
+        pass(HOUR);
+        paging.tick();
+        List<JobId> done = new ArrayList<>();
+        for (List<Job> jobs = offered(); !jobs.isEmpty(); jobs = offered()) {
+            jobs.forEach(job -> done.add(job.id));
+            jobs.forEach(job -> store.complete(job, true));
+        }
+        assertThat(keys).allSatisfy(key -> assertThat(done).containsSubsequence(key));
+    }
+
     @Test
     void shouldReadTheJobsOfAGroupWithARetryBesideTwoIdleBacklogs() {
         admit(1, GROUP, JobStatus.due(1, HOUR, "oops", nowNs));
