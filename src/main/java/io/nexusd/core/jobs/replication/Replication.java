@@ -334,10 +334,10 @@ public final class Replication {
         return table.findTracked(id);
     }
 
-    /** The segments with outcomes that this node owns. */
-    public List<Segment> ownedOutcomes() {
-        return table.withOutcomes().stream()
-                .filter(segment -> syncs.of(segment).isCleared)
+    /** The owned outcomes that have expired before a second. */
+    public List<Place> outcomesExpiredBefore(int second) {
+        return table.outcomesExpiredBefore(second).stream()
+                .filter(place -> syncs.of(place.segment()).isCleared)
                 .toList();
     }
 

@@ -132,6 +132,14 @@ public final class Whereabouts {
                                 && !peers.isReachable(bucket.state.owner())));
     }
 
+    /** The size of the outcomes that this node owns. */
+    public long outcomeBytes() {
+        return totals.of(Tracked.OUTCOMES)
+                .filter(bucket -> bucket.state.isCleared())
+                .mapToLong(bucket -> bucket.sum.bytes())
+                .sum();
+    }
+
     /** The segments of a group that this node has claimed and cannot use yet, or is handing over. */
     public List<Segment> unsettled(String group) {
         return totals.of(group)

@@ -77,7 +77,7 @@ public final class Segment {
     private Assignment assignment;
 
     /** Null while no body is a tracked job or an outcome. */
-    private TrackedIndex tracked;
+    TrackedIndex tracked;
 
     private int size;
 
@@ -187,15 +187,16 @@ public final class Segment {
     }
 
     void addTracked(int slot, TrackedIndex.Key key) {
-        tracked = memory.tracked.computeIfAbsent(this, first -> new TrackedIndex());
+        tracked = tracked == null ? new TrackedIndex() : tracked;
         tracked.add(slot, key);
+        memory.tracked.update(this);
     }
 
     private void removeTracked(int slot) {
         tracked.remove(slot);
         if (tracked.isEmpty()) {
+            memory.tracked.remove(tracked);
             tracked = null;
-            memory.tracked.remove(this);
         }
     }
 
@@ -220,6 +221,9 @@ public final class Segment {
         onResized();
         revisions.set(slot, revision);
         index.setStatus(slot, status);
+        if (tracked != null && hasOutcomes()) {
+            memory.tracked.update(this);
+        }
         JobCopy job = inMemory(slot);
         if (job != null) {
             hold(slot, new JobCopy(job.group(), job.message(), status, job.principal()));

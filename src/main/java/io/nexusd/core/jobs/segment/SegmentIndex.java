@@ -94,6 +94,11 @@ public final class SegmentIndex {
         return delayed.get(slot) ? (int) dueSeconds.get(slot) : Integer.MIN_VALUE;
     }
 
+    /** No delayed job is due before this second. */
+    int firstDueSecond() {
+        return firstDueSecond;
+    }
+
     /** The delayed jobs that are due before a second. It takes no time while there is none. */
     public BitSet dueBefore(int second) {
         BitSet due = new BitSet(0);

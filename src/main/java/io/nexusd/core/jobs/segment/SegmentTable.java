@@ -10,7 +10,6 @@ import io.nexusd.model.JobStatus;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.FinishedSeries;
 import io.nexusd.proto.jobs.SegmentHead;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -345,15 +344,12 @@ public final class SegmentTable {
 
     /** The places that may have the tracked job with a valid id, or an outcome of it. */
     public List<Place> findTracked(String id) {
-        TrackedIndex.Key key = TrackedIndex.Key.of(id);
-        List<Place> found = new ArrayList<>(2);
-        memory.tracked.forEach((segment, index) -> index.find(key, slot -> found.add(new Place(segment, slot))));
-        return found;
+        return memory.tracked.find(TrackedIndex.Key.of(id));
     }
 
-    /** The segments that have outcomes. */
-    public List<Segment> withOutcomes() {
-        return memory.tracked.keySet().stream().filter(Segment::hasOutcomes).toList();
+    /** The outcomes that have expired before a {@linkplain SegmentIndex#second second}. */
+    public List<Place> outcomesExpiredBefore(int second) {
+        return memory.tracked.expiredBefore(second);
     }
 
     public OpenIds ids() {

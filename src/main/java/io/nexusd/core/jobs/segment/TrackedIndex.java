@@ -8,8 +8,8 @@ import java.util.function.IntConsumer;
  * the range of these times rules out most segments. Two ids may have one hash, which only costs a read. Not thread-safe.
  */
 final class TrackedIndex {
-    /** The object, and its entry in the set of all. */
-    private static final int BYTES = 128;
+    /** The object, and its entries in {@link TrackedSegments}. */
+    private static final int INDEX_BYTES = 224;
 
     private static final int TIME_SHIFT = 16;
 
@@ -20,6 +20,11 @@ final class TrackedIndex {
             return new Key(parsed.getMostSignificantBits() >>> TIME_SHIFT, parsed.hashCode() | 1);
         }
     }
+
+    /** Its keys in {@link TrackedSegments}; null before it is there. Only outcomes have an expiry. */
+    TrackedSegments.Range range;
+
+    TrackedSegments.Expiry expiry;
 
     private final SlotNumbers hashes = SlotNumbers.ofInts();
     private long firstMs = Long.MAX_VALUE;
@@ -46,6 +51,10 @@ final class TrackedIndex {
         return size == 0;
     }
 
+    TrackedSegments.Range range(long serial) {
+        return new TrackedSegments.Range(Long.SIZE - Long.numberOfLeadingZeros(lastMs - firstMs), firstMs, serial);
+    }
+
     /** Passes on the slots that may have an id. */
     void find(Key key, IntConsumer action) {
         if (firstMs <= key.timeMs() && key.timeMs() <= lastMs) {
@@ -54,6 +63,6 @@ final class TrackedIndex {
     }
 
     long bytes() {
-        return BYTES + hashes.bytes();
+        return INDEX_BYTES + hashes.bytes();
     }
 }

@@ -266,11 +266,10 @@ public final class Outcomes {
     public void tick(JobRules rules) {
         int nowSecond = SegmentIndex.second(peers.clock().nowNs());
         uncacheBeyond(0);
-        bytes = 0;
-        for (Segment segment : replication.ownedOutcomes()) {
-            segment.index().dueBefore(nowSecond).stream().forEach(slot -> replication.end(segment, slot));
-            bytes += segment.jobs() * segment.jobBytes();
+        for (Place place : replication.outcomesExpiredBefore(nowSecond)) {
+            replication.end(place.segment(), place.slot());
         }
+        bytes = replication.whereabouts().outcomeBytes();
         limitBytes = rules.backlogBytes() / 2;
         // A full directory names no share. Its backlog has to run then, unless results have filled the directory.
         isOverrun = disk.isOn()
