@@ -51,8 +51,9 @@ final class JobTask {
      *
      * @param replaced the jobs of earlier steps that have got a successor, and of which this segment may have a twin. Both sides of a partition
      *     can admit the same job
+     * @param leastNumber no job of this step or a later one has a lower message number
      */
-    private record Step(Segment segment, BitSet slots, Set<JobId> replaced) {
+    private record Step(Segment segment, BitSet slots, Set<JobId> replaced, long leastNumber) {
         boolean mayHave(long firstNumber, long lastNumber) {
             return segment.index().firstNumber() <= lastNumber
                     && firstNumber <= segment.index().lastNumber();
@@ -172,16 +173,22 @@ final class JobTask {
             // The jobs of a key would arrive out of order.
             return;
         }
-        command.getGroupsList().stream()
+        List<Segment> segments = command.getGroupsList().stream()
                 .flatMap(group -> store.segments().ofGroup(group).stream())
                 .filter(segment -> !isQuery()
                         || segment.index().lastNumber() >= command.getAfter().getNumber())
                 .sorted(Comparator.comparingLong(segment -> segment.isOrdered() && !isQuery()
                         ? segment.index().firstOrder()
                         : segment.index().firstNumber()))
-                .map(segment -> new Step(segment, candidates(segment), new HashSet<>(0)))
-                .filter(step -> !step.slots().isEmpty())
-                .forEach(steps::add);
+                .toList();
+        long leastNumber = Long.MAX_VALUE;
+        for (Segment segment : segments.reversed()) {
+            BitSet slots = candidates(segment);
+            if (!slots.isEmpty()) {
+                leastNumber = Math.min(leastNumber, segment.index().firstNumber());
+                steps.addFirst(new Step(segment, slots, new HashSet<>(0), leastNumber));
+            }
+        }
         if (moves() && steps.stream().anyMatch(step -> step.segment().isOrdered())) {
             blocked.addAll(command.getGroupsList());
             blocked.addAll(command.getTargetsList());
@@ -362,11 +369,18 @@ final class JobTask {
 
     /** The later steps with jobs that another process has admitted at the same time. */
     private List<Step> overlapping(Segment segment) {
-        return steps.stream()
-                .filter(later -> !later.segment().id.series().equals(segment.id.series())
-                        && later.mayHave(
-                                segment.index().firstNumber(), segment.index().lastNumber()))
-                .toList();
+        SegmentIndex index = segment.index();
+        List<Step> overlapping = new ArrayList<>(0);
+        for (Step later : steps) {
+            if (later.leastNumber() > index.lastNumber()) {
+                break;
+            }
+            if (!later.segment().id.series().equals(segment.id.series())
+                    && later.mayHave(index.firstNumber(), index.lastNumber())) {
+                overlapping.add(later);
+            }
+        }
+        return overlapping;
     }
 
     /** Asks which of some jobs the target has, unless that is known. The jobs are read again after the answer, since they may change meanwhile. */

@@ -140,6 +140,14 @@ public final class Whereabouts {
                 .sum();
     }
 
+    /** The unfinished segments of a group, whichever node owns them. */
+    public List<Segment> segments(String group) {
+        return totals.of(group)
+                .flatMap(bucket -> bucket.segments.stream())
+                .map(sync -> sync.segment)
+                .toList();
+    }
+
     /** The segments of a group that this node has claimed and cannot use yet, or is handing over. */
     public List<Segment> unsettled(String group) {
         return totals.of(group)

@@ -90,7 +90,7 @@ public final class JobStore {
         table = new JobTable(peers, groups, backlog, replication.disk());
         table.keyQueues.keepHoldsIn(replication.ids());
         leaseWrites = new LeaseWrites(clock, this::write);
-        segments = new OwnedSegments(peers, groups, effects, this);
+        segments = new OwnedSegments(peers, groups, effects, this, replication.whereabouts());
         replication.setOwnership(segments);
         outcomes = new Outcomes(peers, replication);
         purges = new Purges(this, replication.reader());

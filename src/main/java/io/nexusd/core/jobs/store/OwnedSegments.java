@@ -5,6 +5,7 @@ import io.nexusd.core.jobs.context.JobEffects;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.groups.GroupTable;
 import io.nexusd.core.jobs.replication.Ownership;
+import io.nexusd.core.jobs.replication.Whereabouts;
 import io.nexusd.core.jobs.segment.Assignment;
 import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Place;
@@ -14,6 +15,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.SharedFilter;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +34,7 @@ public final class OwnedSegments implements Ownership {
     private final GroupTable groups;
     private final JobEffects effects;
     private final JobStore store;
+    private final Whereabouts whereabouts;
     private final Map<Segment, OwnedSegment> bySegment = new LinkedHashMap<>();
 
     /** The disowned segments with jobs that workers may yet claim. The next owner may not know that these have lost their node. */
@@ -49,7 +52,8 @@ public final class OwnedSegments implements Ownership {
     private long serial;
     private long startingUntilNs;
 
-    OwnedSegments(NotePeers peers, GroupTable groups, JobEffects effects, JobStore store) {
+    OwnedSegments(NotePeers peers, GroupTable groups, JobEffects effects, JobStore store, Whereabouts whereabouts) {
+        this.whereabouts = whereabouts;
         this.peers = peers;
         this.groups = groups;
         this.effects = effects;
@@ -129,9 +133,9 @@ public final class OwnedSegments implements Ownership {
 
     /** The owned segments of a group. */
     public List<Segment> ofGroup(String group) {
-        return bySegment.values().stream()
-                .filter(owned -> owned.isOwned && owned.segment.group().equals(group))
-                .map(owned -> owned.segment)
+        return whereabouts.segments(group).stream()
+                .filter(this::owns)
+                .sorted(Comparator.comparingLong(segment -> of(segment).serial))
                 .toList();
     }
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.nexusd.core.jobs.DispatchFixture;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.core.jobs.context.Digests;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.replication.IdTable;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +92,28 @@ class JobTaskTest extends DispatchFixture {
         List<JobCopy> jobs = Stream.generate(() -> large(1024)).limit(count).toList();
         jobs.forEach(this::spill);
         return jobs;
+    }
+
+    @Test
+    void shouldRetryOneSegmentWithoutVisitingAllLaterOnes() {
+        spillSegments(100);
+        settle();
+        JobTask task = begin(command(Verb.RETRY));
+        task.advance();
+        assertThat(new Visits(task).during(disk::answer).get("JobTask.steps")).isLessThan(20);
+        finish(task);
+    }
+
+    @Test
+    void shouldFindTheSegmentsOfAGroupWithoutVisitingThoseOfOthers() {
+        IntStream.range(0, 100).forEach(i -> spill(1, "$share/g" + i + "/j/#", JobStatus.NEW));
+        Job job = admit(job());
+        settle();
+        // The first question counts the segments that have changed.
+        store.segments().ofGroup(OTHER);
+        assertThat(new Visits(store).during(() -> assertThat(store.segments().ofGroup(GROUP))
+                        .containsExactly(job.place().segment())))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(20));
     }
 
     private void addEachKind() {
