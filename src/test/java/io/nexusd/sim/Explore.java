@@ -50,7 +50,8 @@ public final class Explore implements Callable<Integer> {
 
     @Option(
             names = "--swarm",
-            description = "Lets each seed choose some of the faults, so that rare combinations follow each other more often.")
+            description =
+                    "Lets each seed choose some of the faults, so that rare combinations follow each other more often.")
     private boolean isSwarm;
 
     @Option(names = "--fail-fast", description = "Ends at the first seed that fails.")

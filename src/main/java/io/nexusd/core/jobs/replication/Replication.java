@@ -326,7 +326,10 @@ public final class Replication {
     /** A job with a deduplication id that has neither ended nor failed; null if there is none. Only its owner and its replica can tell that. */
     public OpenId openJob(UUID digest) {
         return table.ids()
-                .find(digest, id -> id.isInUse(peers.clock().nowNs()) && id.segment.assignment().names(peers.self()));
+                .find(
+                        digest,
+                        id -> id.isInUse(peers.clock().nowNs())
+                                && id.segment.assignment().names(peers.self()));
     }
 
     /** The places at which this node may have the tracked job with a valid id, or an outcome of it. */

@@ -202,7 +202,11 @@ public final class SegmentReader {
         } else if (state != null) {
             segment.addBody(slot, state.getNumber(), state.getBytes());
             if (state.getIdCount() == ID_NUMBERS) {
-                segment.addId(slot, new UUID(state.getId(0), state.getId(1)), new UUID(state.getId(2), state.getId(3)), rows.expiresNsOf(state));
+                segment.addId(
+                        slot,
+                        new UUID(state.getId(0), state.getId(1)),
+                        new UUID(state.getId(2), state.getId(3)),
+                        rows.expiresNsOf(state));
             }
             segment.setStatus(slot, state.getStatus().getRevision(), rows.statusOf(state));
             if (state.getTrackedHash() != 0) {

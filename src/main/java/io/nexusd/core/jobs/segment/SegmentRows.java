@@ -114,7 +114,8 @@ final class SegmentRows {
         if (id != null) {
             state.addId(id.high).addId(id.low).addId(id.messageHigh).addId(id.messageLow);
             if (id.expiresSecond != OpenId.NEVER) {
-                state.setExpiresMs(disk.rowMs() + TimeUnit.NANOSECONDS.toMillis(job.message().expiresNs() - clock.nowNs()));
+                state.setExpiresMs(disk.rowMs()
+                        + TimeUnit.NANOSECONDS.toMillis(job.message().expiresNs() - clock.nowNs()));
             }
         }
         if (segment.isTracked(slot)) {

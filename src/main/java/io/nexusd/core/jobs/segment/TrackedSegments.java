@@ -60,7 +60,8 @@ final class TrackedSegments {
                 segment.tracked.find(key, slot -> found.add(new Place(segment, slot)));
             }
         }
-        found.sort(Comparator.comparingLong(place -> place.segment().tracked.range.serial()));
+        found.sort(
+                Comparator.comparingLong(place -> place.segment().tracked.range.serial()));
         return found;
     }
 
@@ -71,7 +72,8 @@ final class TrackedSegments {
     /** The outcomes that have expired before a second and have not ended. */
     List<Place> expiredBefore(int second) {
         List<Place> expired = new ArrayList<>(0);
-        for (Segment segment : List.copyOf(byExpiry.headMap(new Expiry(second, 0)).values())) {
+        for (Segment segment :
+                List.copyOf(byExpiry.headMap(new Expiry(second, 0)).values())) {
             segment.index().dueBefore(second).stream().forEach(slot -> expired.add(new Place(segment, slot)));
             update(segment);
         }

@@ -111,8 +111,9 @@ class JobTaskTest extends DispatchFixture {
         settle();
         // The first question counts the segments that have changed.
         store.segments().ofGroup(OTHER);
-        assertThat(new Visits(store).during(() -> assertThat(store.segments().ofGroup(GROUP))
-                        .containsExactly(job.place().segment())))
+        assertThat(new Visits(store)
+                        .during(() -> assertThat(store.segments().ofGroup(GROUP))
+                                .containsExactly(job.place().segment())))
                 .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(20));
     }
 

@@ -54,7 +54,8 @@ class OutcomesTest extends JobFixture {
     @Test
     void shouldFindAnOutcomeWithoutVisitingAllSegments() {
         List<Place> places = keepInOwnSegments();
-        assertFewVisits(() -> assertThat(replication.findTracked(id(7 * MINUTE))).containsExactly(places.get(7)));
+        assertFewVisits(
+                () -> assertThat(replication.findTracked(id(7 * MINUTE))).containsExactly(places.get(7)));
     }
 
     @Test
