@@ -73,10 +73,6 @@ public final class JobStore {
     /** The further places of jobs that were admitted twice or are being relocated. They end with the job, since ending one of them earlier could end both. */
     private final Map<Job, List<Place>> twins = new HashMap<>();
 
-    /** Runs an action when disk and replicas have the ends so far. A tracked job ends on the disk later than in the store. */
-    private final Consumer<Runnable> awaitEnds =
-            proceed -> whenEndsAreWritten(() -> durability().awaitSuccess(proceed));
-
     private Consumer<Job> onInherited = job -> {};
     private Consumer<GroupQueue> onQueueRemoved = queue -> {};
     private long chargedBytes;
@@ -781,7 +777,12 @@ public final class JobStore {
 
     /** Blocks and unblocks ordered jobs after the last changes. To be called before any job is leased. */
     public void advanceKeys() {
-        table.keyQueues.advance(awaitEnds);
+        table.keyQueues.advance(this::awaitEnds);
+    }
+
+    /** Runs an action when disk and replicas have the ends so far. A tracked job ends on the disk later than in the store. */
+    private void awaitEnds(Runnable proceed) {
+        whenEndsAreWritten(() -> durability().awaitSuccess(proceed));
     }
 
     /** Writes the leases that have lasted; returns whether others wait for that. */
