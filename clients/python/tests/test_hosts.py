@@ -265,6 +265,29 @@ class HostTest(unittest.TestCase):
         """)
         self.assertEqual(output, "True True\n")
 
+    def test_sends_after_an_interruption_of_the_call_that_wakes_the_sender(self) -> None:
+        output = self.run_program("""
+            import sys, threading, time, nexusd
+            from nexusd import _waiting
+            client = nexusd.Client(timeout=10)
+            client.publish(sys.argv[1], "first")
+            while not client._outbox.sender._changed._waiters:
+                time.sleep(0.001)
+            wake = _waiting._wake
+            def interrupt(waiters):
+                if threading.current_thread() is threading.main_thread():
+                    _waiting._wake = wake
+                    raise KeyboardInterrupt
+                wake(waiters)
+            _waiting._wake = interrupt
+            try:
+                client.enqueue(sys.argv[1], "interrupted")
+            except KeyboardInterrupt:
+                client.flush()
+                print(client.statistics.confirmed)
+        """)
+        self.assertEqual(output, "2\n")
+
     def test_does_not_count_the_write_of_a_report_as_the_time_of_its_handler(self) -> None:
         jobs = self.client.subscribe(self.topic, acknowledge=True)
         self.client.publish(self.topic, "")

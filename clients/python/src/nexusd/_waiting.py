@@ -92,7 +92,12 @@ class Signal:
     def wake_all(self) -> None:
         if self._waiters:
             waiters, self._waiters = self._waiters, {}
-            _wake(waiters)
+            try:
+                _wake(waiters)
+            except BaseException:
+                # A signal handler has raised it. Nobody else knows these waiters any more.
+                _wake(waiters)
+                raise
 
     def block(self, condition: Callable[[], object], deadline: float = math.inf) -> bool:
         """Returns whether the condition holds by the deadline, which is a time of `monotonic`."""
