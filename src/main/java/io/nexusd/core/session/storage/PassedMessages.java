@@ -2,7 +2,6 @@ package io.nexusd.core.session.storage;
 
 import io.nexusd.codec.SessionRowCodec;
 import io.nexusd.codec.SessionRowCodec.Run;
-import io.nexusd.model.BoundedMap;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Position;
 import io.nexusd.proto.notes.Wire.BacklogPage;
@@ -12,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -31,7 +29,10 @@ public final class PassedMessages {
     /** The runs that grow, by origin. */
     private final Map<String, Run> open = new LinkedHashMap<>(2, 1, true);
     /** The numbers after which an origin has gaps that the session has yet to pass. */
-    private final Map<String, NavigableSet<Long>> gaps = new BoundedMap<>(MAX_RUNS);
+    private final Map<String, NavigableSet<Long>> gaps = new LinkedHashMap<>(2);
+
+    /** A gap that had no room here may follow any number up to this one, so a run that ends there must not grow. */
+    private long forgottenThrough = Long.MIN_VALUE;
 
     private boolean isChanged;
 
@@ -46,16 +47,21 @@ public final class PassedMessages {
     /** Lets the growing run of an origin end at a number; false if it has none, or a gap lies between. */
     boolean extend(String origin, long number) {
         NavigableSet<Long> ahead = gaps.isEmpty() ? null : gaps.get(origin);
-        if (ahead != null && ahead.removeIf(after -> after < number)) {
-            if (ahead.isEmpty()) {
-                gaps.remove(origin);
-            }
-            Optional.ofNullable(open.remove(origin)).ifPresent(closed::add);
+        boolean passesGap = ahead != null && ahead.removeIf(after -> after < number);
+        if (passesGap && ahead.isEmpty()) {
+            gaps.remove(origin);
         }
-        boolean grows =
-                open.computeIfPresent(origin, (same, run) -> new Run(run.origin(), run.first(), number)) != null;
-        isChanged |= grows;
-        return grows;
+        Run run = open.get(origin);
+        if (run == null) {
+            return false;
+        }
+        if (passesGap || run.last() <= forgottenThrough) {
+            closed.add(open.remove(origin));
+            return false;
+        }
+        open.put(origin, new Run(run.origin(), run.first(), number));
+        isChanged = true;
+        return true;
     }
 
     /** Lets the runs that end at a position grow again, so that a session which moves often needs no more of them. */
@@ -82,6 +88,10 @@ public final class PassedMessages {
     /** Messages of an origin after this number are missing. */
     void onGap(String origin, long after) {
         gaps.computeIfAbsent(origin, first -> new TreeSet<>()).add(after);
+        if (gaps.size() > MAX_RUNS) {
+            NavigableSet<Long> oldest = gaps.remove(gaps.keySet().iterator().next());
+            forgottenThrough = Math.max(forgottenThrough, oldest.last());
+        }
     }
 
     /** Adds the runs of an earlier process, of another node or of another copy. */

@@ -31,6 +31,17 @@ class PassedMessagesTest {
     }
 
     @Test
+    void shouldGrowNoRangeAcrossAGapThatOthersHaveDisplaced() {
+        passed.add("a", 1);
+        passed.onGap("a", 3);
+        IntStream.range(0, 40).forEach(other -> passed.onGap("other" + other, 2));
+        List.of(3, 7, 9).forEach(number -> passed.add("a", number));
+
+        assertThat(IntStream.range(3, 11).filter(number -> passed.contains("a", number)))
+                .containsExactly(3, 7, 8, 9);
+    }
+
+    @Test
     void shouldEndARangeAtEachOfSeveralGaps() {
         passed.add("a", 1);
         List.of(1, 5).forEach(after -> passed.onGap("a", after));
