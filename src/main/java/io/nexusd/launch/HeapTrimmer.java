@@ -1,6 +1,7 @@
 package io.nexusd.launch;
 
-import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.ThreadMXBean;
+import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -19,25 +20,6 @@ import org.slf4j.LoggerFactory;
 final class HeapTrimmer implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(HeapTrimmer.class);
 
-    private static final long CHECK_INTERVAL_MS = 10_000;
-
-    /** The share of all processors below which the process is idle. */
-    private static final double IDLE_LOAD = 0.02;
-
-    /** The share of all processors from which on the process is busy. */
-    private static final double BUSY_LOAD = 0.05;
-
-    /** The number of idle checks before a trim. A pause between two bursts does not count as idle, since the next one would start with a small heap. */
-    private static final int IDLE_CHECKS = 3;
-
-    /** The number of checks after which garbage is collected again, since even an idle process allocates a little all the time. */
-    private static final int REPEAT_AFTER_CHECKS = 30;
-
-    /** An idle process is trimmed again when its budget has released this much, as when its log has aged. */
-    private static final long RELEASED_BYTES = 8 << 20;
-
-    private final OperatingSystemMXBean process = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-
     private final Semaphore collections = new Semaphore(0);
     private Optional<HeapSizer> sizer = Optional.empty();
 
@@ -49,9 +31,6 @@ final class HeapTrimmer implements Runnable {
 
     /** Starts the thread. Options of the JVM that the operator has set are not changed. */
     static void start(LongSupplier heldBytes) {
-        if (ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class) == null) {
-            return;
-        }
         Thread thread = new Thread(new HeapTrimmer(heldBytes), "heap-trimmer");
         thread.setDaemon(true);
         thread.start();
@@ -61,48 +40,37 @@ final class HeapTrimmer implements Runnable {
     public void run() {
         sizer = HeapSizer.ofThisJvm();
         sizer.ifPresent(found -> found.start(collections::release));
-        boolean wasBusy = true;
-        int idleChecks = 0;
-        long heldAtTrim = 0;
-        int checksSinceTrim = 0;
-        long cpuNs = process.getProcessCpuTime();
-        long checkedNs = System.nanoTime();
+        TrimSchedule schedule = new TrimSchedule(usage());
         try {
             while (true) {
                 awaitCheck();
-                long nowCpuNs = process.getProcessCpuTime();
-                long nowNs = System.nanoTime();
-                double load = (double) (nowCpuNs - cpuNs) / (nowNs - checkedNs) / process.getAvailableProcessors();
-                cpuNs = nowCpuNs;
-                checkedNs = nowNs;
-                checksSinceTrim++;
-                idleChecks = load < IDLE_LOAD ? idleChecks + 1 : 0;
-                wasBusy |= held.getAsLong() < heldAtTrim - RELEASED_BYTES
-                        || load >= BUSY_LOAD
-                        || checksSinceTrim >= REPEAT_AFTER_CHECKS;
-                if (wasBusy && idleChecks >= IDLE_CHECKS) {
-                    sizer.ifPresentOrElse(HeapSizer::shrink, System::gc);
-                    trimNativeHeap();
-                    wasBusy = false;
-                    heldAtTrim = held.getAsLong();
-                    checksSinceTrim = 0;
-                } else {
-                    if (checksSinceTrim % REPEAT_AFTER_CHECKS == 0) {
-                        sizer.ifPresent(HeapSizer::collectPromoted);
-                    }
-                    if (load >= BUSY_LOAD) {
-                        trimNativeHeap();
-                    }
-                }
+                schedule.check(usage()).forEach(this::take);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
+    private TrimSchedule.Usage usage() {
+        // A JVM that only interprets has no such bean.
+        CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
+        return new TrimSchedule.Usage(
+                ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes(),
+                compilers == null ? 0 : compilers.getTotalCompilationTime(),
+                held.getAsLong());
+    }
+
+    private void take(TrimSchedule.Step step) {
+        switch (step) {
+            case SHRINK_HEAP -> sizer.ifPresentOrElse(HeapSizer::shrink, System::gc);
+            case COLLECT_PROMOTED -> sizer.ifPresent(HeapSizer::collectPromoted);
+            case TRIM_NATIVE_HEAP -> trimNativeHeap();
+        }
+    }
+
     /** Waits for the next check, and adjusts the heap after each collection meanwhile. */
     private void awaitCheck() throws InterruptedException {
-        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CHECK_INTERVAL_MS);
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TrimSchedule.CHECK_INTERVAL_MS);
         for (long leftNs = endNs - System.nanoTime(); leftNs > 0; leftNs = endNs - System.nanoTime()) {
             if (collections.tryAcquire(leftNs, TimeUnit.NANOSECONDS)) {
                 collections.drainPermits();
