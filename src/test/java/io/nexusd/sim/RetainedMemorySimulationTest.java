@@ -58,6 +58,19 @@ class RetainedMemorySimulationTest {
         assertThat(watcher.isLive()).isFalse();
     }
 
+    @Test
+    void shouldChargeAndLimitTheTombstonesOfANodeWithoutADisk() {
+        long limitBytes = 32 << 20;
+        Simulation sim = new Simulation(3, 1).memory(32 << 20).up();
+        String orders = "orders/" + "x".repeat(200) + "/";
+        for (int i = 0; i < 15_000; i++) {
+            retain(sim, orders + i, 0);
+        }
+
+        assertThat(sim.node(0).metric("nexusd_memory_held_bytes", "holder", "retained"))
+                .isBetween(limitBytes / 6.0, limitBytes / 5.0);
+    }
+
     private static void retain(Simulation sim, String topic, int bytes) {
         sim.node(0)
                 .client()

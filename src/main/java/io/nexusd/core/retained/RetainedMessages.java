@@ -73,8 +73,8 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     /** The entries of a message in the indexes of the store. */
     private static final int INDEX_BYTES = 120;
 
-    /** The tombstones that are kept for nodes with a disk take at most this part of the memory limit. */
-    private static final int TOMBSTONE_MEMORY_DIVISOR = 16;
+    /** The tombstones take at most this part of the memory limit. In a default pod, that is room for all of them. */
+    private static final int TOMBSTONE_MEMORY_DIVISOR = 5;
 
     /** The longest time for which subscriptions wait for the comparison of loaded messages with those of the peers. */
     private static final long CHECK_NS = 3_000_000_000L;
@@ -214,10 +214,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
             return Future.succeededFuture();
         }
         disk = from;
-
-        store.tombstones().keepLong((int) Math.min(
-                RetainedTombstones.MAX_TOMBSTONES,
-                bus.memory().limit() / TOMBSTONE_MEMORY_DIVISOR / RetainedTombstones.BYTES));
+        store.tombstones().keepLong();
         rows = new RetainedRows(disk, store);
         return loadRows().onSuccess(v -> {
             if (store.size() > 0) {
@@ -386,6 +383,7 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
 
     private void limitStore() {
         MemoryBudget budget = bus.memory();
+        store.tombstones().limit(budget.limit() / TOMBSTONE_MEMORY_DIVISOR);
         long mostBytes = Math.min(maxStoreBytes, Shares.retained(budget.limit()));
         long guaranteed = budget.limit() / GUARANTEED_MEMORY_DIVISOR;
         long room = budget.room(Holder.RETAINED);
@@ -431,15 +429,11 @@ public final class RetainedMessages implements RetainedPublishes, NoteExchange.P
     }
 
     private void charge() {
-        long tombstoneBytes = disk == null
-                ? 0
-                : (long) RetainedTombstones.BYTES * store.tombstones().size();
         memory.set(store.bytes()
                 + (long) INDEX_BYTES * store.size()
                 + store.shareBytes()
-                + tombstoneBytes
-                + (long) RetainedTombstones.BYTES
-                        * (store.tombstones().departures() + store.missing().size() + checks.size()));
+                + store.tombstones().bytes()
+                + (long) RetainedTombstones.BYTES * (store.missing().size() + checks.size()));
     }
 
     private RetainedStore.OfferResult offer(Envelope envelope) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The tombstones of retained messages that were cleared or have expired. They keep an older copy on another node from returning. Bounded by
- * time and by number; the oldest tombstone is removed first. Not thread-safe.
+ * time, number and memory; the oldest tombstone is removed first. Not thread-safe.
  */
 final class RetainedTombstones {
     /** Longer than a partition of the network is expected to last. */
@@ -21,7 +21,7 @@ final class RetainedTombstones {
 
     static final int MAX_TOMBSTONES = 100_000;
 
-    /** The approximate memory of a tombstone. */
+    /** The approximate memory of a tombstone without its topic. */
     static final int BYTES = 300;
 
     /** {@link PresenceChecks} stands in for those that are forgotten, so few are enough. */
@@ -38,23 +38,32 @@ final class RetainedTombstones {
     private long forgottenMs = Long.MIN_VALUE;
 
     private Consumer<String> watcher = topic -> {};
-    private int keptLong;
+    private long keepNs = KEEP_NS;
+    private long maxBytes = Long.MAX_VALUE;
+
+    /** The memory of the tombstones that are no departures. */
+    private long lastingBytes;
 
     void watch(Consumer<String> newWatcher) {
         watcher = newWatcher;
     }
 
-    /** Keeps this many of the newest tombstones for {@link #KEEP_LONG_NS}. */
-    void keepLong(int count) {
-        keptLong = count;
+    /** Keeps the tombstones that are no departures for {@link #KEEP_LONG_NS}. */
+    void keepLong() {
+        keepNs = KEEP_LONG_NS;
     }
 
-    int size() {
-        return byTopic.size();
+    /** Sets the most memory for the tombstones that are no departures. */
+    void limit(long bytes) {
+        maxBytes = bytes;
     }
 
-    int departures() {
-        return departures.size();
+    long bytes() {
+        return lastingBytes + (long) BYTES * departures.size();
+    }
+
+    private static int bytesOf(String topic) {
+        return BYTES + topic.length();
     }
 
     /** Adds a tombstone in place of the message of this version, or a departure in place of a present value. */
@@ -70,9 +79,10 @@ final class RetainedTombstones {
             return;
         }
         byTopic.put(version.topic(), new Tombstone(clearing, nowNs));
+        lastingBytes += bytesOf(version.topic());
         watcher.accept(version.topic());
-        if (byTopic.size() > MAX_TOMBSTONES) {
-            removeLasting(byTopic.keySet().iterator().next());
+        while (byTopic.size() > MAX_TOMBSTONES || lastingBytes > maxBytes) {
+            removeLasting(byTopic.firstEntry().getKey());
         }
     }
 
@@ -99,6 +109,7 @@ final class RetainedTombstones {
 
     private void removeLasting(String topic) {
         if (byTopic.remove(topic) != null) {
+            lastingBytes -= bytesOf(topic);
             watcher.accept(topic);
         }
     }
@@ -128,12 +139,8 @@ final class RetainedTombstones {
                 && nowNs - departures.values().iterator().next().createdNs() > KEEP_NS) {
             forgetOldestDeparture();
         }
-        while (!byTopic.isEmpty()) {
-            Tombstone oldest = byTopic.values().iterator().next();
-            if (nowNs - oldest.createdNs() <= (byTopic.size() > keptLong ? KEEP_NS : KEEP_LONG_NS)) {
-                return;
-            }
-            removeLasting(oldest.version().topic());
+        while (!byTopic.isEmpty() && nowNs - byTopic.firstEntry().getValue().createdNs() > keepNs) {
+            removeLasting(byTopic.firstEntry().getKey());
         }
     }
 }

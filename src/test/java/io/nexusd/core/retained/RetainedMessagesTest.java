@@ -350,18 +350,18 @@ class RetainedMessagesTest {
         long nowMs = System.currentTimeMillis();
         load(message("a", nowMs, 0), message("b", nowMs - Duration.ofDays(20).toMillis(), 0));
         assertThat(router.log("retained messages")).isEmpty();
-        assertThat(memory(Holder.RETAINED)).isEqualTo(600);
+        assertThat(memory(Holder.RETAINED)).isEqualTo(2 * (RetainedTombstones.BYTES + 1));
         reapAfter(Duration.ofDays(11));
         assertThat(router.rows).map(Row::key).containsExactly("a");
-        assertThat(memory(Holder.RETAINED)).isEqualTo(300);
+        assertThat(memory(Holder.RETAINED)).isEqualTo(RetainedTombstones.BYTES + 1);
     }
 
     @Test
     void shouldLimitLongLivedTombstonesByMemory() {
         load();
-        arrive(IntStream.range(0, 700).mapToObj(i -> message("t" + i, 1, 0)).toArray(Envelope[]::new));
+        arrive(IntStream.range(1000, 4000).mapToObj(i -> message("t" + i, 1, 0)).toArray(Envelope[]::new));
         reapAfter(Duration.ofHours(2));
-        assertThat(router.rows).hasSize(RouterFixture.MEMORY_BYTES / 16 / 300);
+        assertThat(router.rows).hasSize(RouterFixture.MEMORY_BYTES / 5 / (RetainedTombstones.BYTES + "t1000".length()));
     }
 
     @Test

@@ -19,20 +19,42 @@ class RetainedTombstonesTest {
         tombstones.add(new Version(topic, 1, "n", "id", false), NOW);
     }
 
+    private List<String> topics() {
+        return tombstones.versions().stream().map(Version::topic).toList();
+    }
+
     @Test
-    void shouldKeepTheNewestForThirtyDaysAndOthersForAnHour() {
-        add("old");
-        add("new");
-        tombstones.add(RetainedStore.version(TestValues.present("host", "client", "left", "", 1)), NOW);
-        tombstones.keepLong(1);
+    void shouldKeepTombstonesForAnHourWithoutADisk() {
+        add("cleared");
         tombstones.reap(NOW + HOUR);
-        assertThat(List.of(tombstones.size(), tombstones.departures())).containsExactly(2, 1);
+        assertThat(topics()).containsExactly("cleared");
         tombstones.reap(NOW + HOUR + 1);
-        assertThat(tombstones.versions()).map(Version::topic).containsExactly("new");
+        assertThat(topics()).isEmpty();
+    }
+
+    @Test
+    void shouldKeepTombstonesForThirtyDaysWithADiskAndDeparturesForAnHour() {
+        add("cleared");
+        tombstones.add(RetainedStore.version(TestValues.present("host", "client", "left", "", 1)), NOW);
+        tombstones.keepLong();
+        tombstones.reap(NOW + HOUR);
+        assertThat(topics()).containsExactly("cleared", "left");
+        tombstones.reap(NOW + HOUR + 1);
+        assertThat(topics()).containsExactly("cleared");
         tombstones.reap(NOW + 720 * HOUR);
-        assertThat(tombstones.size()).isOne();
+        assertThat(topics()).containsExactly("cleared");
         tombstones.reap(NOW + 720 * HOUR + 1);
-        assertThat(tombstones.size()).isZero();
+        assertThat(topics()).isEmpty();
+        assertThat(tombstones.bytes()).isZero();
+    }
+
+    @Test
+    void shouldDropTheOldestBeyondItsMemory() {
+        tombstones.limit(3 * (RetainedTombstones.BYTES + 1));
+        List.of("a", "b", "c", "b").forEach(this::add);
+        assertThat(topics()).containsExactly("a", "c", "b");
+        add("longer");
+        assertThat(topics()).containsExactly("b", "longer");
     }
 
     @Test
@@ -49,7 +71,7 @@ class RetainedTombstonesTest {
     @Test
     void shouldDoubtAPresentValueAboveATombstoneWhenItsDepartureIsForgotten() {
         RetainedStore store = new RetainedStore(10, 1 << 20);
-        store.tombstones().keepLong(1);
+        store.tombstones().keepLong();
         store.offer(TestValues.withPayload("a", 2, 0), NOW);
         store.offer(TestValues.present("host", "client", "a", "", 4), NOW);
         store.reap(NOW + 2 * HOUR);
