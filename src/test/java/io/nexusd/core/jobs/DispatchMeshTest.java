@@ -27,12 +27,14 @@ import io.nexusd.proto.jobs.JobCommand.Verb;
 import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseVerdict;
 import io.nexusd.proto.jobs.Pause;
+import io.nexusd.proto.jobs.WorkerTerms;
 import io.nexusd.proto.notes.Wire.Action;
 import io.nexusd.proto.notes.Wire.Census;
 import io.nexusd.proto.notes.Wire.Figures;
 import io.nexusd.sim.world.Stores;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +97,30 @@ class DispatchMeshTest {
         assertThat(standby.work()).isEqualTo(ids.subList(1, 3));
         third.end(Result.DONE, 0);
         assertThat(mesh.open()).isZero();
+    }
+
+    /** The owner records a lease only when it has lasted. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2 * SECOND})
+    void shouldKeepAPostponementThatHasNotReachedAKilledOwner(long runMs) {
+        MeshNode third = mesh.server("c");
+        long worker = third.worker(GROUP, 1);
+        third.node
+                .members()
+                .setTerms(worker, WorkerTerms.newBuilder().setClaims(true).build());
+        owner.publish(1);
+        mesh.pass(runMs);
+        owner.isFrozen = true;
+        Jobs.LeaseEnd postponed =
+                new Jobs.LeaseEnd(third.effects.leases.removeFirst().id(), Result.RETURNED, 0, MINUTE, "");
+        third.node.onReported(new Jobs.Reported(Map.of(), List.of(postponed)));
+        third.wake();
+        mesh.kill(owner);
+
+        mesh.pass(MINUTE - SECOND);
+        assertThat(third.running()).isEmpty();
+        mesh.pass(2 * SECOND);
+        assertThat(third.effects.leases).map(lease -> lease.job().deliveries()).containsExactly(0);
     }
 
     @Test

@@ -71,6 +71,18 @@ public final class Attempts {
         return own.hasLease() && own.lease().holder() == 0 && reported.deliveries() == own.deliveries();
     }
 
+    /**
+     * Whether a report postpones that attempt, and so does not count it. No later attempt begins during the delay,
+     * whereas a release without a delay may be of an earlier delivery with the same number.
+     */
+    private boolean postponesLease(Job job, JobStatus reported) {
+        return job.state() != State.LEASED
+                && !reported.hasLease()
+                && reported.error().isEmpty()
+                && reported.delayMs(peers.clock().nowNs()) > 0
+                && endsLease(job, reported.started());
+    }
+
     /** Ends the leases of detached jobs whose time has passed. */
     void expire(GroupQueue queue) {
         long nowNs = peers.clock().nowNs();
@@ -121,6 +133,8 @@ public final class Attempts {
                 }
                 if (endsLease(job, outcome.status())) {
                     store.merge(job, next(job, outcome.status()));
+                } else if (postponesLease(job, outcome.status())) {
+                    store.merge(job, outcome.status().withError(job.status().error()));
                 } else {
                     merge(job, outcome.status());
                 }

@@ -70,7 +70,7 @@ public final class Leases {
     private final Map<JobId, Lease> failedAt = new BoundedMap<>(REMEMBERED);
     private final Set<JobId> completed = BoundedMap.newSet(REMEMBERED);
 
-    /** The last failed deliveries, whose reports may have ended with their owner. */
+    /** The last failed or postponed deliveries, whose reports may have ended with their owner. */
     private final Map<JobId, JobOutcome> failures = new BoundedMap<>(REMEMBERED_FAILURES);
 
     private final Map<NodeId, Deque<JobOutcome>> reports = new HashMap<>();
@@ -210,7 +210,8 @@ public final class Leases {
         if (comesBack(outcome)) {
             returned.put(end.lease(), lease);
             failedAt.put(lease.job(), lease);
-            if (!end.error().isEmpty() || outcome.status().hasLease()) {
+            boolean isPostponed = end.delayMs() > 0 && end.deliveries() < lease.attempt();
+            if (isPostponed || !end.error().isEmpty() || outcome.status().hasLease()) {
                 failures.put(lease.job(), outcome);
             }
         } else {
