@@ -155,9 +155,9 @@ public final class JobOperations {
                 : command;
     }
 
-    /** The memory of the selections that this node holds. */
+    /** The memory of the selections and searches that this node holds. */
     public long bytes() {
-        return selections.bytes();
+        return selections.bytes() + lookups.bytes();
     }
 
     private static JobProgress refusal(String reason) {

@@ -79,6 +79,11 @@ final class TargetLookups {
         this.isSourceOfMove = isSourceOfMove;
         peers = parts.peers();
         isUnsettled = isImporting.or(group -> parts.replication().whereabouts().isMoving(group));
+        parts.store().segments().onGrown(segment -> {
+            for (Served served : searches.values()) {
+                served.search().onGrown(segment);
+            }
+        });
     }
 
     /** Asks for messages in the targets of a command. A command has one question at a time. */
@@ -198,5 +203,13 @@ final class TargetLookups {
     /** Whether this node is searching its jobs for another node or for itself. */
     boolean isSearching() {
         return searches.values().stream().anyMatch(served -> !served.isAnswered());
+    }
+
+    long bytes() {
+        long bytes = 0;
+        for (Served served : searches.values()) {
+            bytes += served.search().bytes();
+        }
+        return bytes;
     }
 }

@@ -3,18 +3,18 @@ package io.nexusd.core.jobs.operations;
 import io.nexusd.core.cluster.NotePeers;
 import io.nexusd.core.jobs.segment.Item;
 import io.nexusd.core.jobs.segment.Segment;
-import io.nexusd.core.jobs.segment.SegmentId;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobParts;
+import io.nexusd.core.jobs.store.OwnedSegments;
 import io.nexusd.model.Packed;
 import io.nexusd.proto.jobs.JobLookup;
 import io.nexusd.proto.jobs.JobsFound;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -29,30 +29,20 @@ import java.util.function.Predicate;
 final class TargetSearch {
     private static final int VISITS_PER_TURN = 8;
 
-    /** The lowest and the highest message id among the jobs of a segment that were read. */
-    private static final class IdRange {
-        private final BitSet read = new BitSet(0);
-        private String first;
-        private String last;
-
-        void add(int slot, String id) {
-            read.set(slot);
-            first = first == null || id.compareTo(first) < 0 ? id : first;
-            last = last == null || id.compareTo(last) > 0 ? id : last;
-        }
-
-        boolean mayHaveAny(NavigableSet<String> ids) {
-            return first != null && !ids.subSet(first, true, last, true).isEmpty();
-        }
-    }
-
     /** The jobs of one segment that have yet to be read. */
     private record Step(Segment segment, BitSet slots) {}
 
     private final JobParts parts;
     private final Predicate<String> isUnsettled;
     private final Predicate<String> isSourceOfMove;
-    private final Map<SegmentId, IdRange> ranges = new HashMap<>();
+    private final IdRanges ranges = new IdRanges();
+
+    /** The groups whose segments were listed. Later lookups of the move visit only the segments that have grown. */
+    private final Set<String> listed = new HashSet<>();
+
+    /** The segments that may have jobs which no lookup has read. */
+    private final Set<Segment> grown = new LinkedHashSet<>();
+
     private final Deque<Step> steps = new ArrayDeque<>();
     private final NavigableSet<String> wanted = new TreeSet<>();
 
@@ -137,18 +127,31 @@ final class TargetSearch {
             return;
         }
         hasSelected = true;
+        OwnedSegments segments = parts.store().segments();
         for (String group : lookup.getGroupsList()) {
-            for (Segment segment : parts.store().segments().ofGroup(group)) {
-                BitSet slots = segment.bodies();
-                IdRange range = ranges.get(segment.id);
-                if (range != null && !range.mayHaveAny(wanted)) {
-                    slots.andNot(range.read);
-                }
-                if (!slots.isEmpty()) {
-                    steps.add(new Step(segment, slots));
-                }
+            if (listed.add(group)) {
+                grown.addAll(segments.ofGroup(group));
             }
         }
+        grown.removeIf(segment -> !segments.owns(segment) || ranges.unread(segment).isEmpty());
+        Set<Segment> matching = ranges.withAny(wanted);
+        matching.stream()
+                .filter(segment -> segments.owns(segment) && segment.hasJobs())
+                .forEach(segment -> steps.add(new Step(segment, segment.bodies())));
+        grown.stream()
+                .filter(segment -> !matching.contains(segment))
+                .forEach(segment -> steps.add(new Step(segment, ranges.unread(segment))));
+    }
+
+    /** An owned segment may have got jobs. */
+    void onGrown(Segment segment) {
+        if (listed.contains(segment.group())) {
+            grown.add(segment);
+        }
+    }
+
+    long bytes() {
+        return ranges.bytes();
     }
 
     private void onRead(Step step, Optional<List<Item>> items) {
@@ -162,9 +165,8 @@ final class TargetSearch {
             steps.clear();
             return;
         }
-        IdRange range = ranges.computeIfAbsent(segment.id, first -> new IdRange());
+        ranges.add(segment, items.orElse(List.of()));
         for (Item item : items.orElse(List.of())) {
-            range.add(item.slot(), item.job().message().messageId());
             step.slots().set(item.slot(), !visit(segment, item));
         }
         // A job that has changed during the read is read again.

@@ -22,7 +22,7 @@ final class TrackedIndex {
     }
 
     /** Its keys in {@link TrackedSegments}; null before it is there. Only outcomes have an expiry. */
-    TrackedSegments.Range range;
+    TimeRanges.Range range;
 
     TrackedSegments.Expiry expiry;
 
@@ -51,8 +51,8 @@ final class TrackedIndex {
         return size == 0;
     }
 
-    TrackedSegments.Range range(long serial) {
-        return new TrackedSegments.Range(Long.SIZE - Long.numberOfLeadingZeros(lastMs - firstMs), firstMs, serial);
+    TimeRanges.Range range(long serial) {
+        return TimeRanges.Range.of(firstMs, lastMs, serial);
     }
 
     /** Passes on the slots that may have an id. */

@@ -11,15 +11,10 @@ import java.util.TreeMap;
  * no question visits all of them. Not thread-safe.
  */
 final class TrackedSegments {
-    /** The times in the ids of a segment: less than 2<sup>level</sup> ms from the first one. The level bounds how far back a search looks. */
-    record Range(int level, long firstMs, long serial) {}
-
     /** No outcome of a segment expires before this second. */
     record Expiry(int second, long serial) {}
 
-    private final NavigableMap<Range, Segment> byRange = new TreeMap<>(Comparator.comparingInt(Range::level)
-            .thenComparingLong(Range::firstMs)
-            .thenComparingLong(Range::serial));
+    private final TimeRanges<Segment> byRange = new TimeRanges<>();
     private final NavigableMap<Expiry, Segment> byExpiry =
             new TreeMap<>(Comparator.comparingInt(Expiry::second).thenComparingLong(Expiry::serial));
     private long lastSerial;
@@ -28,7 +23,7 @@ final class TrackedSegments {
     void update(Segment segment) {
         TrackedIndex index = segment.tracked;
         long serial = index.range == null ? ++lastSerial : index.range.serial();
-        Range range = index.range(serial);
+        TimeRanges.Range range = index.range(serial);
         Expiry expiry = segment.hasOutcomes() ? new Expiry(segment.index().firstDueSecond(), serial) : null;
         if (!range.equals(index.range) || (expiry != null && !expiry.equals(index.expiry))) {
             remove(index);
@@ -53,20 +48,11 @@ final class TrackedSegments {
     /** The places that may have an id, those in the oldest index first. */
     List<Place> find(TrackedIndex.Key key) {
         List<Place> found = new ArrayList<>(2);
-        for (Range next = firstFrom(0); next != null; next = firstFrom(next.level() + 1)) {
-            Range from = new Range(next.level(), key.timeMs() - (1L << next.level()), 0);
-            Range to = new Range(next.level(), key.timeMs() + 1, 0);
-            for (Segment segment : byRange.subMap(from, to).values()) {
-                segment.tracked.find(key, slot -> found.add(new Place(segment, slot)));
-            }
-        }
+        byRange.forEachNear(
+                key.timeMs(), segment -> segment.tracked.find(key, slot -> found.add(new Place(segment, slot))));
         found.sort(
                 Comparator.comparingLong(place -> place.segment().tracked.range.serial()));
         return found;
-    }
-
-    private Range firstFrom(int level) {
-        return byRange.ceilingKey(new Range(level, Long.MIN_VALUE, 0));
     }
 
     /** The outcomes that have expired before a second and have not ended. */

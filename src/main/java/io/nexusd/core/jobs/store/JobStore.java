@@ -136,7 +136,7 @@ public final class JobStore {
                 ? Series.Kind.ORDERED
                 : entry == Entry.REPEATED ? Series.Kind.REPEATED : Series.Kind.PLAIN;
         Place place = replication.admit(copy, kind, predecessor);
-        Job job = table.add(copy, segments.of(place.segment()), place.slot(), entry == Entry.UNCERTAIN);
+        Job job = table.add(copy, segments.onAdmitted(place), place.slot(), entry == Entry.UNCERTAIN);
         job.isSurplus = isSurplus;
         job.mayHaveTwin = entry == Entry.REPEATED;
         if (!isSurplus) {
@@ -323,7 +323,7 @@ public final class JobStore {
 
     private Job addAgain(JobCopy copy, Place former) {
         Place place = replication.admit(copy, former.segment().id.series().kind(), former);
-        Job job = table.add(copy, segments.of(place.segment()), place.slot(), false);
+        Job job = table.add(copy, segments.onAdmitted(place), place.slot(), false);
         // The segment and the store share one status.
         replication.cache(place.segment(), new Item(place.slot(), 0, job.copy()));
         offer(job);

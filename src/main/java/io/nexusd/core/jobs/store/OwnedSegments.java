@@ -44,6 +44,7 @@ public final class OwnedSegments implements Ownership {
     private Predicate<String> awaitsClaims = group -> false;
     private Consumer<String> onKeyedJobs = name -> {};
     private Consumer<OwnedSegment> onLastingJobs = owned -> {};
+    private Consumer<Segment> onGrown = segment -> {};
     private boolean needsInquiry;
 
     /** Whether an inquiry may yet show that a waiting job is running. */
@@ -75,6 +76,17 @@ public final class OwnedSegments implements Ownership {
     /** Sets what gets a segment that may have failed or retried jobs, when it changes. */
     void onLastingJobs(Consumer<OwnedSegment> action) {
         onLastingJobs = action;
+    }
+
+    /** Sets what gets each owned segment that may have got jobs, by an admission, a takeover or a merge. */
+    public void onGrown(Consumer<Segment> action) {
+        onGrown = action;
+    }
+
+    /** Returns the segment of a new job. */
+    OwnedSegment onAdmitted(Place place) {
+        onGrown.accept(place.segment());
+        return of(place.segment());
     }
 
     /** A job of a segment has failed, or is delayed after an attempt. */
@@ -193,6 +205,7 @@ public final class OwnedSegments implements Ownership {
     private void update(OwnedSegment owned) {
         Segment segment = owned.segment;
         DiskBacklog backlog = store.backlog();
+        onGrown.accept(segment);
         for (Job job : owned.loaded()) {
             if (segment.hasEnded(job.slot)) {
                 store.onEnded(job);

@@ -35,6 +35,7 @@ import io.nexusd.proto.jobs.PageToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -102,6 +103,40 @@ class JobTaskTest extends DispatchFixture {
         task.advance();
         assertThat(new Visits(task).during(disk::answer).get("JobTask.steps")).isLessThan(20);
         finish(task);
+    }
+
+    /** A job that fills a segment of the target, and whose id begins with a time. */
+    private String spillInTarget(long timeMs) {
+        String id = new UUID(timeMs << 16 | 0x7000, Long.MIN_VALUE).toString();
+        group(OTHER);
+        spill(new JobCopy(OTHER, Packed.of(messageOfSize(1 << 20).withId(id)), JobStatus.NEW));
+        settle();
+        return id;
+    }
+
+    private Set<String> findInTarget(String... ids) {
+        List<TargetLookups.Result> results = new ArrayList<>();
+        lookups.ask(command(Verb.MOVE).addTargets(OTHER).build(), List.of(ids), results::add);
+        answersToLookups().forEach(answer -> lookups.onFound(peer, answer));
+        for (int turns = 0; turns < 1000 && results.isEmpty(); turns++) {
+            lookups.advance();
+            settle();
+        }
+        return results.getFirst().found().keySet();
+    }
+
+    @Test
+    void shouldLookForTheMessagesOfOneStepWithoutVisitingAllSegmentsOfTheTarget() {
+        List<String> ids = IntStream.range(0, 60).mapToObj(this::spillInTarget).toList();
+        assertThat(findInTarget(ids.get(0))).containsExactly(ids.get(0));
+        findInTarget(ids.get(1));
+        String later = spillInTarget(1000);
+
+        Map<String, Long> visits = new Visits(List.of(lookups, store))
+                .during(() -> assertThat(findInTarget(ids.get(30), later, "absent"))
+                        .containsOnly(ids.get(30), later));
+
+        assertThat(visits).allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(50));
     }
 
     @Test
