@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The acknowledged groups of the mesh, with their workers by node. A group outlives its last worker. Does no I/O. Not thread-safe. */
@@ -173,9 +174,9 @@ public final class GroupTable {
 
     private final GroupChanges changes = new GroupChanges();
     private Runnable onFull = () -> {};
+    private Consumer<String> onNameChanged = name -> {};
     private int workers;
     private long bytes;
-    private long revision;
     /** When groups ended here, so that one that returns gets no message twice. */
     private final Map<String, Long> ended = new BoundedMap<>(MAX_GROUPS);
 
@@ -212,9 +213,15 @@ public final class GroupTable {
         return names;
     }
 
-    /** It grows whenever the workers of a group change. */
-    public long revision() {
-        return revision;
+    /** Sets what gets the name of each group that begins or ends, or whose members change. */
+    public void onNameChanged(Consumer<String> action) {
+        onNameChanged = action;
+    }
+
+    private void noteChange(Group group) {
+        changes.add(group.key);
+        changedNames.add(group.shared.group());
+        onNameChanged.accept(group.shared.group());
     }
 
     public long bytes() {
@@ -252,9 +259,8 @@ public final class GroupTable {
             index.put(group);
             byName.computeIfAbsent(group.shared.group(), name -> new ArrayList<>(1))
                     .add(group);
-            changedNames.add(group.shared.group());
             bytes += sizeOf(group);
-            changes.add(key);
+            noteChange(group);
             store(group);
         }
         return groups.get(key);
@@ -282,9 +288,7 @@ public final class GroupTable {
             group.membersHash =
                     states.stream().mapToLong(GroupState::getMembersHash).sum();
         }
-        revision++;
-        changes.add(group.key);
-        changedNames.add(group.shared.group());
+        noteChange(group);
         group.isExpired &= !group.isWanted();
         if (!group.isExpired) {
             index.put(group);
@@ -388,8 +392,7 @@ public final class GroupTable {
     public void expire(Group group) {
         group.isExpired = true;
         index.remove(group);
-        changedNames.add(group.shared.group());
-        changes.add(group.key);
+        noteChange(group);
         ended.put(group.key, clock.next());
     }
 

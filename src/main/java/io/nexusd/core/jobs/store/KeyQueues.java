@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -95,6 +96,9 @@ public final class KeyQueues {
     private final JobTable table;
     private final Map<String, OfGroup> byName = new LinkedHashMap<>();
 
+    /** The names whose filters or workers have changed since their scopes were last revised. */
+    private final Set<String> unrevised = new LinkedHashSet<>();
+
     /** The names of the groups whose jobs may run from here. */
     private final Set<String> held = new HashSet<>();
 
@@ -125,7 +129,6 @@ public final class KeyQueues {
     private Predicate<String> isIncomplete = name -> false;
     private long backlogRevision;
     private Predicate<Job> divert = job -> false;
-    private long revision;
     private long lastNumber;
     private long jobBytes;
     private long sizeChanges;
@@ -135,6 +138,11 @@ public final class KeyQueues {
         this.backlog = backlog;
         this.groups = groups;
         this.table = table;
+        groups.onNameChanged(name -> {
+            if (byName.containsKey(name)) {
+                unrevised.add(name);
+            }
+        });
     }
 
     /** Sets the test for the names under which this node may yet get jobs that precede those that it has. */
@@ -331,7 +339,7 @@ public final class KeyQueues {
 
         Key key = new Key(group.scopes.of(job.id.group()), job.order.key());
         if (group.scopes.size() > Math.max(1, group.revisedFilters)) {
-            revision = -1;
+            unrevised.add(group.name);
         }
         KeyQueue queue = group.queues.computeIfAbsent(key, same -> new KeyQueue(group, key));
         queue.progressNs = queue.jobs.isEmpty() ? table.nowNs() : queue.progressNs;
@@ -399,9 +407,11 @@ public final class KeyQueues {
 
     /** Blocks and unblocks jobs after the last changes. To be called before any job is granted. */
     void advance(Consumer<Runnable> awaitEnds) {
-        if (revision != groups.revision()) {
-            revision = groups.revision();
-            List.copyOf(byName.values()).forEach(this::rescope);
+        if (!unrevised.isEmpty()) {
+            List<OfGroup> due =
+                    unrevised.stream().map(byName::get).filter(Objects::nonNull).toList();
+            unrevised.clear();
+            due.forEach(this::rescope);
         }
         if (backlogRevision != backlog.revision()
                 || (!incomplete.isEmpty() && incomplete.removeIf(name -> !mayGetEarlierJobs(name)))) {

@@ -3,6 +3,7 @@ package io.nexusd.core.jobs.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
@@ -12,6 +13,7 @@ import io.nexusd.model.NodeId;
 import io.nexusd.model.Rank;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -202,5 +204,15 @@ class KeyQueuesTest extends JobFixture {
         assertThat(isOffered(next)).isFalse();
         keys.endHold(running.id, isReleased ? second : SELF, isReleased ? 1 : 2);
         assertThat(isOffered(next)).isTrue();
+    }
+
+    @Test
+    void shouldVisitOnlyTheKeysOfTheNameWhoseWorkersHaveChanged() {
+        IntStream.range(0, 100).forEach(i -> in("$share/g" + i + "/j/#"));
+        first();
+        Visits visits = new Visits(keys);
+        worker(GROUP);
+        assertThat(visits.during(store::advanceKeys))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(10));
     }
 }
