@@ -283,13 +283,8 @@ public final class JobStore {
 
     /** Takes the jobs that came last out of the memory while a condition holds, as far as they only wait and the disk has them. */
     void unloadNewest(BooleanSupplier isTooFull, int maxJobs) {
-        unloadNewest(Job::isResting, isTooFull, maxJobs);
-    }
-
-    /** The same for the jobs that pass a test. No worker may have them. */
-    void unloadNewest(Predicate<Job> mayLeave, BooleanSupplier isTooFull, int maxJobs) {
         List<Job> chosen = table.jobs.sequencedValues().reversed().stream()
-                .filter(job -> mayLeave.test(job) && job.owned.segment.isOnDisk(job.slot))
+                .filter(job -> job.isResting() && job.owned.segment.isOnDisk(job.slot))
                 .limit(maxJobs)
                 .toList();
         for (Iterator<Job> each = chosen.iterator(); each.hasNext() && isTooFull.getAsBoolean(); ) {

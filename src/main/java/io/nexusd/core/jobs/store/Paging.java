@@ -33,8 +33,6 @@ public final class Paging {
 
     private static final int SHED_PAGES = 4;
 
-    private static final long TICK_NS = 1_000_000_000L;
-
     /** The jobs that one step reads. */
     static final class Page {
         private final Map<OwnedSegment, BitSet> slots = new LinkedHashMap<>();
@@ -66,6 +64,7 @@ public final class Paging {
     private final JobDisk disk;
     private final Room room;
     private final OrderedChoice ordered;
+    private final IdleJobs idleJobs;
     private int openReads;
     private boolean hasFailed;
     private boolean isTurnOfOrdered;
@@ -78,6 +77,7 @@ public final class Paging {
         disk = parts.disk();
         this.room = room;
         ordered = new OrderedChoice(clock, store, room);
+        idleJobs = new IdleJobs(parts, room);
     }
 
     /** Reads the next page, and returns whether something waits for a timeout. */
@@ -222,40 +222,12 @@ public final class Paging {
             }
         }
 
-        if (disk.isOn() && !disk.isFailing()) {
+        boolean mayUnload = disk.isOn() && !disk.isFailing();
+        if (mayUnload) {
             ordered.shed();
             shedWaiting();
-            shedIdle();
         }
-    }
-
-    /** Retries, failed jobs and the backlog of a group that nobody works on never free their memory, so they make room for idle workers. */
-    private void shedIdle() {
-        if (room.isNearlyFull() && backlog.active().stream().anyMatch(room::isStarving)) {
-            store.unloadNewest(this::isIdle, room::isNearlyFull, Integer.MAX_VALUE);
-        }
-    }
-
-    /** Whether no worker is likely to get a job before the next tick. */
-    private boolean isIdle(Job job) {
-        return switch (job.state) {
-            case FAILED -> true;
-            // OrderedChoice reads a retry up to two seconds before it is due.
-            case DELAYED -> job.dueNs - clock.nowNs() > (job.order == null ? TICK_NS : 2 * TICK_NS);
-            case WAITING -> !isRunning(job.id.group());
-            // A blocked job that stayed would have the retry before it read again at once.
-            case BLOCKED ->
-                !isRunning(job.id.group())
-                        || store.keyQueues()
-                                .blocker(job)
-                                .filter(first -> first.state == Job.State.DELAYED && isIdle(first))
-                                .isPresent();
-            case NEW, UNCONFIRMED, AVOIDING, UNCERTAIN, LEASED, DETACHED, CLOSED -> false;
-        };
-    }
-
-    private boolean isRunning(String group) {
-        return store.queue(group).hasAny(Job.State.LEASED, Job.State.DETACHED);
+        idleJobs.tick(mayUnload);
     }
 
     public long bytes() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.JobCopy;
@@ -289,6 +290,43 @@ class PagingTest extends JobFixture {
         paging.tick();
         assertThat(store.spilled()).isEqualTo(2);
         assertThat(store.all()).contains(due).doesNotContain(retry);
+    }
+
+    @Test
+    void shouldNotSearchTheSameJobsAgainWhileAGroupStarves() {
+        rules.backlogBytes = bytes(400);
+        IntStream.range(0, 100)
+                .forEach(i -> store.lease(admit(2, "$share/g" + i + "/j/#").get(0), SELF, 0));
+        Job running = admit(100, OTHER).get(0);
+        store.lease(running, SELF, 0);
+        spill(1, GROUP, JobStatus.NEW);
+        effects.memoryBytes = store.memory() / 2;
+        paging.tick();
+        store.lease(store.queue(OTHER).nextFor(SELF), SELF, 0);
+        store.complete(running, true);
+
+        assertThat(new Visits(paging).during(paging::tick))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(20));
+        assertThat(store.spilled()).isOne();
+
+        store.retry(store.queue(OTHER).jobs(State.LEASED).iterator().next(), JobStatus.NEW, false);
+        paging.tick();
+        assertThat(store.spilled()).as("after the last worker of a group has left").isEqualTo(100);
+    }
+
+    @Test
+    void shouldUnloadAnIdleJobForAStarvingGroupOnceTheDiskHasIt() {
+        spill(1, GROUP, JobStatus.NEW);
+        Job idle = store.admit(job(OTHER, JobStatus.NEW), JobStore.Entry.UNWRITTEN, false);
+        store.confirm(idle);
+        effects.memoryBytes = store.memory();
+        paging.tick();
+        assertThat(idle.isOpen()).isTrue();
+
+        store.writeRow(idle);
+        settle();
+        paging.tick();
+        assertThat(idle.isOpen()).isFalse();
     }
 
     @Test
