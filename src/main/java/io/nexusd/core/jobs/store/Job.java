@@ -22,6 +22,9 @@ public final class Job {
             ? one.id.source().compareTo(other.id.source())
             : Long.compare(one.id.number(), other.id.number());
 
+    static final Comparator<Job> FIRST_TO_EXPIRE =
+            Comparator.<Job>comparingLong(job -> job.message.expiresNs()).thenComparingLong(job -> job.serial);
+
     private static final int NOTE_ERROR_CHARS = 64 * 1024;
 
     /** See {@link Transition} for the ways between them. */

@@ -46,6 +46,9 @@ public final class JobStore {
     /** What the objects of an owned job take beyond its size in the backlog, which is that of a replica too. */
     private static final int OWNED_JOB_BYTES = 100;
 
+    /** The entry of a job among those with a lifetime. */
+    private static final int EXPIRY_BYTES = 40;
+
     /** The jobs that leave the memory in a few milliseconds. As many stay for the workers until a handover. */
     private static final int VACATE_JOBS = 2048;
 
@@ -787,11 +790,11 @@ public final class JobStore {
 
     /** To be called about once a second. */
     public void tick() {
-        if (table.expiring > 0) {
-            select(job -> job.state != State.LEASED && !job.status.hasLease() && isExpired(job))
-                    .forEach(job -> drop(job, Removal.EXPIRED));
+        for (Job job : table.expired()) {
+            if (job.state != State.LEASED && !job.status.hasLease()) {
+                drop(job, Removal.EXPIRED);
+            }
         }
-
         table.keyQueues.endHolds(clock.nowNs());
         purges.tick();
     }
@@ -886,7 +889,7 @@ public final class JobStore {
     }
 
     public boolean isExpired(Job job) {
-        return table.expiring > 0
+        return !table.expiring.isEmpty()
                 && job.message.expiresNs() != Envelope.NEVER
                 && job.message.expiresNs() - clock.nowNs() <= 0;
     }
@@ -920,6 +923,7 @@ public final class JobStore {
     public long memory() {
         return table.bytes
                 + (long) OWNED_JOB_BYTES * table.jobs.size()
+                + (long) EXPIRY_BYTES * table.expiring.size()
                 + table.errors.bytes()
                 + screening.bytes()
                 + table.keyQueues.indexBytes()

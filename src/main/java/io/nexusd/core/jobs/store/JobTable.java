@@ -9,11 +9,15 @@ import io.nexusd.model.Envelope;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobId;
 import io.nexusd.model.NodeId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** The jobs in memory, with their indexes and sizes. Each change of a state passes {@link #move}. Not thread-safe. */
@@ -34,8 +38,8 @@ final class JobTable {
 
     long failedBytes;
     long scheduledBytes;
-    /** The number of jobs with a lifetime. */
-    int expiring;
+    /** The jobs with a lifetime, by its end. */
+    final NavigableSet<Job> expiring = new TreeSet<>(Job.FIRST_TO_EXPIRE);
 
     /** The number of leased jobs. */
     int leased;
@@ -66,6 +70,9 @@ final class JobTable {
                 copy.group(),
                 group -> new GroupQueue(group, peers.clock().nowNs(), change -> scheduledBytes += change));
         count(job, 1);
+        if (job.message.expiresNs() != Envelope.NEVER) {
+            expiring.add(job);
+        }
         return job;
     }
 
@@ -74,6 +81,7 @@ final class JobTable {
         jobs.remove(job.id);
         job.owned.put(job.slot, null);
         count(job, -1);
+        expiring.remove(job);
         errors.release(job.status);
         job.message = null;
     }
@@ -84,7 +92,18 @@ final class JobTable {
         byPrincipal.add(job.principal, size);
         inheritedBytes += job.isInherited ? size : 0;
         queueOf(job).bytes += size;
-        expiring += job.message.expiresNs() == Envelope.NEVER ? 0 : sign;
+    }
+
+    /** The jobs whose lifetime has ended. */
+    List<Job> expired() {
+        List<Job> expired = new ArrayList<>();
+        for (Job job : expiring) {
+            if (job.message.expiresNs() - nowNs() > 0) {
+                break;
+            }
+            expired.add(job);
+        }
+        return expired;
     }
 
     GroupQueue queueOf(Job job) {

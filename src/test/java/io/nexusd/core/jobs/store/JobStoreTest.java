@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nexusd.bus.Storage.Table;
 import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.core.jobs.context.Removal;
 import io.nexusd.core.jobs.store.Job.State;
 import io.nexusd.model.Bytes;
 import io.nexusd.model.Envelope;
+import io.nexusd.model.Envelopes;
 import io.nexusd.model.JobCopy;
 import io.nexusd.model.JobHeaders;
 import io.nexusd.model.JobId;
@@ -27,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -225,5 +228,20 @@ class JobStoreTest extends JobFixture {
                                 states(to -> Stream.of(State.values()).anyMatch(from -> step.allows(from, to)))))
                 .collect(Collectors.joining());
         assertThat(Files.readString(Path.of("docs/internals/job-store.md"))).contains("```\n" + diagram + "```");
+    }
+
+    @Test
+    void shouldVisitOnlyTheJobsWhoseLifetimeHasEnded() {
+        admit(100, GROUP);
+        List<Job> expiring = IntStream.rangeClosed(1, 100)
+                .mapToObj(hours -> Envelopes.expiring("id", "j", nowNs + ns(hours * HOUR)))
+                .map(message -> admit(new JobCopy(GROUP, Packed.of(message.numbered(clock.next())), JobStatus.NEW)))
+                .toList();
+        store.lease(expiring.get(0), SELF, 0);
+        pass(2 * HOUR);
+
+        assertThat(new Visits(store).during(store::tick))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(20));
+        assertThat(expiring).filteredOn(job -> !job.isOpen()).containsExactly(expiring.get(1));
     }
 }
