@@ -28,6 +28,9 @@ public final class ClaimWaits {
     private final GroupTable groups;
     private final Map<String, Long> untilNsByGroup = new HashMap<>();
 
+    /** No wait of a group ends before this time. The groups of a member share their time, so few steps visit them. */
+    private long firstEndNs;
+
     /** The uncertain jobs whose workers repeat a rejection while others may still claim them. */
     private final Set<JobId> claimed = new HashSet<>();
 
@@ -47,7 +50,7 @@ public final class ClaimWaits {
             long untilNs = peers.refusedNs(member).orElse(peers.clock().nowNs()) + RETURN_NS;
             groups.all().stream()
                     .filter(group -> group.workersOn(member) > 0)
-                    .forEach(group -> untilNsByGroup.merge(group.key, untilNs, Math::max));
+                    .forEach(group -> await(group.key, untilNs));
         }
     }
 
@@ -55,10 +58,15 @@ public final class ClaimWaits {
     public void onRestart(int workers) {
         if (workers > 0) {
             long nowNs = peers.clock().nowNs();
-            groups.all().forEach(group -> untilNsByGroup.put(group.key, nowNs + RETURN_NS));
+            groups.all().forEach(group -> await(group.key, nowNs + RETURN_NS));
             formerWorkers = workers;
             orderedUntilNs = nowNs + JobStatus.DEFAULT_LEASE_MS * 1_000_000L;
         }
+    }
+
+    private void await(String group, long untilNs) {
+        firstEndNs = untilNsByGroup.isEmpty() ? untilNs : Math.min(firstEndNs, untilNs);
+        untilNsByGroup.merge(group, untilNs, Math::max);
     }
 
     /** The workers for which a restart would have to wait. */
@@ -78,7 +86,10 @@ public final class ClaimWaits {
         } else if (formerWorkers > 0 && groups.workers() >= formerWorkers) {
             orderedUntilNs = Math.min(orderedUntilNs, nowNs + CLAIM_NS);
         }
-        isOver |= untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0);
+        if (firstEndNs - nowNs <= 0) {
+            isOver |= untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0);
+            firstEndNs = untilNsByGroup.values().stream().reduce(Math::min).orElse(nowNs);
+        }
         if (isOver) {
             claimed.removeIf(job -> !awaits(job.group()));
         }

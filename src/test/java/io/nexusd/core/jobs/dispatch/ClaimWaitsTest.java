@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.cluster.TestPeers;
 import io.nexusd.core.jobs.DispatchFixture;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.core.jobs.store.Job;
 import io.nexusd.core.jobs.store.JobStore;
 import io.nexusd.model.JobStatus;
 import io.nexusd.proto.notes.Wire.GroupState;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,5 +123,27 @@ class ClaimWaitsTest extends DispatchFixture {
         pass(6 * SECOND);
         assertThat(waits.expire()).isTrue();
         assertThat(waits.bytes()).isEqualTo(48);
+    }
+
+    @Test
+    void shouldVisitNoGroupBeforeAWaitEnds() {
+        IntStream.range(0, 100).forEach(i -> group("$share/g" + i + "/j/#"));
+        waits.onRestart(1);
+        pass(6 * SECOND);
+        assertThat(new Visits(waits).during(waits::expire))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(10));
+    }
+
+    @Test
+    void shouldEndEachWaitAtItsOwnTime() {
+        group(OTHER);
+        waits.onRestart(2);
+        pass(SECOND);
+        addWorkerAtPeer();
+        waits.onLost(peer);
+        assertAfter(6 * SECOND, waits::expire);
+        assertThat(List.of(waits.awaits(GROUP), waits.awaits(OTHER))).containsExactly(true, false);
+        assertAfter(SECOND, waits::expire);
+        assertThat(waits.awaits(GROUP)).isFalse();
     }
 }
