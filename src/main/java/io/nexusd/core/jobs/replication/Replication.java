@@ -569,7 +569,7 @@ public final class Replication {
                     sync.isInTransit = false;
                     syncs.retarget(sync, null);
                 }
-                sync.partialCopies.remove(member);
+                sync.forgetPartialCopy(member);
             }
         }
     }

@@ -47,8 +47,11 @@ final class SegmentSync {
     /** The older jobs that the target lacks, or has with an earlier status. */
     private final BitSet missing = new BitSet(0);
 
-    /** The jobs of the former targets that had room for only some. They keep these jobs until the present target has them too. */
-    final Map<NodeId, BitSet> partialCopies = new HashMap<>(0);
+    /**
+     * The jobs of the former targets that had room for only some. They keep these jobs until the present target has
+     * them too. The map is immutable, so that the many segments without such a copy share the empty one.
+     */
+    Map<NodeId, BitSet> partialCopies = Map.of();
 
     /** Null while there is no target. */
     PeerLink target;
@@ -162,18 +165,28 @@ final class SegmentSync {
 
     /** Another node, or none, is about to become the target. */
     void notePartialCopy(PeerLink next) {
+        Map<NodeId, BitSet> copies = new HashMap<>(partialCopies);
         if (target != null && isCompared) {
             // The other nodes delete the jobs that the target has.
-            partialCopies.values().removeIf(copy -> !copy.intersects(missing()));
+            copies.values().removeIf(copy -> !copy.intersects(missing()));
             BitSet copy = segment.bodies();
             copy.andNot(missing());
             copy.andNot(unconfirmed);
             if (!missing().isEmpty() && !copy.isEmpty()) {
-                partialCopies.put(target.node, copy);
+                copies.put(target.node, copy);
             }
         }
+        partialCopies = Map.copyOf(copies);
         if (next != null) {
-            partialCopies.remove(next.node);
+            forgetPartialCopy(next.node);
+        }
+    }
+
+    void forgetPartialCopy(NodeId node) {
+        if (partialCopies.containsKey(node)) {
+            Map<NodeId, BitSet> copies = new HashMap<>(partialCopies);
+            copies.remove(node);
+            partialCopies = Map.copyOf(copies);
         }
     }
 

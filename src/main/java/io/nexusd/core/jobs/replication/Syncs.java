@@ -156,7 +156,7 @@ final class Syncs {
         if (isOwner(sync)) {
             sync.notePartialCopy(target);
         } else {
-            sync.partialCopies.clear();
+            sync.partialCopies = Map.of();
         }
         sync.target = target;
         sync.generation++;

@@ -206,4 +206,11 @@ class SyncsTest extends PartsFixture {
         syncs.onDigest(peer, digest(ending(sync)).build(), isAnswer);
         assertThat(sync.missing().cardinality()).isEqualTo(missing);
     }
+
+    @Test
+    void shouldAllocateNoMapOfPartialCopiesForASegmentThatHasNone() {
+        SegmentSync moved = owned();
+        syncs.retarget(moved, third);
+        assertThat(moved.partialCopies).isSameAs(owned().partialCopies);
+    }
 }
