@@ -9,14 +9,15 @@ import io.nexusd.proto.notes.Wire.Grant;
 import io.nexusd.proto.notes.Wire.Note;
 import io.nexusd.proto.notes.Wire.Pull;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -51,6 +52,9 @@ public final class Workers {
         /** Whether it takes at most {@link #SHARED_WINDOW} jobs, whatever its credit. */
         BooleanSupplier isCapped = () -> false;
 
+        /** Runs when it may have room for a further job. */
+        private Runnable onFreed = () -> {};
+
         int credit;
         int overdueHandlers;
         int leases;
@@ -66,6 +70,7 @@ public final class Workers {
 
         public void setCredit(int jobs) {
             credit = jobs;
+            onFreed.run();
         }
 
         public void onLeased(long lease, int jobBytes) {
@@ -77,6 +82,7 @@ public final class Workers {
         public void onLeaseEnded(int jobBytes) {
             leases--;
             bytes -= jobBytes;
+            onFreed.run();
         }
 
         public WorkerTerms terms() {
@@ -101,6 +107,18 @@ public final class Workers {
     /** The jobs of a group at one owner. */
     private record Source(String group, NodeId owner) {}
 
+    /** A source that has jobs. The offer with the lowest serial has waited longest. */
+    private static final class Offer {
+        private final Source source;
+        private final long serial;
+        private boolean expectsAnswer;
+
+        Offer(Source source, long serial) {
+            this.source = source;
+            this.serial = serial;
+        }
+    }
+
     /** An unanswered pull, and the credit that it has taken from each worker. */
     private record Pending(Map<Worker, Integer> reserved, long untilNs) {}
 
@@ -108,8 +126,14 @@ public final class Workers {
     private final JobPost post;
     private final Map<Long, Worker> byHandle = new HashMap<>();
     private final Map<String, List<Worker>> byGroup = new HashMap<>();
-    /** The sources that have jobs and are not being pulled from, the longest-waiting first, and whether each expects an answer. */
-    private final Map<Source, Boolean> offers = new LinkedHashMap<>();
+    /** By group and owner, the offers for which no pull has been sent. */
+    private final Map<String, Map<NodeId, Offer>> offers = new HashMap<>();
+
+    /** The offers that the next step visits. The others wait for credit, or for the answer to an earlier pull. */
+    private final Set<Offer> due = new TreeSet<>(Comparator.comparingLong(offer -> offer.serial));
+
+    /** The workers that may have got room for a job since the last step. */
+    private final Set<Worker> freed = new LinkedHashSet<>();
 
     private final Map<Source, Pending> pulls = new HashMap<>();
     private final Map<Worker, Integer> reserved = new HashMap<>();
@@ -120,6 +144,8 @@ public final class Workers {
     /** The sources among these that have done so twice in that time, and will probably have another job soon. */
     private final Set<Source> frequent = new HashSet<>();
 
+    private long lastSerial;
+
     public Workers(MeshClock clock, JobPost post) {
         this.clock = clock;
         this.post = post;
@@ -127,6 +153,7 @@ public final class Workers {
 
     void add(Worker worker) {
         byHandle.put(worker.handle, worker);
+        worker.onFreed = () -> freed.add(worker);
         worker.groups.forEach(group ->
                 byGroup.computeIfAbsent(group, key -> new ArrayList<>()).add(worker));
     }
@@ -139,6 +166,7 @@ public final class Workers {
         }
         worker.groups.forEach(group ->
                 byGroup.computeIfPresent(group, (key, all) -> all.remove(worker) && all.isEmpty() ? null : all));
+        worker.groups.forEach(this::wake);
         return worker.groups;
     }
 
@@ -151,14 +179,37 @@ public final class Workers {
     }
 
     public void onOffer(NodeId from, String group) {
-        offers.put(new Source(group, from), true);
+        offer(new Source(group, from)).expectsAnswer = true;
+    }
+
+    /** Adds an offer unless it is known, and makes it due. */
+    private Offer offer(Source source) {
+        Offer offer = offers.computeIfAbsent(source.group(), first -> new HashMap<>(2))
+                .computeIfAbsent(source.owner(), first -> new Offer(source, ++lastSerial));
+        due.add(offer);
+        return offer;
+    }
+
+    private Map<NodeId, Offer> offersOf(String group) {
+        return offers.getOrDefault(group, Map.of());
+    }
+
+    private void wake(String group) {
+        due.addAll(offersOf(group).values());
+    }
+
+    private void forget(Source source) {
+        offers.computeIfPresent(source.group(), (group, byOwner) -> {
+            byOwner.remove(source.owner());
+            return byOwner.isEmpty() ? null : byOwner;
+        });
     }
 
     public void onGrant(NodeId from, Grant grant) {
         Source source = new Source(grant.getGroup(), from);
-        release(pulls.remove(source));
+        endPull(source);
         if (grant.getMore()) {
-            offers.putIfAbsent(source, false);
+            offer(source);
         } else if (grant.getJobs().getMessagesCount() > 0) {
             Long earlierNs = emptiedNs.put(source, clock.nowNs());
             if (earlierNs != null && clock.nowNs() - earlierNs < WAIT_NS) {
@@ -171,7 +222,7 @@ public final class Workers {
     public void onReset(NodeId owner) {
         for (Source source : List.copyOf(pulls.keySet())) {
             if (source.owner().equals(owner)) {
-                release(pulls.remove(source));
+                endPull(source);
             }
         }
     }
@@ -179,7 +230,13 @@ public final class Workers {
     public void onDown(NodeId owner) {
         onReset(owner);
         emptiedNs.keySet().removeIf(source -> source.owner().equals(owner));
-        offers.keySet().removeIf(source -> source.owner().equals(owner));
+        List.copyOf(offers.keySet()).forEach(group -> forget(new Source(group, owner)));
+        due.removeIf(offer -> offer.source.owner().equals(owner));
+    }
+
+    private void endPull(Source source) {
+        release(pulls.remove(source));
+        wake(source.group());
     }
 
     private void release(Pending pull) {
@@ -187,6 +244,7 @@ public final class Workers {
             pull.reserved()
                     .forEach((worker, jobs) ->
                             reserved.computeIfPresent(worker, (same, all) -> all.equals(jobs) ? null : all - jobs));
+            freed.addAll(pull.reserved().keySet());
             pull.reserved().clear();
         }
     }
@@ -199,26 +257,34 @@ public final class Workers {
                 release(pull);
             }
         }
-        for (Iterator<Map.Entry<Source, Boolean>> all = offers.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<Source, Boolean> offer = all.next();
-            Source source = offer.getKey();
-            int jobs = pulls.containsKey(source) || isPaused.test(source.group()) ? 0 : reserve(source, nowNs);
-            if (offer.setValue(false) || jobs > 0) {
-                send(source, jobs, false);
-            }
-            if (jobs > 0 || of(source.group()).isEmpty()) {
-                all.remove();
-            }
-        }
+        freed.forEach(worker -> worker.groups.forEach(this::wake));
+        freed.clear();
+        due.removeIf(offer -> answer(offer, isPaused.test(offer.source.group()), nowNs));
         emptiedNs.values().removeIf(atNs -> nowNs - atNs >= WAIT_NS);
         frequent.removeIf(
                 source -> !emptiedNs.containsKey(source) || isPaused.test(source.group()) || pullAhead(source, nowNs));
         return !reserved.isEmpty();
     }
 
+    /** Pulls for an offer if the credit allows. Returns whether the offer needs no visit before its group is woken. */
+    private boolean answer(Offer offer, boolean isPaused, long nowNs) {
+        Source source = offer.source;
+        int jobs = isPaused || pulls.containsKey(source) ? 0 : reserve(source, nowNs);
+        if (offer.expectsAnswer || jobs > 0) {
+            offer.expectsAnswer = false;
+            send(source, jobs, false);
+        }
+        if (jobs > 0 || of(source.group()).isEmpty()) {
+            forget(source);
+            return true;
+        }
+        // No event tells that a pause has ended, or that a worker is no longer capped.
+        return !isPaused && of(source.group()).stream().noneMatch(worker -> worker.spreads);
+    }
+
     /** Pulls one job before its offer, for an idle worker that keeps credit for other owners. Returns whether it has. */
     private boolean pullAhead(Source source, long nowNs) {
-        if (pulls.containsKey(source) || offers.containsKey(source)) {
+        if (pulls.containsKey(source) || offersOf(source.group()).containsKey(source.owner())) {
             return false;
         }
         for (Worker worker : of(source.group())) {

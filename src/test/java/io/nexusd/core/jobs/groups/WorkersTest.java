@@ -3,11 +3,13 @@ package io.nexusd.core.jobs.groups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nexusd.core.jobs.JobFixture;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.WorkerTerms;
 import io.nexusd.proto.notes.Wire.Grant;
 import io.nexusd.proto.notes.Wire.Note;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -117,5 +119,19 @@ class WorkersTest extends JobFixture {
         assertThat(workers.choose(GROUP, second)).isEqualTo(worker);
         members.remove(2);
         assertThat(workers.choose(GROUP, worker)).isEqualTo(worker);
+    }
+
+    @Test
+    void shouldVisitOnlyTheOffersForWhichAWorkerHasGotCredit() {
+        pulled(one);
+        List<Workers.Worker> busy = IntStream.range(0, 100)
+                .mapToObj(i -> worker("$share/g" + i + "/j/#"))
+                .toList();
+        busy.forEach(each -> workers.onOffer(one, each.groups().getFirst()));
+        pulled(one);
+        busy.get(50).setCredit(2);
+
+        assertThat(new Visits(workers).during(() -> assertThat(pulled(one)).containsExactly(2)))
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(20));
     }
 }
