@@ -86,7 +86,7 @@ public final class ClaimWaits {
         } else if (formerWorkers > 0 && groups.workers() >= formerWorkers) {
             orderedUntilNs = Math.min(orderedUntilNs, nowNs + CLAIM_NS);
         }
-        if (firstEndNs - nowNs <= 0) {
+        if (!untilNsByGroup.isEmpty() && firstEndNs - nowNs <= 0) {
             isOver |= untilNsByGroup.values().removeIf(untilNs -> untilNs - nowNs <= 0);
             firstEndNs = untilNsByGroup.values().stream().reduce(Math::min).orElse(nowNs);
         }
