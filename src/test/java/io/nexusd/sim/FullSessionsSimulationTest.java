@@ -1,5 +1,6 @@
 package io.nexusd.sim;
 
+import static io.netty.handler.codec.mqtt.MqttConnectReturnCode.CONNECTION_ACCEPTED;
 import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -319,5 +320,23 @@ class FullSessionsSimulationTest {
 
         assertThat(sim.mqtt(0).connect("second").isSessionPresent()).isTrue();
         assertThat(sim.mqtt(0).connect("first").isSessionPresent()).isFalse();
+    }
+
+    @Test
+    void shouldEndOneSessionForEachNewClientOnANodeThatHasTakenSessionsOver() {
+        Simulation sim = mesh(2).set("mqtt.max-sessions", 2).up();
+        leaveSession(sim, 0, "first", "t");
+        leaveSession(sim, 0, "second", "t");
+        leaveSession(sim, 1, "third", "t");
+        leaveSession(sim, 1, "fourth", "t");
+        sim.node(1).stop();
+        sim.run(ofSeconds(30));
+
+        assertThat(sim.mqtt(0).connect("new").connectReturnCode()).isEqualTo(CONNECTION_ACCEPTED);
+        var anew = MqttDevice.session("new", ofSeconds(60)).cleanSession(true);
+        assertThat(sim.mqtt(0).connect(anew).connectReturnCode()).isEqualTo(CONNECTION_ACCEPTED);
+
+        assertThat(List.of("second", "third", "fourth"))
+                .allMatch(id -> sim.mqtt(0).connect(id).isSessionPresent());
     }
 }

@@ -3,6 +3,7 @@ package io.nexusd.frontend.mqtt;
 import io.nexusd.model.ClientIdPattern;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -19,12 +20,13 @@ final class SessionEviction {
         this.node = node;
     }
 
-    /** Ends the session that has been absent longest, if any is absent. */
-    void makeRoomForSession(Collection<ClientSession> sessions) {
+    /** Ends the session that has been absent longest; false if none may end. */
+    boolean makeRoomForSession(Collection<ClientSession> sessions) {
         long nowNs = System.nanoTime();
-        absent(sessions)
-                .max(Comparator.comparingLong(session -> nowNs - session.sinceNs()))
-                .ifPresent(session -> end(session, "a new client needs its place (mqtt.max-sessions)"));
+        Optional<ClientSession> longest =
+                absent(sessions).max(Comparator.comparingLong(session -> nowNs - session.sinceNs()));
+        longest.ifPresent(session -> end(session, "a new client needs its place (mqtt.max-sessions)"));
+        return longest.isPresent();
     }
 
     /** Ends the absent session with the largest backlog, if sessions have used up their share of the disk. */

@@ -157,15 +157,8 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
             });
         }
         boolean isPresent = known != null && !known.hasEnded();
-        int limit = node.settings().mqtt().maxSessions();
-        if (!isPresent && !connection.isClosed() && held.size() >= limit) {
-            eviction.makeRoomForSession(held.opened());
-        }
-        if (!isPresent && held.size() >= limit) {
-            connection.fail(
-                    Reason.QUOTA_EXCEEDED,
-                    "this node has " + limit
-                            + " sessions, as many as are allowed (mqtt.max-sessions); use another node");
+        if (known == null && !connection.isClosed()) {
+            findPlace(connection);
         }
         if (isPresent) {
             known.setTitle(epoch);
@@ -177,6 +170,20 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
         }
         if (!connection.isClosed()) {
             connection.accept(held.get(epoch.getKey()), isPresent, wasStored);
+        }
+    }
+
+    /**
+     * Refuses a new client id unless a place is free, or an absent session gives up its place. One place is enough even
+     * above the limit, where a node is after it has taken over the sessions of another node.
+     */
+    private void findPlace(Connection connection) {
+        int limit = node.settings().mqtt().maxSessions();
+        if (held.size() >= limit && !eviction.makeRoomForSession(held.opened())) {
+            connection.fail(
+                    Reason.QUOTA_EXCEEDED,
+                    "this node has " + limit
+                            + " sessions, as many as are allowed (mqtt.max-sessions); use another node");
         }
     }
 
