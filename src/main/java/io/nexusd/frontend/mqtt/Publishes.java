@@ -15,7 +15,9 @@ import io.nexusd.model.Topic;
 import io.nexusd.security.Usage;
 import io.nexusd.telemetry.Spans;
 import io.vertx.core.Future;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,16 +51,19 @@ final class Publishes {
         private final List<Answer> answers = new ArrayList<>();
         private final List<Spans.Span> spans = new ArrayList<>();
         private long bytes;
+        /** Null until the burst has ended. */
+        private Future<Routing.Published> routed;
     }
 
     private final Connection connection;
     private final ClientSession session;
     private final MqttNode node;
     private final Map<Long, String> aliases = new HashMap<>(2);
+    /** The bursts that have ended, the oldest first. */
+    private final Deque<Burst> unanswered = new ArrayDeque<>(1);
     /** Null between bursts. */
     private Burst burst;
 
-    private Future<?> answered = Future.succeededFuture();
     private long received;
     private long unroutedBytes;
     private int unacknowledged;
@@ -253,25 +258,35 @@ final class Publishes {
         if (sent == null) {
             return;
         }
-        Future<Routing.Published> routed = sent.messages.isEmpty()
+        sent.routed = sent.messages.isEmpty()
                 ? Future.succeededFuture(new Routing.Published(List.of(), List.of()))
                 : route(sent.messages);
-        answered = answered.transform(earlier -> routed)
-                .andThen(result -> sent.spans.forEach(Spans.Span::end))
-                .andThen(result -> {
-                    if (result.succeeded()) {
-                        answer(sent, result.result());
-                    } else {
-                        // The client repeats these packets, which must not count as duplicates.
-                        sent.answers.stream()
-                                .filter(answer -> answer.qos() == 2 && answer.index() >= 0)
-                                .forEach(answer -> {
-                                    session.unreleased().remove(answer.packetId());
-                                    store(sent, answer, false);
-                                });
-                        connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
-                    }
-                });
+        unanswered.add(sent);
+        sent.routed.onComplete(result -> answerRouted());
+    }
+
+    /** A chain of futures would overflow the stack, because thousands of routed bursts can wait behind a slow one. */
+    private void answerRouted() {
+        while (!unanswered.isEmpty() && unanswered.element().routed.isComplete()) {
+            Burst sent = unanswered.remove();
+            sent.spans.forEach(Spans.Span::end);
+            if (sent.routed.succeeded()) {
+                answer(sent, sent.routed.result());
+            } else {
+                onNotRouted(sent);
+            }
+        }
+    }
+
+    /** The client repeats these packets, which must not count as duplicates. */
+    private void onNotRouted(Burst sent) {
+        for (Answer answer : sent.answers) {
+            if (answer.qos() == 2 && answer.index() >= 0) {
+                session.unreleased().remove(answer.packetId());
+                store(sent, answer, false);
+            }
+        }
+        connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
     }
 
     private Future<Routing.Published> route(List<Envelope> messages) {

@@ -14,30 +14,27 @@ import io.nexusd.testkit.LiveFile;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryContext;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A daemon in this process, whose router fails one request. */
+/** A daemon in this process, whose router fails or delays one request. */
 class FailedRoutingTest {
+    private static final String PING = "c000";
+    private static final int PUBLISH_QOS_1 = 0x32;
     private static final int PUBLISH_QOS_2 = 0x34;
     private static final int DUP = 0x08;
 
     @Test
     void shouldRouteTheRepetitionOfAQos2PacketThatWasNotRouted(@TempDir Path dir) throws Exception {
         int port = FreePort.tcp();
-        Path config = LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), 0, 0)
-                .set("mqtt.bind", "127.0.0.1")
-                .set("mqtt.port", port)
-                .write()
-                .path();
-        var loaded =
-                (LoadResult.Loaded) ConfigLoader.parse(new String[] {"--config", config.toString()}, Map.of(), dir);
-        Node node = await(Node.start(loaded.config())
-                .onSuccess(started -> failFirstPublish(Vertx.currentContext().owner())));
+        Node node = start(dir, port, FailedRoutingTest::fail);
         String message = text("a/b") + "0007" + "01";
         try (RawClient subscriber = new RawClient(port);
                 RawClient first = new RawClient(port);
@@ -66,15 +63,61 @@ class FailedRoutingTest {
         }
     }
 
-    private static void failFirstPublish(Vertx vertx) {
-        AtomicBoolean hasFailed = new AtomicBoolean();
+    @Test
+    void shouldAnswerThousandsOfPublishesThatHaveWaitedBehindOne(@TempDir Path dir) throws Exception {
+        int port = FreePort.tcp();
+        CompletableFuture<Void> isDue = new CompletableFuture<>();
+        Node node = start(dir, port, after(isDue, DeliveryContext::next));
+        try (RawClient client = RawClient.connected(port, connect3("sensor", true))) {
+            client.send(packet(PUBLISH_QOS_1, text("a") + "0001"));
+            for (int i = 0; i < 2500; i++) {
+                // The answer to the ping shows that the node has read the message by itself.
+                assertThat(client.send(packet(0x30, text("a")) + PING).read()).isEqualTo("d0");
+            }
+            assertThat(client.send(packet(PUBLISH_QOS_1, text("a") + "0002") + PING)
+                            .read())
+                    .isEqualTo("d0");
+
+            isDue.complete(null);
+
+            assertThat(client.read()).isEqualTo("400001");
+            assertThat(client.read()).isEqualTo("400002");
+        } finally {
+            await(node.stop());
+        }
+    }
+
+    private static Node start(Path dir, int port, Consumer<DeliveryContext<?>> onFirstPublish) throws Exception {
+        Path config = LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), 0, 0)
+                .set("mqtt.bind", "127.0.0.1")
+                .set("mqtt.port", port)
+                .write()
+                .path();
+        var loaded =
+                (LoadResult.Loaded) ConfigLoader.parse(new String[] {"--config", config.toString()}, Map.of(), dir);
+        return await(Node.start(loaded.config())
+                .onSuccess(started -> intercept(Vertx.currentContext().owner(), onFirstPublish)));
+    }
+
+    private static void intercept(Vertx vertx, Consumer<DeliveryContext<?>> onFirstPublish) {
+        AtomicBoolean hasSeen = new AtomicBoolean();
         vertx.eventBus().addInboundInterceptor(delivery -> {
-            if (delivery.message().address().equals(Routing.PUBLISH.name()) && !hasFailed.getAndSet(true)) {
-                ((Completable<?>) delivery.body()).fail("the router is not there");
+            if (delivery.message().address().equals(Routing.PUBLISH.name()) && !hasSeen.getAndSet(true)) {
+                onFirstPublish.accept(delivery);
             } else {
                 delivery.next();
             }
         });
+    }
+
+    private static Consumer<DeliveryContext<?>> after(
+            CompletableFuture<Void> isDue, Consumer<DeliveryContext<?>> action) {
+        return delivery ->
+                Future.fromCompletionStage(isDue, Vertx.currentContext()).onSuccess(due -> action.accept(delivery));
+    }
+
+    private static void fail(DeliveryContext<?> delivery) {
+        ((Completable<?>) delivery.body()).fail("the router is not there");
     }
 
     private static <T> T await(Future<T> future) throws Exception {
