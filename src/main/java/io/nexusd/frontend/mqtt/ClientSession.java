@@ -10,6 +10,7 @@ import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
+import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +33,7 @@ final class ClientSession {
     /** The ids of the client's QoS 2 packets that it has not released. */
     private final Set<Integer> unreleased = new HashSet<>(2);
 
+    private Future<?> earlierPublishes = Future.succeededFuture();
     private Title epoch;
     private Caller caller;
     /** Null while the client is away. */
@@ -287,6 +289,17 @@ final class ClientSession {
     /** Has the present state of a QoS 2 packet of the client stored. */
     void storeReceived(int packetId) {
         journal.onPartChanged(SessionSource.slotOfReceived(packetId));
+    }
+
+    /** Completes when the router has accepted or refused the QoS 2 packets of the connections that have ended. */
+    Future<?> earlierPublishes() {
+        return earlierPublishes;
+    }
+
+    void addEarlierPublishes(Future<?> decided) {
+        if (!decided.isComplete()) {
+            earlierPublishes = earlierPublishes.isComplete() ? decided : Future.join(earlierPublishes, decided);
+        }
     }
 
     SessionServices services() {

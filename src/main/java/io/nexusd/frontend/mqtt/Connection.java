@@ -156,12 +156,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
         writer.connAck(isContinued);
         granted.onConnected(this, caller);
+        awaitEarlierPublishes();
         proceed();
         if (wire.isGone()) {
             while (!early.isEmpty() && wire.isReading()) {
                 read(early.remove());
             }
             close(Reason.UNSPECIFIED, "");
+        }
+    }
+
+    /** The repetition of a QoS 2 packet would be confirmed as a duplicate, although its original may yet be refused. */
+    private void awaitEarlierPublishes() {
+        if (!session.earlierPublishes().isComplete()) {
+            wire.pause(Wire.Pause.EARLIER_PUBLISHES);
+            session.earlierPublishes()
+                    .onComplete(decided -> node.later(() -> wire.resume(Wire.Pause.EARLIER_PUBLISHES)));
         }
     }
 
@@ -367,6 +377,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (session != null) {
             node.meters().connections.decrementAndGet();
             publishes.flush();
+            session.addEarlierPublishes(publishes.qos2Decided());
             session.onDisconnected(expiryNs(), will(), willDelayNs(), timedOutAfterNs);
         }
     }

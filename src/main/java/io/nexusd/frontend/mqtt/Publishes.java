@@ -15,6 +15,7 @@ import io.nexusd.model.Topic;
 import io.nexusd.security.Usage;
 import io.nexusd.telemetry.Spans;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,6 +51,7 @@ final class Publishes {
         private final List<Envelope> messages = new ArrayList<>();
         private final List<Answer> answers = new ArrayList<>();
         private final List<Spans.Span> spans = new ArrayList<>();
+        private final Promise<Void> answered = Promise.promise();
         private long bytes;
         /** Null until the burst has ended. */
         private Future<Routing.Published> routed;
@@ -275,7 +277,17 @@ final class Publishes {
             } else {
                 onNotRouted(sent);
             }
+            sent.answered.complete();
         }
+    }
+
+    /** Completes when the session has the ids of only those flushed QoS 2 packets that the router has accepted. */
+    Future<Void> qos2Decided() {
+        return unanswered.reversed().stream()
+                .filter(sent -> sent.answers.stream().anyMatch(answer -> answer.qos() == 2))
+                .findFirst()
+                .map(sent -> sent.answered.future())
+                .orElseGet(Future::succeededFuture);
     }
 
     /** The client repeats these packets, which must not count as duplicates. */

@@ -34,6 +34,8 @@ final class Wire extends ChannelInboundHandlerAdapter {
         /** A packet was refused, and the connection ends when the earlier ones are answered. */
         REFUSAL,
         PUBLISHES,
+        /** The router has yet to accept or refuse QoS 2 packets of an earlier connection. */
+        EARLIER_PUBLISHES,
         /** The principal has reached its publish rate. */
         RATE,
         UNREAD_ANSWERS
@@ -173,10 +175,7 @@ final class Wire extends ChannelInboundHandlerAdapter {
 
     /** The time for which the client has sent nothing although this side would have read it, or has not read its answers. */
     long silentNs(long nowNs) {
-        boolean isHeldBack = pauses.contains(Pause.REQUEST)
-                || pauses.contains(Pause.REFUSAL)
-                || pauses.contains(Pause.PUBLISHES)
-                || pauses.contains(Pause.RATE);
+        boolean isHeldBack = pauses.size() > (pauses.contains(Pause.UNREAD_ANSWERS) ? 1 : 0);
         return isHeldBack ? 0 : nowNs - heardNs;
     }
 

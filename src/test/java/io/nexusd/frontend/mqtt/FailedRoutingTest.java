@@ -87,6 +87,33 @@ class FailedRoutingTest {
         }
     }
 
+    @Test
+    void shouldConfirmNoRepetitionBeforeTheOutcomeOfItsOriginal(@TempDir Path dir) throws Exception {
+        int port = FreePort.tcp();
+        CompletableFuture<Void> isDue = new CompletableFuture<>();
+        Node node = start(dir, port, after(isDue, FailedRoutingTest::fail));
+        String message = text("a/b") + "0007" + "01";
+        try (RawClient subscriber = RawClient.connected(port, connect3("subscriber", true));
+                RawClient first = RawClient.connected(port, connect3("publisher", false));
+                RawClient second = new RawClient(port);
+                RawClient third = new RawClient(port)) {
+            subscriber.send(packet(0x82, "0001" + text("a/#") + "00")).read();
+            assertThat(first.send(packet(PUBLISH_QOS_2, message) + PING).read()).isEqualTo("d0");
+            assertThat(second.send(connect3("publisher", false)).read()).isEqualTo("200100");
+            third.send(connect3("publisher", false) + packet(PUBLISH_QOS_2 | DUP, message));
+            assertThat(third.read()).isEqualTo("200100");
+
+            isDue.complete(null);
+
+            assertThat(third.read()).isEqualTo("500007");
+            third.send(packet(0x30, text("a/end")));
+            assertThat(subscriber.read()).isEqualTo("30" + text("a/b") + "01");
+            assertThat(subscriber.read()).isEqualTo("30" + text("a/end"));
+        } finally {
+            await(node.stop());
+        }
+    }
+
     private static Node start(Path dir, int port, Consumer<DeliveryContext<?>> onFirstPublish) throws Exception {
         Path config = LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), 0, 0)
                 .set("mqtt.bind", "127.0.0.1")
