@@ -39,6 +39,7 @@ final class HttpExchange implements Admission.Refuser {
     private final HttpServerResponse response;
     private final Context loop = Vertx.currentContext();
     private Caller caller;
+    private boolean isForStream;
     private boolean isAnswered;
 
     HttpExchange(HttpServerRequest request) {
@@ -57,6 +58,11 @@ final class HttpExchange implements Admission.Refuser {
 
     void setCaller(Caller admitted) {
         caller = admitted;
+    }
+
+    /** Sets whether an EventSource can read the route. Any other client takes the status 200 for a success. */
+    void setForStream(boolean isSo) {
+        isForStream = isSo;
     }
 
     /** Returns a header, which is UTF-8 where it is no ASCII; empty if there is none. */
@@ -151,7 +157,7 @@ final class HttpExchange implements Admission.Refuser {
         if (problem.code() == GrpcStatus.UNAUTHENTICATED) {
             put("www-authenticate", "Bearer");
         } else if (problem.code() == GrpcStatus.UNAVAILABLE) {
-            if (acceptsEvents()) {
+            if (isForStream && acceptsEvents()) {
                 // An EventSource tries again after the end of a stream, but never after another status.
                 end(200, ServerSentEvents.MEDIA_TYPE, SseWriter.unavailable(problem));
                 return;

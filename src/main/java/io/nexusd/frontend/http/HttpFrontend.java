@@ -156,6 +156,7 @@ public final class HttpFrontend {
                     SafeText.excerpt(request.method().name()) + " is not possible here; use " + methods));
             return;
         }
+        exchange.setForStream(HttpRoutes.isStream(route.get()));
         if (draining) {
             exchange.closing().refuse(Problem.of(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING));
             return;

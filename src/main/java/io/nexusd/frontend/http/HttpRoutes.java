@@ -12,6 +12,7 @@ import io.nexusd.transport.EventLoops;
 import io.nexusd.transport.grpc.Admission;
 import io.nexusd.transport.http.Problem;
 import io.nexusd.transport.http.Router;
+import io.nexusd.transport.http.Router.Route;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -48,6 +49,8 @@ final class HttpRoutes {
 
     /** What libraries for Server-Sent Events add to a URL, against caches and for old browsers. */
     private static final Set<String> LIBRARY_PARAMETERS = Set.of("", "_", "r", "evs_buffer_size_limit", "evs_preamble");
+
+    private static final Set<String> STREAM_PATHS = Set.of("/v1/subscribe", "/v1/watch", "/v1/jobs/{id}");
 
     /** Serves a request, whose topic is empty for a path without one. It may throw a {@link GrpcStatusException} before it answers. */
     @FunctionalInterface
@@ -98,6 +101,11 @@ final class HttpRoutes {
                 .add(HttpMethod.GET, "/v1/peers", Requirement.READ_TOPICS, this::peers)
                 .add(HttpMethod.GET, "/v1/ws", Requirement.IDENTITY, webSockets::open)
                 .add(HttpMethod.GET, "/v1/openapi.json", Requirement.NONE, HttpRoutes::description);
+    }
+
+    /** Whether an EventSource can read a route. It sends only GET. */
+    static boolean isStream(Route<Handler> route) {
+        return route.method() == HttpMethod.GET && STREAM_PATHS.contains(route.path());
     }
 
     private void publish(HttpExchange exchange, String topic) {

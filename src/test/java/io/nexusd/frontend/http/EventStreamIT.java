@@ -6,6 +6,11 @@ import com.google.protobuf.ByteString;
 import io.nexusd.proto.sidecar.PublishRequest;
 import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -162,6 +167,27 @@ class EventStreamIT {
             publish("d", 1, 2);
             assertThat(stream.awaitPayloads(2)).isEqualTo(payloads("d", 1, 2));
             assertThat(old.awaitPayloads(2)).isEqualTo(payloads("d", 1, 2));
+        }
+    }
+
+    @Test
+    void shouldNotAnswerARefusedPublishLikeAStream() throws IOException, InterruptedException {
+        try (TestDaemon node = TestDaemon.onLoopback("event-stream-refusal")
+                        .environment("NEXUSD_JOBS_GROUPS", "w/jobs")
+                        .environment("NEXUSD_JOBS_MIN_COPIES", "2")
+                        .start()
+                        .awaitReady();
+                HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest publish = HttpRequest.newBuilder(
+                            URI.create("http://127.0.0.1:" + node.appPort() + "/v1/publish/jobs?require_job"))
+                    .header("Accept", "application/json, text/event-stream")
+                    .POST(HttpRequest.BodyPublishers.ofString("1"))
+                    .build();
+
+            HttpResponse<String> refused = http.send(publish, HttpResponse.BodyHandlers.ofString());
+
+            assertThat(refused.body()).contains("UNAVAILABLE");
+            assertThat(refused.statusCode()).isEqualTo(503);
         }
     }
 }
