@@ -172,7 +172,7 @@ final class WebSocketSession implements OpenCall {
             ref = request.remove("ref");
             serve(request, ref, message.length());
         } catch (GrpcStatusException e) {
-            fail(ref, e);
+            countUntil(fail(ref, e), message.length());
         }
     }
 
@@ -291,24 +291,37 @@ final class WebSocketSession implements OpenCall {
         }
     }
 
-    /** Sends the answer to a request. Until the client has read it, the request counts as unanswered. */
     private void answer(String type, Object ref, int bytes, Future<JsonObject> answer) {
+        countUntil(
+                answer.transform(result -> result.succeeded()
+                        ? send(event(type, ref).mergeIn(result.result()))
+                        : fail(ref, result.cause())),
+                bytes);
+    }
+
+    /** Sends the last event of a subscription, which may be the only answer to its request. */
+    Future<Void> sendEnd(JsonObject event) {
+        String text = event.encode();
+        Future<Void> sent = sendText(text);
+        countUntil(sent, text.length());
+        return sent;
+    }
+
+    /** Counts a request as unanswered until its answer or its refusal has left this process. */
+    private void countUntil(Future<Void> sent, int bytes) {
         unanswered++;
         unansweredBytes += bytes + REQUEST_BYTES;
         messages.holdUnanswered(unansweredBytes);
         pauseIfBehind();
-        answer.transform(result -> result.succeeded()
-                        ? send(event(type, ref).mergeIn(result.result()))
-                        : fail(ref, result.cause()))
-                .onComplete(sent -> {
-                    unanswered--;
-                    unansweredBytes -= bytes + REQUEST_BYTES;
-                    messages.holdUnanswered(unansweredBytes);
-                    if (isPaused && !isBehind()) {
-                        isPaused = false;
-                        socket.resume();
-                    }
-                });
+        sent.onComplete(result -> {
+            unanswered--;
+            unansweredBytes -= bytes + REQUEST_BYTES;
+            messages.holdUnanswered(unansweredBytes);
+            if (isPaused && !isBehind()) {
+                isPaused = false;
+                socket.resume();
+            }
+        });
     }
 
     private void pauseIfBehind() {

@@ -109,7 +109,7 @@ final class WebSocketSubscription implements EventWriter {
         }
         JsonObject event = WebSocketSession.event("end", ref);
         reason.ifPresent(problem -> event.put("problem", Problem.of(problem).toJson()));
-        Future<Void> sent = session.send(event);
+        Future<Void> sent = session.sendEnd(event);
         closed();
         return sent;
     }

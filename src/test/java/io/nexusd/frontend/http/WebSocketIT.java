@@ -1,6 +1,7 @@
 package io.nexusd.frontend.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.nexusd.client.ForeignSubscription;
@@ -17,10 +18,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** WebSockets on the application port, with the client of the JDK. */
 @ExtendWith(ShowLogs.class)
@@ -51,9 +56,13 @@ class WebSocketIT {
         private volatile int closeCode;
 
         Client() {
+            this(daemon);
+        }
+
+        Client(TestDaemon node) {
             socket = HttpClient.newHttpClient()
                     .newWebSocketBuilder()
-                    .buildAsync(URI.create("ws://127.0.0.1:" + daemon.appPort() + "/v1/ws"), this)
+                    .buildAsync(URI.create("ws://127.0.0.1:" + node.appPort() + "/v1/ws"), this)
                     .join();
         }
 
@@ -217,6 +226,32 @@ class WebSocketIT {
                     .anyMatch(text -> text.contains("'topik'"))
                     .anyMatch(text -> text.contains("a//b"))
                     .anyMatch(text -> text.contains("payload_follows"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'type': 'publish', 'topik': 'a'", "'type': 'subscribe', 'topics': ['a//b']"})
+    void shouldStopReadingAClientThatDoesNotReadItsRefusals(String fields) {
+        String request = "{" + fields.replace('\'', '"') + ", \"ref\": \"" + "r".repeat(50_000) + "\"}";
+        WebSocket socket = HttpClient.newHttpClient()
+                .newWebSocketBuilder()
+                .buildAsync(URI.create("ws://127.0.0.1:" + daemon.appPort() + "/v1/ws"), new WebSocket.Listener() {
+                    @Override
+                    public void onOpen(WebSocket opened) {
+                        // The default would ask for a message.
+                    }
+                })
+                .join();
+        try {
+            // This is far more than the buffers of the two sockets hold.
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 1500; i++) {
+                            socket.sendText(request, true).get(3, TimeUnit.SECONDS);
+                        }
+                    })
+                    .isInstanceOf(TimeoutException.class);
+        } finally {
+            socket.abort();
         }
     }
 
