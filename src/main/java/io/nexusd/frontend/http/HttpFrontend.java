@@ -69,7 +69,7 @@ public final class HttpFrontend {
                         new StateRoutes(state, admission, encoder, rules));
     }
 
-    /** Refuses new requests, and closes WebSockets as soon as their subscriptions have ended. */
+    /** Refuses new requests, and closes WebSockets once they have neither subscriptions nor open requests. */
     public void drain() {
         draining = true;
         webSockets.drain();

@@ -126,10 +126,14 @@ final class WebSocketSession implements OpenCall {
         close(POLICY_VIOLATION, reason);
     }
 
-    /** Closes the socket once it has no subscription; those of a draining node end by themselves. */
     void drain() {
         draining = true;
-        if (subscriptions.isEmpty()) {
+        closeIfDrained();
+    }
+
+    /** Subscriptions of a draining node end by themselves. A publisher without its answers would have to repeat. */
+    private void closeIfDrained() {
+        if (draining && subscriptions.isEmpty() && unanswered == 0) {
             close(GOING_AWAY, new GrpcStatusException(GrpcStatus.UNAVAILABLE, StatusTexts.DRAINING));
         }
     }
@@ -151,7 +155,7 @@ final class WebSocketSession implements OpenCall {
         if (isOver) {
             return;
         }
-        Object ref = null;
+        Object ref = awaitsPayload == null ? null : refOfPayload;
         try {
             if (!isText) {
                 onPayload(message);
@@ -286,9 +290,7 @@ final class WebSocketSession implements OpenCall {
     /** A subscription has ended. */
     void ended(WebSocketSubscription subscription) {
         subscriptions.remove(subscription);
-        if (draining) {
-            drain();
-        }
+        closeIfDrained();
     }
 
     private void answer(String type, Object ref, int bytes, Future<JsonObject> answer) {
@@ -321,6 +323,7 @@ final class WebSocketSession implements OpenCall {
                 isPaused = false;
                 socket.resume();
             }
+            closeIfDrained();
         });
     }
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(ShowLogs.class)
 class WebSocketIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final int GOING_AWAY = 1001;
 
     private static TestDaemon daemon;
 
@@ -226,6 +227,34 @@ class WebSocketIT {
                     .anyMatch(text -> text.contains("'topik'"))
                     .anyMatch(text -> text.contains("a//b"))
                     .anyMatch(text -> text.contains("payload_follows"));
+        }
+    }
+
+    @Test
+    void shouldAnswerEachPublishBeforeItClosesForADrain() {
+        try (TestDaemon node = TestDaemon.onLoopback("web-socket-drain").start().awaitReady();
+                Client silent = new Client(node);
+                Client idle = new Client(node);
+                Client publisher = new Client(node)) {
+            silent.send("{'type': 'subscribe', 'topics': ['a'], 'ack_mode': 'explicit'}");
+            String subscription = silent.json(0).getString("subscription_id");
+            publisher.send(
+                    "{'type': 'publish', 'ref': 1, 'topic': 'a', 'wait_for': 'delivered', 'wait_timeout_ms': 60000}");
+            long delivery = silent.json(1).getLong("delivery_id");
+
+            node.terminate();
+            await().atMost(LIMIT).until(() -> idle.closeCode == GOING_AWAY);
+            assertThat(publisher.closeCode).isZero();
+            publisher.send("{'type': 'publish', 'ref': 2, 'topic': 'a', 'payload_follows': true}");
+            publisher.socket.sendBinary(ByteBuffer.allocate(1), true).join();
+            assertThat(publisher.json(0).getMap()).containsEntry("type", "error").containsEntry("ref", 2);
+            silent.send(
+                    "{'type': 'ack', 'subscription_id': '" + subscription + "', 'delivery_ids': [" + delivery + "]}");
+
+            assertThat(publisher.json(1).getMap())
+                    .containsEntry("type", "published")
+                    .containsEntry("ref", 1);
+            await().atMost(LIMIT).until(() -> publisher.closeCode == GOING_AWAY);
         }
     }
 
