@@ -13,6 +13,7 @@ import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -294,6 +295,32 @@ class FullSessionsSimulationTest {
                 .isTrue();
         assertThat(sim.node(0).metric("nexusd_mqtt_sessions_evicted_total")).isBetween(1.0, 39.0);
         assertGets(sim, 0, durable("index", "u"), 1);
+    }
+
+    @Test
+    void shouldEndNoFurtherSessionBeforeASlowDiskHasFreedTheRoomOfOne() {
+        Simulation sim = mesh(1).declare("a", "a").declare("b", "b").up();
+        GrpcClient publisher = sim.node(0).client();
+        for (int device = 0; device < 6; device++) {
+            leaveSession(sim, 0, "valve-" + device, "t/" + device);
+            for (int i = 0; i < 100; i++) {
+                assertThat(refusal(publisher, "t/" + device, PADDING)).isEmpty();
+            }
+        }
+        // The share of the sessions shrinks with the room that jobs leave.
+        while (refusal(publisher, "a", PADDING.repeat(10)).isEmpty()) {
+            sim.run(ofSeconds(1));
+        }
+        DoubleSupplier evicted = () -> sim.node(0).metric("nexusd_mqtt_sessions_evicted_total");
+        assertThat(evicted.getAsDouble()).isZero();
+        sim.node(0).disk().setLatency(ofSeconds(1));
+
+        while (evicted.getAsDouble() == 0) {
+            assertThat(refusal(publisher, "b", PADDING.repeat(10))).isEmpty();
+            sim.run(ofSeconds(10));
+        }
+
+        assertThat(evicted.getAsDouble()).isOne();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.nexusd.frontend.mqtt;
 
 import io.nexusd.model.ClientIdPattern;
+import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
@@ -15,6 +16,8 @@ final class SessionEviction {
     private static final int SMALL_DIVISOR = 1024;
 
     private final MqttNode node;
+    /** The share counts as full until this commit has ended, even if the last session has made enough room. */
+    private Future<Void> lastDeletion = Future.succeededFuture();
 
     SessionEviction(MqttNode node) {
         this.node = node;
@@ -31,14 +34,18 @@ final class SessionEviction {
 
     /** Ends the absent session with the largest backlog, if sessions have used up their share of the disk. */
     void makeRoomOnDisk(Collection<ClientSession> sessions) {
-        if (node.sessions().store().isShareFull()) {
+        if (lastDeletion.isComplete() && node.sessions().store().isShareFull()) {
             long smallBytes = node.settings().data().maxBytes() / SMALL_DIVISOR;
             absent(sessions)
                     .max(Comparator.comparingLong(session -> session.filters().heldBytes()))
                     .filter(session -> session.filters().heldBytes() >= smallBytes)
-                    .ifPresent(
-                            session -> end(session, "sessions have filled their share of the disk (data.max-bytes)"));
+                    .ifPresent(this::endForDisk);
         }
+    }
+
+    private void endForDisk(ClientSession session) {
+        end(session, "sessions have filled their share of the disk (data.max-bytes)");
+        lastDeletion = node.sessions().store().committed();
     }
 
     private static Stream<ClientSession> absent(Collection<ClientSession> sessions) {
