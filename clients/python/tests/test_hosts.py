@@ -13,6 +13,7 @@ import textwrap
 import threading
 import time
 import unittest
+from collections.abc import Callable
 from pathlib import Path
 from unittest import mock
 
@@ -20,6 +21,7 @@ from google.protobuf import descriptor_pool
 from support import LIMIT_S, Relay, new_topic, until
 
 import nexusd
+from nexusd import _waiting
 
 _FORKING = """
     import multiprocessing, nexusd
@@ -287,6 +289,30 @@ class HostTest(unittest.TestCase):
                 print(client.statistics.confirmed)
         """)
         self.assertEqual(output, "2\n")
+
+    def test_wakes_a_waiter_also_if_a_signal_handler_interrupts_that(self) -> None:
+        for wake in (_waiting.Signal.wake_one, _waiting.Signal.wake_all, lambda each: each.wake_together([each])):
+            with self.subTest(wake.__name__):
+                self.assert_wakes_despite_an_interruption(wake)
+
+    def assert_wakes_despite_an_interruption(self, wake: Callable[[_waiting.Signal], object]) -> None:
+        lock, is_ready = threading.RLock(), threading.Event()
+        changed = _waiting.Signal(lock)
+        waiter = threading.Thread(target=changed.block, args=(is_ready.is_set,), daemon=True)
+        waiter.start()
+        until(lambda: changed._waiters)
+        interruptions = [KeyboardInterrupt()]
+
+        def interrupt(*_: object) -> object:
+            if interruptions and threading.current_thread() is threading.main_thread():
+                raise interruptions.pop()
+            return mock.DEFAULT
+
+        with lock, mock.patch.object(_waiting, "_wake", wraps=_waiting._wake, side_effect=interrupt):
+            is_ready.set()
+            self.assertRaises(KeyboardInterrupt, wake, changed)
+        waiter.join(LIMIT_S)
+        self.assertFalse(waiter.is_alive())
 
     def test_does_not_count_the_write_of_a_report_as_the_time_of_its_handler(self) -> None:
         jobs = self.client.subscribe(self.topic, acknowledge=True)

@@ -67,6 +67,9 @@ class Signal:
 
     The conditions of a signal that `is_final` stay true, and are checked without the lock. Threads that wake together
     would otherwise queue for it.
+
+    Nobody else knows the waiters that a method has taken, so it wakes them also if a signal handler raises an
+    exception. Each has its own guard, because such a handler can run at the beginning of a shared function.
     """
 
     __slots__ = ("_is_final", "_lock", "_waiters")
@@ -78,16 +81,27 @@ class Signal:
 
     def wake_one(self) -> None:
         if self._waiters:
-            _wake([self._waiters.popitem()[0]])
+            # Without a call such as `popitem`, after which a signal handler could raise an exception.
+            waiter = [*self._waiters][-1]
+            del self._waiters[waiter]
+            try:
+                _wake([waiter])
+            except BaseException:
+                _wake([waiter])
+                raise
 
     @staticmethod
     def wake_together(signals: Iterable[Signal]) -> None:
         """As `wake_all` for each, and wakes an event loop only once."""
         waiters: list[LockType | asyncio.Future[None]] = []
-        for signal in signals:
-            waiters += signal._waiters
-            signal._waiters = {}
-        _wake(waiters)
+        try:
+            for signal in signals:
+                waiters += signal._waiters
+                signal._waiters = {}
+            _wake(waiters)
+        except BaseException:
+            _wake(waiters)
+            raise
 
     def wake_all(self) -> None:
         if self._waiters:
@@ -95,7 +109,6 @@ class Signal:
             try:
                 _wake(waiters)
             except BaseException:
-                # A signal handler has raised it. Nobody else knows these waiters any more.
                 _wake(waiters)
                 raise
 
