@@ -2,6 +2,7 @@ package nexusd
 
 import (
 	"slices"
+	"time"
 
 	pb "nexusd.io/nexusd/internal/generated"
 )
@@ -10,6 +11,9 @@ const (
 	maxClaims = 10_000
 	// The reports beyond one for each handler that may be lost with a stream.
 	unansweredReports = 256
+	// A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt,
+	// after a postponement or the retry of an operator. After this time, such a delivery is taken for a new one.
+	returnedClaimTime = 30 * time.Second
 )
 
 // attempt identifies a run of a job on every node.
@@ -26,6 +30,7 @@ type claims struct {
 	reported []*lease
 	// Those that the present stream has claimed.
 	awaited map[attempt]*lease
+	renewed time.Time
 }
 
 func (c *claims) onReported(l *lease, concurrency int32) {
@@ -43,10 +48,15 @@ func (c *claims) renew(running map[*lease]bool) []*pb.JobClaim {
 			all = append(all, l)
 		}
 	}
-	c.awaited = map[attempt]*lease{}
-	encoded := make([]*pb.JobClaim, 0, len(all))
-	for _, l := range all[max(0, len(all)-maxClaims):] {
+	c.awaited, c.renewed = map[attempt]*lease{}, time.Now()
+	all = all[max(0, len(all)-maxClaims):]
+	for _, l := range all {
 		c.awaited[l.attempt] = l
+	}
+	// A postponed job runs again with the same attempt. Only its last run is claimed.
+	all = slices.DeleteFunc(all, func(l *lease) bool { return c.awaited[l.attempt] != l })
+	encoded := make([]*pb.JobClaim, 0, len(all))
+	for _, l := range all {
 		encoded = append(encoded, &pb.JobClaim{
 			SourceNodeId: l.attempt.source, SourceSequence: l.attempt.sequence, DeliveryCount: l.attempt.count, Rejected: l.rejection != nil,
 		})
@@ -61,11 +71,14 @@ func (c *claims) adopt(delivery *lease) bool {
 		return false
 	}
 	delete(c.awaited, l.attempt)
+	if l.rejection != nil && time.Since(c.renewed) > returnedClaimTime {
+		return false
+	}
 	l.reports, l.deliveryID = delivery.reports, delivery.deliveryID
 	ids := []int64{l.deliveryID}
 	switch r := l.rejection; {
 	case len(r.GetReleased()) > 0:
-		l.reports.send(&pb.AckRequest{Released: ids, ReleaseDelayMs: r.ReleaseDelayMs})
+		l.reports.send(&pb.AckRequest{Released: ids, ReleaseDelayMs: milliseconds(time.Until(l.postponedUntil))})
 	case r != nil:
 		l.reports.send(&pb.AckRequest{
 			Rejected: ids, RedeliveryDelayMs: r.RedeliveryDelayMs, GiveUp: r.GiveUp, Error: r.Error, TimedOut: r.TimedOut, StillRunning: !l.isReported,

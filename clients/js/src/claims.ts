@@ -8,6 +8,12 @@ const MAX_CLAIMS = 10_000;
 /** The reports beyond one for each handler that may be lost with a stream. */
 const UNANSWERED_REPORTS = 256;
 
+/**
+ * A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt, after a postponement or
+ * the retry of an operator. After this time, such a delivery is taken for a new one.
+ */
+const RETURNED_CLAIM_MS = 30_000;
+
 /** A started job, and the last report about it. */
 export interface Claim {
   readonly id: string;
@@ -16,6 +22,8 @@ export interface Claim {
   message: Message | undefined;
   extensionMs: number;
   report: readonly [outcome: Settlement, delayMs: number, error: string | undefined] | undefined;
+  /** When it is due again if it was postponed, by `performance.now()`. */
+  postponedUntilMs?: number;
   result: Output | undefined;
 }
 
@@ -29,6 +37,7 @@ export class Claims {
   #next = 0;
   /** Those that the present stream has claimed. */
   #awaited = new Map<string, Claim>();
+  #renewedMs = 0;
 
   finished(claim: Claim, concurrency: number): void {
     this.#ended[this.#next] = claim;
@@ -40,7 +49,8 @@ export class Claims {
     const ended = [...this.#ended.slice(this.#next), ...this.#ended.slice(0, this.#next)].filter(({ report }) => report);
     const all = [...ended, ...[...running].flatMap(({ claim }) => claim ?? [])].slice(-MAX_CLAIMS);
     this.#awaited = new Map(all.map((claim) => [claim.id, claim]));
-    return [...this.#awaited.values()].map(({ job, report }) => ({ ...job, rejected: report !== undefined && report[0] !== 'acknowledged' }));
+    this.#renewedMs = performance.now();
+    return [...this.#awaited.values()].map((claim) => ({ ...claim.job, rejected: isReturned(claim) }));
   }
 
   /** Returns whether a delivery answers a claim. If so, it gets the last report about its job, and all later ones. */
@@ -50,19 +60,24 @@ export class Claims {
       return false;
     }
     this.#awaited.delete(claim.id);
-    if (!isSame(claim.job, delivery.job)) {
+    if (!isSame(claim.job, delivery.job) || (isReturned(claim) && performance.now() - this.#renewedMs > RETURNED_CLAIM_MS)) {
       return false;
     }
     if (claim.report) {
       const [outcome, delayMs, error] = claim.report;
       delivery.result = claim.result;
-      delivery.settle(outcome, delayMs, false, error);
+      const leftMs = claim.postponedUntilMs === undefined ? delayMs : Math.max(0, Math.floor(claim.postponedUntilMs - performance.now()));
+      delivery.settle(outcome, leftMs, false, error);
     } else {
       claim.message?.continueAs(delivery);
       delivery.prolong(claim.extensionMs);
     }
     return true;
   }
+}
+
+function isReturned({ report }: Claim): boolean {
+  return report !== undefined && report[0] !== 'acknowledged';
 }
 
 function isSame(one: sidecar.IJobClaim, other: sidecar.IJobClaim): boolean {

@@ -301,6 +301,9 @@ export class Message {
       this.#acknowledger?.settle(this, outcome, delayMs, isExplicit, text);
       if (this.#claim) {
         this.#claim.report = [outcome, delayMs, text];
+        if (outcome === 'postponed') {
+          this.#claim.postponedUntilMs = performance.now() + delayMs;
+        }
         this.#claim.result = this.result;
         this.#claim.message = undefined;
       }

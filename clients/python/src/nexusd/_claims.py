@@ -2,7 +2,10 @@
 
 from collections import deque
 from collections.abc import Iterable
+from time import monotonic
+from typing import NamedTuple
 
+from . import _checks as checks
 from ._job_outputs import acknowledgements
 from .generated import sidecar_pb2 as pb
 
@@ -10,9 +13,31 @@ _MAX_CLAIMS = 10_000
 # The reports beyond one for each handler that may be lost with a stream.
 _UNANSWERED_REPORTS = 256
 
+# A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt,
+# after a postponement or the retry of an operator. After this time, such a delivery is taken for a new one.
+_RETURNED_CLAIM_S = 30.0
+
+
+class Returned(NamedTuple):
+    """The rejection or the postponement of a job, and its time of `monotonic`."""
+
+    request: pb.AckRequest
+    at: float
+
+    def repeated_for(self, delivery_id: int) -> pb.AckRequest:
+        report = pb.AckRequest()
+        report.CopyFrom(self.request)
+        (report.rejected or report.released)[:] = [delivery_id]
+        report.release_delay_ms = max(0, report.release_delay_ms - checks.milliseconds(monotonic() - self.at))
+        # Nothing follows for the new delivery.
+        report.still_running = False
+        report.ClearField("delivery_ids")
+        return report
+
+
 _Job = tuple[str, int, int]
 # The rejection of a job, or the result with which it was acknowledged. None stands for no result.
-_Report = pb.AckRequest | pb.JobOutput | None
+_Report = Returned | pb.JobOutput | None
 
 
 def _job(raw: pb.Message) -> _Job:
@@ -26,6 +51,7 @@ class Claims[D]:
         self._reported: deque[tuple[_Job, _Report]] = deque(maxlen=concurrency + _UNANSWERED_REPORTS)
         # Those that the present stream has claimed, each with its running delivery or its report.
         self._awaited: dict[_Job, D | _Report] = {}
+        self._renewed_at = 0.0
 
     def on_reported(self, raw: pb.Message, report: _Report) -> None:
         job = _job(raw)
@@ -35,14 +61,14 @@ class Claims[D]:
 
     def renew(self, running: Iterable[tuple[pb.Message, D]]) -> list[pb.JobClaim]:
         """Returns the claims for a new stream."""
-        self._awaited = dict(self._reported)
+        self._awaited, self._renewed_at = dict(self._reported), monotonic()
         self._awaited.update((_job(raw), delivery) for raw, delivery in running)
         return [
             pb.JobClaim(
                 source_node_id=source,
                 source_sequence=sequence,
                 delivery_count=attempt,
-                rejected=isinstance(state, pb.AckRequest),
+                rejected=isinstance(state, Returned),
             )
             for (source, sequence, attempt), state in self._awaited.items()
         ][-_MAX_CLAIMS:]
@@ -60,12 +86,6 @@ class Claims[D]:
             return pb.AckRequest(delivery_ids=[raw.delivery_id])
         if isinstance(state, pb.JobOutput):
             return next(acknowledgements([(raw.delivery_id, state)]))
-        if isinstance(state, pb.AckRequest):
-            report = pb.AckRequest()
-            report.CopyFrom(state)
-            (report.rejected or report.released)[:] = [raw.delivery_id]
-            # Nothing follows for the new delivery.
-            report.still_running = False
-            report.ClearField("delivery_ids")
-            return report
+        if isinstance(state, Returned):
+            return None if monotonic() - self._renewed_at > _RETURNED_CLAIM_S else state.repeated_for(raw.delivery_id)
         return state

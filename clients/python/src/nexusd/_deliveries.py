@@ -9,7 +9,7 @@ from typing import cast
 
 from . import _checks as checks
 from . import _log, _time_limit
-from ._claims import Claims
+from ._claims import Claims, Returned
 from ._delivery import Delivery
 from ._errors import NexusdError
 from ._inbox import Inbox
@@ -296,7 +296,7 @@ class Deliveries(Inbox):
 
     def _return(self, delivery: Delivery, request: pb.AckRequest) -> None:
         delivery.reports.send(request)
-        self._claims.on_reported(delivery.raw, request)
+        self._claims.on_reported(delivery.raw, Returned(request, monotonic()))
 
     def end(self, reason: NexusdError) -> None:
         """Starts no further delivery."""

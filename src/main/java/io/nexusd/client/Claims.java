@@ -1,6 +1,7 @@
 package io.nexusd.client;
 
 import io.nexusd.model.BoundedMap;
+import io.nexusd.model.MonotonicClock;
 import io.nexusd.proto.sidecar.JobClaim;
 import java.lang.ref.WeakReference;
 import java.util.LinkedHashMap;
@@ -18,6 +19,12 @@ final class Claims {
 
     /** The reports beyond one for each handler that may be lost with a stream. */
     private static final int UNANSWERED_REPORTS = 256;
+
+    /**
+     * A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt, after a postponement
+     * or the retry of an operator. After this time, such a delivery is taken for a new one.
+     */
+    private static final long RETURNED_CLAIM_MS = 30_000;
 
     /** A started job, and the last report about it. */
     final class Claim {
@@ -59,12 +66,16 @@ final class Claims {
             return outcome == ReceivedMessage.Outcome.UNREPORTED;
         }
 
+        private boolean isReturned() {
+            return !isOpen() && outcome != ReceivedMessage.Outcome.ACKNOWLEDGED;
+        }
+
         private JobClaim encode() {
             return JobClaim.newBuilder()
                     .setSourceNodeId(source)
                     .setSourceSequence(sequence)
                     .setDeliveryCount(attempt)
-                    .setRejected(!isOpen() && outcome != ReceivedMessage.Outcome.ACKNOWLEDGED)
+                    .setRejected(isReturned())
                     .build();
         }
     }
@@ -74,6 +85,8 @@ final class Claims {
 
     /** Those that the present stream has claimed. */
     private final Map<String, Claim> awaited = new LinkedHashMap<>();
+
+    private long renewedMs;
 
     Claims(int concurrency) {
         ended = new BoundedMap<>(concurrency + UNANSWERED_REPORTS);
@@ -95,6 +108,7 @@ final class Claims {
 
     /** Returns the claims for a new stream. */
     synchronized List<JobClaim> renew() {
+        renewedMs = MonotonicClock.nowMs();
         awaited.clear();
         awaited.putAll(open);
         ended.forEach(awaited::putIfAbsent);
@@ -108,7 +122,8 @@ final class Claims {
             Claim claim = awaited.remove(delivery.id());
             if (claim == null
                     || claim.sequence != delivery.sourceSequence()
-                    || claim.attempt != delivery.deliveryCount()) {
+                    || claim.attempt != delivery.deliveryCount()
+                    || (claim.isReturned() && MonotonicClock.nowMs() - renewedMs > RETURNED_CLAIM_MS)) {
                 return false;
             }
             ReceivedMessage started = claim.message.get();

@@ -1,5 +1,6 @@
 package io.nexusd.client;
 
+import io.nexusd.model.MonotonicClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -307,7 +308,11 @@ public final class ReceivedMessage {
     void postponeInTurn(long delayMs) {
         if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
             isPostponed = true;
-            report(Outcome.REJECTED, delivery -> delivery.acknowledger.release(delivery, delayMs));
+            long reportedMs = MonotonicClock.nowMs();
+            report(Outcome.REJECTED, delivery -> {
+                long passedMs = delivery.equals(this) ? 0 : MonotonicClock.nowMs() - reportedMs;
+                delivery.acknowledger.release(delivery, Math.max(0, delayMs - passedMs));
+            });
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Gives answers for which a real mesh needs a fault. It confirms jobs with two copies, and refuses those on {@code lonely}, and leaves those on {@code doubt} unconfirmed. A subscription gets
  * {@link #GAP} and a message when a job is published on {@code gap}. One on {@code cut} ends its stream, and it resumes with a gap of two parts.
  * Groups miss messages on {@code full}, those on {@code plain} become no jobs, and a worker for {@code rant} gets one job.
+ * The first publish below {@code lost/} breaks its stream. Further ones are refused, or on {@code lost/draining} meet a drain.
  */
 final class ScriptedDaemon implements AutoCloseable {
     /** Also has the word by which clients recognize a drain. */
@@ -49,6 +51,7 @@ final class ScriptedDaemon implements AutoCloseable {
 
     private final Vertx vertx = Vertx.vertx();
     private final AtomicInteger refusals = new AtomicInteger();
+    private final AtomicBoolean hasLostPublish = new AtomicBoolean();
     private final List<String> errors = new CopyOnWriteArrayList<>();
     private final List<AckRequest> reports = new CopyOnWriteArrayList<>();
     private final AtomicReference<Refusal> nextRefusal = new AtomicReference<>();
@@ -105,6 +108,16 @@ final class ScriptedDaemon implements AutoCloseable {
         write(subscriber, event);
     }
 
+    /** Breaks the stream of the last subscription. */
+    void cut() {
+        end(subscriber, GrpcStatus.UNAVAILABLE.code, "cut");
+    }
+
+    /** Ends the stream of the last subscription as a draining daemon does, which keeps the stream of its reports. */
+    void drain() {
+        drain(subscriber);
+    }
+
     /** The reports of workers so far. */
     List<AckRequest> reports() {
         return reports;
@@ -157,13 +170,7 @@ final class ScriptedDaemon implements AutoCloseable {
                     }
                     end(out, response.getErrorCode(), response.getErrorMessage());
                 }
-                case "PublishBatchStream" -> {
-                    PublishBatchResponse.Builder responses = PublishBatchResponse.newBuilder();
-                    PublishBatch.parseFrom(request)
-                            .getRequestsList()
-                            .forEach(one -> responses.addResponses(publish(one)));
-                    write(out, responses.build());
-                }
+                case "PublishBatchStream" -> answer(PublishBatch.parseFrom(request), out);
                 case "Subscribe" -> {
                     subscriber = out;
                     write(
@@ -187,6 +194,11 @@ final class ScriptedDaemon implements AutoCloseable {
                 }
                 case "WatchRetained", "Announce", "WatchJobs" ->
                     openCalls.add(new OpenCall(ByteString.copyFrom(request), out));
+                case "Acknowledge" -> {
+                    reports.add(AckRequest.parseFrom(request));
+                    write(out, AckResponse.getDefaultInstance());
+                    end(out, 0, "");
+                }
                 case "AcknowledgeStream" -> {
                     AckRequest report = AckRequest.parseFrom(request);
                     reports.add(report);
@@ -195,7 +207,8 @@ final class ScriptedDaemon implements AutoCloseable {
                     }
                     write(out, AckResponse.getDefaultInstance());
                 }
-                case "ResumeSubscribe" ->
+                case "ResumeSubscribe" -> {
+                    subscriber = out;
                     write(
                             out,
                             MessageEvent.newBuilder()
@@ -209,6 +222,7 @@ final class ScriptedDaemon implements AutoCloseable {
                                                     .setFromMs(GAP.getFromMs() + 1)
                                                     .setUntilMs(GAP.getUntilMs() + 1)))
                                     .build());
+                }
                 default -> end(out, GrpcStatus.UNIMPLEMENTED.code, "not scripted");
             }
         } catch (InvalidProtocolBufferException e) {
@@ -216,8 +230,21 @@ final class ScriptedDaemon implements AutoCloseable {
         }
     }
 
+    private void answer(PublishBatch batch, HttpServerResponse out) {
+        String topic = batch.getRequestsCount() == 0 ? "" : batch.getRequests(0).getTopic();
+        if (topic.startsWith("lost/") && !hasLostPublish.getAndSet(true)) {
+            end(out, GrpcStatus.UNAVAILABLE.code, "cut");
+        } else if (topic.equals("lost/draining")) {
+            drain(out);
+        } else {
+            PublishBatchResponse.Builder responses = PublishBatchResponse.newBuilder();
+            batch.getRequestsList().forEach(one -> responses.addResponses(publish(one)));
+            write(out, responses.build());
+        }
+    }
+
     private PublishResponse publish(PublishRequest request) {
-        if (request.getTopic().equals("lonely")) {
+        if (request.getTopic().equals("lonely") || request.getTopic().startsWith("lost/")) {
             refusals.incrementAndGet();
             return PublishResponse.newBuilder()
                     .setErrorCode(GrpcStatus.UNAVAILABLE.code)
@@ -244,7 +271,7 @@ final class ScriptedDaemon implements AutoCloseable {
                             .build();
         }
         if (request.getTopic().equals("cut")) {
-            end(subscriber, GrpcStatus.UNAVAILABLE.code, "cut");
+            cut();
         }
         if (request.getTopic().equals("gap")) {
             write(subscriber, MessageEvent.newBuilder().setGap(GAP).build());
@@ -266,6 +293,11 @@ final class ScriptedDaemon implements AutoCloseable {
                 .appendByte((byte) 0)
                 .appendInt(message.getSerializedSize())
                 .appendBytes(message.toByteArray()));
+    }
+
+    private static void drain(HttpServerResponse out) {
+        out.putTrailer(RefusalCode.TRAILER, RefusalCode.DRAINING.text());
+        end(out, GrpcStatus.UNAVAILABLE.code, "draining");
     }
 
     private static void end(HttpServerResponse out, int status, String text) {

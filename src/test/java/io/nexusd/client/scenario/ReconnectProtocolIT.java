@@ -1,0 +1,149 @@
+package io.nexusd.client.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.nexusd.proto.sidecar.AckRequest;
+import io.nexusd.proto.sidecar.JobClaim;
+import io.nexusd.proto.sidecar.Message;
+import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.testkit.LongRun;
+import io.nexusd.testkit.Pause;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/** What clients carry from one stream to the next. The scenarios mostly wait, so all languages run at the same time. */
+@LongRun
+class ReconnectProtocolIT {
+    /** Longer than clients wait for the answer to the claim of a returned job. */
+    private static final int AFTER_CLAIMS_S = 31;
+
+    private static List<Application> applications = List.of();
+
+    @BeforeAll
+    static void start() {
+        applications = Application.inEachLanguage();
+    }
+
+    @AfterAll
+    static void stop() {
+        applications.forEach(Application::close);
+    }
+
+    /** A postponement uses no attempt, so the job that has become due looks like the answer to its claim. */
+    @TestFactory
+    List<DynamicTest> shouldNotPostponeADueJobAgain() {
+        return inEachLanguage((queue, daemon) -> {
+            work(queue, "");
+            daemon.send(delivery(1, "0 postpone 500"));
+            awaitReport(daemon, report -> report.getReleasedList().contains(1L));
+            Pause.seconds(1);
+            reconnect(daemon, daemon::cut);
+            daemon.send(delivery(2, "0 postpone 500"));
+            AckRequest repeated =
+                    awaitReport(daemon, report -> report.getReleasedList().contains(2L));
+            assertThat(repeated.getReleaseDelayMs()).isZero();
+        });
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldRepeatAPostponementThatIsNotOver() {
+        return inEachLanguage((queue, daemon) -> {
+            work(queue, "");
+            daemon.send(delivery(1, "0 postpone 3600000"));
+            awaitReport(daemon, report -> report.getReleasedList().contains(1L));
+            reconnect(daemon, daemon::cut);
+            daemon.send(delivery(2, "0 postpone 3600000"));
+            AckRequest repeated =
+                    awaitReport(daemon, report -> report.getReleasedList().contains(2L));
+            assertThat(repeated.getReleaseDelayMs()).isBetween(3_000_000L, 3_600_000L);
+        });
+    }
+
+    /** The retry of an operator counts the attempts from the beginning. */
+    @TestFactory
+    List<DynamicTest> shouldRunAFailedJobThatIsRetriedLongAfterItsClaim() {
+        return inEachLanguage((queue, daemon) -> {
+            Role worker = work(queue, "");
+            daemon.send(delivery(1, "0 json 0"));
+            awaitReport(daemon, AckRequest::getGiveUp);
+            reconnect(daemon, daemon::cut);
+            Pause.seconds(AFTER_CLAIMS_S);
+            daemon.send(delivery(2, "0 sleep 0"));
+            AckRequest outcome = awaitReport(
+                    daemon,
+                    report -> report.getDeliveryIdsCount() > 0
+                            || report.getRejectedList().contains(2L));
+            assertThat(outcome.getDeliveryIdsList()).containsExactly(2L);
+            worker.awaitEvents("started", 2);
+        });
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldClaimAJobOnceThatRunsAfterAPostponement() {
+        return inEachLanguage((queue, daemon) -> {
+            Role worker = work(queue, "concurrency=2");
+            daemon.send(delivery(1, "0 postpone 1"));
+            awaitReport(daemon, report -> report.getReleasedList().contains(1L));
+            // The first handler may not have returned yet.
+            Pause.seconds(1);
+            daemon.send(delivery(2, "0 sleep 3600000"));
+            worker.awaitEvents("started", 2);
+            assertThat(reconnect(daemon, daemon::cut))
+                    .extracting(JobClaim::getRejected)
+                    .containsExactly(false);
+        });
+    }
+
+    private static Role work(TrackedQueue queue, String options) {
+        return queue.run("work", "ack=true group=workers " + options);
+    }
+
+    /** Returns the claims on the new stream. */
+    private static List<JobClaim> reconnect(ScriptedDaemon daemon, Runnable interruption) {
+        interruption.run();
+        return awaitReport(daemon, report -> report.getClaimsCount() > 0).getClaimsList();
+    }
+
+    private static AckRequest awaitReport(ScriptedDaemon daemon, Predicate<AckRequest> isWanted) {
+        Application.waitFor("a report", () -> daemon.reports().stream().anyMatch(isWanted));
+        return daemon.reports().stream().filter(isWanted).findFirst().orElseThrow();
+    }
+
+    /** Each is the first attempt of the same job. */
+    private static MessageEvent delivery(long deliveryId, String text) {
+        return MessageEvent.newBuilder()
+                .setMessage(Message.newBuilder()
+                        .setMessageId("job")
+                        .setTopic("jobs")
+                        .setSourceNodeId("origin")
+                        .setSourceSequence(1)
+                        .setDeliveryId(deliveryId)
+                        .setDeliveryCount(1)
+                        .setPayload(ByteString.copyFromUtf8(text)))
+                .build();
+    }
+
+    private static List<DynamicTest> inEachLanguage(BiConsumer<TrackedQueue, ScriptedDaemon> scenario) {
+        return applications.stream()
+                .map(application -> {
+                    CompletableFuture<Void> result =
+                            CompletableFuture.runAsync(() -> run(application, scenario), Thread.ofPlatform()::start);
+                    return DynamicTest.dynamicTest(application.language().name(), result::join);
+                })
+                .toList();
+    }
+
+    private static void run(Application application, BiConsumer<TrackedQueue, ScriptedDaemon> scenario) {
+        try (ScriptedDaemon daemon = new ScriptedDaemon();
+                TrackedQueue queue = new TrackedQueue(application, daemon.address())) {
+            scenario.accept(queue, daemon);
+        }
+    }
+}
