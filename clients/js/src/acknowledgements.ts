@@ -115,6 +115,11 @@ export class Acknowledgements implements Acknowledger {
     return this.#guard;
   }
 
+  /** The stream of the subscription has ended. The thread no longer learns of turns, and must not take that for a blocked event loop. */
+  detach(): void {
+    this.#guard?.onTurn();
+  }
+
   /** States how many deliveries the application takes, and returns unstarted ones in the same request, so that they do not come back. */
   limit(concurrency: number, prefetch: number, released: readonly Message[]): void {
     this.#limits = { concurrency, prefetch };

@@ -78,6 +78,7 @@ export class Deliveries {
   /** The stream has ended. Its unstarted deliveries are discarded. */
   detach(): void {
     this.#release(0);
+    this.#stream?.detach();
     this.#stream = undefined;
   }
 

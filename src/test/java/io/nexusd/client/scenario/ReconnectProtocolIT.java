@@ -101,6 +101,24 @@ class ReconnectProtocolIT {
         });
     }
 
+    /** Behind a balancer, a report with the ids of the earlier stream would reach the new stream, and stop its deliveries. */
+    @TestFactory
+    List<DynamicTest> shouldNotReportAHandlerAsBlockedAfterADrain() {
+        return inEachLanguage((queue, daemon) -> {
+            Role worker = work(queue, "limit=3000 allows=3600000");
+            daemon.send(delivery(1, "0 sleep 3600000"));
+            worker.awaitEvents("started", 1);
+            reconnect(daemon, daemon::drain);
+            daemon.send(delivery(2, "0 sleep 3600000"));
+            for (int renewal = 0; renewal < 8; renewal++) {
+                awaitReport(daemon, report -> report.getExtendedList().contains(2L));
+                // A busy machine may have blocked the handler before the drain.
+                daemon.reports().removeIf(renewal < 2 ? _ -> true : report -> report.getExtendedCount() > 0);
+            }
+            assertThat(daemon.reports()).extracting(AckRequest::getBlockedAfter).doesNotContain(1L);
+        });
+    }
+
     private static Role work(TrackedQueue queue, String options) {
         return queue.run("work", "ack=true group=workers " + options);
     }
