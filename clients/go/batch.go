@@ -2,6 +2,7 @@ package nexusd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -32,6 +33,8 @@ type batch struct {
 	created         time.Time
 	// Whether a daemon may have it.
 	isSent bool
+	// Whether an earlier attempt got no answer, so that no failure proves that its messages are not published.
+	isInDoubt bool
 	// Whether it was put back, so that an earlier stream may still read its frame.
 	isRepeated bool
 	// Indexes, in ascending order.
@@ -96,6 +99,14 @@ func areAllAccepted(responses []byte) bool {
 }
 
 func (b *batch) receipt(index int) (Receipt, error) {
+	receipt, err := b.lastOutcome(index)
+	if err != nil && b.isInDoubt && !errors.Is(err, ErrUnconfirmed) {
+		err = fmt.Errorf("%w by an earlier attempt, and sending it again has failed: %s", ErrUnconfirmed, err.Error())
+	}
+	return receipt, err
+}
+
+func (b *batch) lastOutcome(index int) (Receipt, error) {
 	if b.err != nil {
 		return Receipt{}, b.err
 	}

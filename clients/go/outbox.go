@@ -203,7 +203,8 @@ func (o *outbox) putBack(mayBePublished bool) {
 	defer o.mu.Unlock()
 	again := slices.DeleteFunc(o.sent, func(b *batch) bool { return isClosed(b.done) })
 	for _, b := range again {
-		b.isSent, b.isRepeated = mayBePublished, true
+		b.isInDoubt = b.isInDoubt || mayBePublished
+		b.isSent, b.isRepeated = b.isInDoubt, true
 	}
 	o.sent, o.waiting = nil, append(again, o.waiting...)
 }
@@ -221,11 +222,7 @@ func (o *outbox) failWaiting(age time.Duration, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for len(o.waiting) > 0 && time.Since(o.waiting[0].created) >= age {
-		if b := shift(&o.waiting); b.isSent {
-			o.settle(b, nil, fmt.Errorf("%w, and was not sent again: %s", ErrUnconfirmed, err.Error()))
-		} else {
-			o.settle(b, nil, err)
-		}
+		o.settle(shift(&o.waiting), nil, err)
 	}
 }
 

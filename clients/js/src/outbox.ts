@@ -12,6 +12,8 @@ export interface PendingPublish {
   readonly bytes: number;
   /** Whether it may be sent again when it is not known whether a daemon has accepted it. */
   readonly resend: boolean;
+  /** Whether an earlier attempt got no answer, so that no failure proves that it is not published. */
+  isInDoubt?: boolean;
   /** When it fails unless it was sent, by `performance.now()`. */
   readonly deadlineMs: number;
   resolve(receipt: PublishReceipt): void;

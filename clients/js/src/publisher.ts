@@ -267,7 +267,12 @@ export class Publisher {
 
   #fail(publish: PendingPublish, reason: NexusdError): void {
     this.#failed++;
-    publish.reject(reason);
+    if (publish.isInDoubt && reason.code !== 'UNANSWERED') {
+      const text = `${reason.message}; the message may have been published by an earlier attempt`;
+      publish.reject(new NexusdError('UNANSWERED', text, { cause: reason }));
+    } else {
+      publish.reject(reason);
+    }
   }
 
   #onEnded(link: Link, stream: BatchStream, ended: StatusObject): void {
@@ -290,6 +295,7 @@ export class Publisher {
       // The daemon has answered what it accepted.
       this.#outbox.putBack(unanswered);
     } else {
+      unanswered.forEach((publish) => (publish.isInDoubt = true));
       this.#outbox.putBack(unanswered.filter((publish) => publish.resend));
       this.#giveUp(
         unanswered.filter((publish) => !publish.resend),

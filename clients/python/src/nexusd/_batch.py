@@ -37,6 +37,8 @@ class Batch:
         self.is_announced = False
         """Whether the sender was told to write it. Whoever awaits a message writes its batch instead."""
         self.is_sent = False
+        self.is_in_doubt = False
+        """Whether an earlier attempt got no answer, so that no failure proves that its messages are not published."""
         self.is_done = False
         self.confirmed = 0
         self.awaited: set[int] = set()
@@ -90,6 +92,12 @@ class Batch:
         return answer
 
     def _answer(self, index: int) -> pb.PublishResponse | NexusdError:
+        answer = self._last_answer(index)
+        if self.is_in_doubt and isinstance(answer, NexusdError) and not isinstance(answer, UnconfirmedError):
+            return UnconfirmedError(f"{answer}; the message may have been published by an earlier attempt")
+        return answer
+
+    def _last_answer(self, index: int) -> pb.PublishResponse | NexusdError:
         if isinstance(self._outcome, NexusdError):
             return self._outcome
         response = self._outcome[index - bisect.bisect_left(self._withdrawn, index)]

@@ -181,7 +181,7 @@ class Outbox:
         with self.lock:
             while self._sent:
                 if not (batch := self._sent.pop()).is_done:
-                    batch.is_sent = may_be_published
+                    batch.is_sent = batch.is_in_doubt = batch.is_in_doubt or may_be_published
                     batch.open_until = -math.inf
                     self._waiting.appendleft(batch)
 
@@ -193,8 +193,7 @@ class Outbox:
     def fail_waiting(self, error: NexusdError, due_by: float = math.inf) -> None:
         with self.lock:
             while self._waiting and self._waiting[0].deadline <= due_by:
-                batch = self._waiting.popleft()
-                self._settle(batch, _unconfirmed(error) if batch.is_sent else error)
+                self._settle(self._waiting.popleft(), error)
 
     def expire(self, reason: NexusdError) -> float:
         """Gives up what is overdue, and returns the time until the next message can be."""

@@ -233,7 +233,10 @@ final class BatchPublisher implements Link.CallHandler {
     private void settle(List<OutgoingBatch> sent, GrpcStatus status, String text, Optional<RefusalCode> code) {
         if (status == GrpcStatus.UNAVAILABLE) {
             // With a code, the daemon has answered everything that it has accepted.
-            if (code.isPresent() || resends) {
+            if (code.isPresent()) {
+                outbox.putBack(sent);
+            } else if (resends) {
+                sent.forEach(batch -> batch.publishes().forEach(PendingPublish::markAsInDoubt));
                 outbox.putBack(sent);
             } else {
                 failBatches(

@@ -22,6 +22,9 @@ final class PendingPublish extends CompletableFuture<Receipt> implements Runnabl
 
     private NexusdException failure;
 
+    /** Whether an earlier attempt got no answer, so that no failure proves that it is not published. */
+    private boolean isInDoubt;
+
     /**
      * Creates a publish.
      *
@@ -51,14 +54,24 @@ final class PendingPublish extends CompletableFuture<Receipt> implements Runnabl
         isStage = true;
     }
 
+    /** To be called before it returns to the outbox. */
+    void markAsInDoubt() {
+        isInDoubt = true;
+    }
+
     /** Sets the outcome. Returns whether another thread has to complete the future with it, by {@link #run}. */
     boolean settle(Receipt accepted, NexusdException refused) {
         receipt = accepted;
-        failure = refused;
+        failure = isInDoubt && refused != null ? unconfirmed(refused) : refused;
         if (!isStage) {
             run();
         }
         return isStage;
+    }
+
+    private static NexusdException unconfirmed(NexusdException last) {
+        String text = last.getMessage() + "; the message may have been published by an earlier attempt";
+        return new NexusdException(NexusdException.Reason.UNCONFIRMED, text, last);
     }
 
     @Override

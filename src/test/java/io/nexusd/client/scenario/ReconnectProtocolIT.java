@@ -119,6 +119,24 @@ class ReconnectProtocolIT {
         });
     }
 
+    @TestFactory
+    List<DynamicTest> shouldKeepAResentMessageInDoubtThatIsRefused() {
+        return inEachLanguage((queue, _) -> assertInDoubt(queue, "lost/refused"));
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldKeepAResentMessageInDoubtThatNoDaemonTakes() {
+        return inEachLanguage((queue, _) -> assertInDoubt(queue, "lost/draining"));
+    }
+
+    private static void assertInDoubt(TrackedQueue queue, String topic) {
+        assertThat(queue.run("job", "resends=1 topic=" + topic).events("outcome"))
+                .singleElement()
+                .asString()
+                .contains("may have been published")
+                .doesNotStartWith("TEMPORARY");
+    }
+
     private static Role work(TrackedQueue queue, String options) {
         return queue.run("work", "ack=true group=workers " + options);
     }
