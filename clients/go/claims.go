@@ -1,6 +1,7 @@
 package nexusd
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -11,9 +12,9 @@ const (
 	maxClaims = 10_000
 	// The reports beyond one for each handler that may be lost with a stream.
 	unansweredReports = 256
-	// A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt,
-	// after a postponement or the retry of an operator. After this time, such a delivery is taken for a new one.
-	returnedClaimTime = 30 * time.Second
+	// A returned job may run again with the same attempt, also elsewhere: when its postponement is over, or after the
+	// retry of an operator. So a postponed job is claimed until it is due, and a rejected one for this time.
+	rejectedClaimTime = 30 * time.Second
 )
 
 // attempt identifies a run of a job on every node.
@@ -30,7 +31,6 @@ type claims struct {
 	reported []*lease
 	// Those that the present stream has claimed.
 	awaited map[attempt]*lease
-	renewed time.Time
 }
 
 func (c *claims) onReported(l *lease, concurrency int32) {
@@ -48,12 +48,13 @@ func (c *claims) renew(running map[*lease]bool) []*pb.JobClaim {
 			all = append(all, l)
 		}
 	}
-	c.awaited, c.renewed = map[attempt]*lease{}, time.Now()
+	c.awaited = map[attempt]*lease{}
 	all = all[max(0, len(all)-maxClaims):]
 	for _, l := range all {
 		c.awaited[l.attempt] = l
 	}
-	// A postponed job runs again with the same attempt. Only its last run is claimed.
+	maps.DeleteFunc(c.awaited, func(_ attempt, l *lease) bool { return l.isClaimOver() })
+	// Of several runs with one attempt, only the last is claimed.
 	all = slices.DeleteFunc(all, func(l *lease) bool { return c.awaited[l.attempt] != l })
 	encoded := make([]*pb.JobClaim, 0, len(all))
 	for _, l := range all {
@@ -64,6 +65,10 @@ func (c *claims) renew(running map[*lease]bool) []*pb.JobClaim {
 	return encoded
 }
 
+func (l *lease) isClaimOver() bool {
+	return !l.claimedUntil.IsZero() && time.Now().After(l.claimedUntil)
+}
+
 // adopt reports whether a delivery answers a claim. If so, it gets the last report about its job, and all later ones.
 func (c *claims) adopt(delivery *lease) bool {
 	l := c.awaited[delivery.attempt]
@@ -71,14 +76,14 @@ func (c *claims) adopt(delivery *lease) bool {
 		return false
 	}
 	delete(c.awaited, l.attempt)
-	if l.rejection != nil && time.Since(c.renewed) > returnedClaimTime {
+	if len(l.rejection.GetRejected()) > 0 && l.isClaimOver() {
 		return false
 	}
 	l.reports, l.deliveryID = delivery.reports, delivery.deliveryID
 	ids := []int64{l.deliveryID}
 	switch r := l.rejection; {
 	case len(r.GetReleased()) > 0:
-		l.reports.send(&pb.AckRequest{Released: ids, ReleaseDelayMs: milliseconds(time.Until(l.postponedUntil))})
+		l.reports.send(&pb.AckRequest{Released: ids, ReleaseDelayMs: milliseconds(time.Until(l.claimedUntil))})
 	case r != nil:
 		l.reports.send(&pb.AckRequest{
 			Rejected: ids, RedeliveryDelayMs: r.RedeliveryDelayMs, GiveUp: r.GiveUp, Error: r.Error, TimedOut: r.TimedOut, StillRunning: !l.isReported,

@@ -41,8 +41,8 @@ type lease struct {
 	reader string
 	// The last report that returned it, for a delivery that continues this one.
 	rejection *pb.AckRequest
-	// When it is due again, if it was postponed.
-	postponedUntil time.Time
+	// Zero unless it was returned. For a postponed job, it is the due time.
+	claimedUntil time.Time
 	// Its arrival, and later its start.
 	since time.Time
 	// The time for which its reports have waited, which is no work.
@@ -211,10 +211,11 @@ func (s *leases) settle(l *lease, outcome Outcome, delay time.Duration, cause st
 		l.reports.acknowledge(l.deliveryID, l.result())
 		s.remember(l)
 	case Postponed:
-		l.postponedUntil = time.Now().Add(delay)
+		l.claimedUntil = time.Now().Add(delay)
 		l.rejection = &pb.AckRequest{Released: []int64{l.deliveryID}, ReleaseDelayMs: milliseconds(delay)}
 		l.reports.send(l.rejection)
 	default:
+		l.claimedUntil = time.Now().Add(rejectedClaimTime)
 		l.rejection = l.rejectionFor(outcome == GivenUp, delay, cause)
 		l.reports.send(l.rejection)
 	}

@@ -9,10 +9,10 @@ const MAX_CLAIMS = 10_000;
 const UNANSWERED_REPORTS = 256;
 
 /**
- * A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt, after a postponement or
- * the retry of an operator. After this time, such a delivery is taken for a new one.
+ * A returned job may run again with the same attempt, also elsewhere: when its postponement is over, or after the retry of an operator. So a
+ * postponed job is claimed until it is due, and a rejected one for this time.
  */
-const RETURNED_CLAIM_MS = 30_000;
+export const REJECTED_CLAIM_MS = 30_000;
 
 /** A started job, and the last report about it. */
 export interface Claim {
@@ -22,8 +22,8 @@ export interface Claim {
   message: Message | undefined;
   extensionMs: number;
   report: readonly [outcome: Settlement, delayMs: number, error: string | undefined] | undefined;
-  /** When it is due again if it was postponed, by `performance.now()`. */
-  postponedUntilMs?: number;
+  /** By `performance.now()`; infinite unless it was returned. For a postponed job, it is the due time. */
+  untilMs: number;
   result: Output | undefined;
 }
 
@@ -37,7 +37,6 @@ export class Claims {
   #next = 0;
   /** Those that the present stream has claimed. */
   #awaited = new Map<string, Claim>();
-  #renewedMs = 0;
 
   finished(claim: Claim, concurrency: number): void {
     this.#ended[this.#next] = claim;
@@ -49,8 +48,8 @@ export class Claims {
     const ended = [...this.#ended.slice(this.#next), ...this.#ended.slice(0, this.#next)].filter(({ report }) => report);
     const all = [...ended, ...[...running].flatMap(({ claim }) => claim ?? [])].slice(-MAX_CLAIMS);
     this.#awaited = new Map(all.map((claim) => [claim.id, claim]));
-    this.#renewedMs = performance.now();
-    return [...this.#awaited.values()].map((claim) => ({ ...claim.job, rejected: isReturned(claim) }));
+    this.#awaited.forEach((claim) => isOver(claim) && this.#awaited.delete(claim.id));
+    return [...this.#awaited.values()].map(({ job, report }) => ({ ...job, rejected: report !== undefined && report[0] !== 'acknowledged' }));
   }
 
   /** Returns whether a delivery answers a claim. If so, it gets the last report about its job, and all later ones. */
@@ -60,13 +59,13 @@ export class Claims {
       return false;
     }
     this.#awaited.delete(claim.id);
-    if (!isSame(claim.job, delivery.job) || (isReturned(claim) && performance.now() - this.#renewedMs > RETURNED_CLAIM_MS)) {
+    if (!isSame(claim.job, delivery.job) || (claim.report?.[0] !== 'postponed' && isOver(claim))) {
       return false;
     }
     if (claim.report) {
       const [outcome, delayMs, error] = claim.report;
       delivery.result = claim.result;
-      const leftMs = claim.postponedUntilMs === undefined ? delayMs : Math.max(0, Math.floor(claim.postponedUntilMs - performance.now()));
+      const leftMs = outcome === 'postponed' ? Math.max(0, Math.floor(claim.untilMs - performance.now())) : delayMs;
       delivery.settle(outcome, leftMs, false, error);
     } else {
       claim.message?.continueAs(delivery);
@@ -76,8 +75,8 @@ export class Claims {
   }
 }
 
-function isReturned({ report }: Claim): boolean {
-  return report !== undefined && report[0] !== 'acknowledged';
+function isOver(claim: Claim): boolean {
+  return performance.now() > claim.untilMs;
 }
 
 function isSame(one: sidecar.IJobClaim, other: sidecar.IJobClaim): boolean {

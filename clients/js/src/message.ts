@@ -1,5 +1,5 @@
 import * as checks from './checks.js';
-import type { Claim } from './claims.js';
+import { type Claim, REJECTED_CLAIM_MS } from './claims.js';
 import { reportedText, textOf } from './errors.js';
 import { type Int64, toNumber } from './int64.js';
 import { type Output, Progress, encodeResult } from './job-outputs.js';
@@ -143,7 +143,7 @@ export class Message {
 
   /** @internal */
   startAsJob(): void {
-    this.#claim = { id: this.id, job: this.job, message: this, extensionMs: 0, report: undefined, result: undefined };
+    this.#claim = { id: this.id, job: this.job, message: this, extensionMs: 0, report: undefined, untilMs: Infinity, result: undefined };
   }
 
   /** @internal */
@@ -301,8 +301,8 @@ export class Message {
       this.#acknowledger?.settle(this, outcome, delayMs, isExplicit, text);
       if (this.#claim) {
         this.#claim.report = [outcome, delayMs, text];
-        if (outcome === 'postponed') {
-          this.#claim.postponedUntilMs = performance.now() + delayMs;
+        if (outcome !== 'acknowledged') {
+          this.#claim.untilMs = performance.now() + (outcome === 'postponed' ? delayMs : REJECTED_CLAIM_MS);
         }
         this.#claim.result = this.result;
         this.#claim.message = undefined;

@@ -13,9 +13,9 @@ _MAX_CLAIMS = 10_000
 # The reports beyond one for each handler that may be lost with a stream.
 _UNANSWERED_REPORTS = 256
 
-# A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt,
-# after a postponement or the retry of an operator. After this time, such a delivery is taken for a new one.
-_RETURNED_CLAIM_S = 30.0
+# A returned job may run again with the same attempt, also elsewhere: when its postponement is over, or after the
+# retry of an operator. So a postponed job is claimed until it is due, and a rejected one for this time.
+_REJECTED_CLAIM_S = 30.0
 
 
 class Returned(NamedTuple):
@@ -23,6 +23,11 @@ class Returned(NamedTuple):
 
     request: pb.AckRequest
     at: float
+
+    @property
+    def is_over(self) -> bool:
+        claim_s = self.request.release_delay_ms / 1000 if self.request.released else _REJECTED_CLAIM_S
+        return monotonic() - self.at > claim_s
 
     def repeated_for(self, delivery_id: int) -> pb.AckRequest:
         report = pb.AckRequest()
@@ -51,7 +56,6 @@ class Claims[D]:
         self._reported: deque[tuple[_Job, _Report]] = deque(maxlen=concurrency + _UNANSWERED_REPORTS)
         # Those that the present stream has claimed, each with its running delivery or its report.
         self._awaited: dict[_Job, D | _Report] = {}
-        self._renewed_at = 0.0
 
     def on_reported(self, raw: pb.Message, report: _Report) -> None:
         job = _job(raw)
@@ -61,7 +65,8 @@ class Claims[D]:
 
     def renew(self, running: Iterable[tuple[pb.Message, D]]) -> list[pb.JobClaim]:
         """Returns the claims for a new stream."""
-        self._awaited, self._renewed_at = dict(self._reported), monotonic()
+        last = dict(self._reported).items()
+        self._awaited = {job: report for job, report in last if not (isinstance(report, Returned) and report.is_over)}
         self._awaited.update((_job(raw), delivery) for raw, delivery in running)
         return [
             pb.JobClaim(
@@ -87,5 +92,5 @@ class Claims[D]:
         if isinstance(state, pb.JobOutput):
             return next(acknowledgements([(raw.delivery_id, state)]))
         if isinstance(state, Returned):
-            return None if monotonic() - self._renewed_at > _RETURNED_CLAIM_S else state.repeated_for(raw.delivery_id)
+            return None if state.request.rejected and state.is_over else state.repeated_for(raw.delivery_id)
         return state

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -21,10 +22,10 @@ final class Claims {
     private static final int UNANSWERED_REPORTS = 256;
 
     /**
-     * A daemon does not answer the claim of a job whose rejection it has. That job may come again with the same attempt, after a postponement
-     * or the retry of an operator. After this time, such a delivery is taken for a new one.
+     * A returned job may run again with the same attempt, also elsewhere: when its postponement is over, or after the retry of an operator. So
+     * a postponed job is claimed until it is due, and a rejected one for this time.
      */
-    private static final long RETURNED_CLAIM_MS = 30_000;
+    private static final long REJECTED_CLAIM_MS = 30_000;
 
     /** A started job, and the last report about it. */
     final class Claim {
@@ -38,6 +39,9 @@ final class Claims {
 
         private Consumer<ReceivedMessage> lastReport = delivery -> {};
         private ReceivedMessage.Outcome outcome = ReceivedMessage.Outcome.UNREPORTED;
+        private long returnedMs;
+        /** Empty unless the job was postponed. */
+        private OptionalLong postponementMs = OptionalLong.empty();
 
         private Claim(ReceivedMessage started) {
             id = started.id();
@@ -54,12 +58,24 @@ final class Claims {
                 if (isOpen()) {
                     lastReport = report;
                     outcome = reported;
+                    returnedMs = isReturned() ? MonotonicClock.nowMs() : 0;
                     if (!isOpen() && open.remove(id, this)) {
                         ended.put(id, this);
                     }
                 }
                 return started.delivery();
             }
+        }
+
+        /** Precedes the report of a postponement. */
+        void notePostponement(long delayMs) {
+            synchronized (Claims.this) {
+                postponementMs = OptionalLong.of(delayMs);
+            }
+        }
+
+        private boolean isOver() {
+            return isReturned() && MonotonicClock.nowMs() - returnedMs >= postponementMs.orElse(REJECTED_CLAIM_MS);
         }
 
         private boolean isOpen() {
@@ -86,8 +102,6 @@ final class Claims {
     /** Those that the present stream has claimed. */
     private final Map<String, Claim> awaited = new LinkedHashMap<>();
 
-    private long renewedMs;
-
     Claims(int concurrency) {
         ended = new BoundedMap<>(concurrency + UNANSWERED_REPORTS);
     }
@@ -108,10 +122,10 @@ final class Claims {
 
     /** Returns the claims for a new stream. */
     synchronized List<JobClaim> renew() {
-        renewedMs = MonotonicClock.nowMs();
         awaited.clear();
         awaited.putAll(open);
         ended.forEach(awaited::putIfAbsent);
+        awaited.values().removeIf(Claim::isOver);
         return awaited.values().stream().limit(MAX_CLAIMS).map(Claim::encode).toList();
     }
 
@@ -123,7 +137,7 @@ final class Claims {
             if (claim == null
                     || claim.sequence != delivery.sourceSequence()
                     || claim.attempt != delivery.deliveryCount()
-                    || (claim.isReturned() && MonotonicClock.nowMs() - renewedMs > RETURNED_CLAIM_MS)) {
+                    || (claim.postponementMs.isEmpty() && claim.isOver())) {
                 return false;
             }
             ReceivedMessage started = claim.message.get();

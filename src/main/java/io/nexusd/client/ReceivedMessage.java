@@ -308,6 +308,9 @@ public final class ReceivedMessage {
     void postponeInTurn(long delayMs) {
         if (REPORTED.compareAndSet(this, null, Outcome.REJECTED)) {
             isPostponed = true;
+            if (claim != null) {
+                claim.notePostponement(delayMs);
+            }
             long reportedMs = MonotonicClock.nowMs();
             report(Outcome.REJECTED, delivery -> {
                 long passedMs = delivery.equals(this) ? 0 : MonotonicClock.nowMs() - reportedMs;

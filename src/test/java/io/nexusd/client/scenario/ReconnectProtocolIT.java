@@ -21,8 +21,10 @@ import org.junit.jupiter.api.TestFactory;
 /** What clients carry from one stream to the next. The scenarios mostly wait, so all languages run at the same time. */
 @LongRun
 class ReconnectProtocolIT {
-    /** Longer than clients wait for the answer to the claim of a returned job. */
+    /** Longer than clients claim a rejected job. */
     private static final int AFTER_CLAIMS_S = 31;
+
+    private static final long OTHER_DELIVERY = 100;
 
     private static List<Application> applications = List.of();
 
@@ -40,15 +42,54 @@ class ReconnectProtocolIT {
     @TestFactory
     List<DynamicTest> shouldNotPostponeADueJobAgain() {
         return inEachLanguage((queue, daemon) -> {
-            work(queue, "");
-            daemon.send(delivery(1, "0 postpone 500"));
+            workAfterOtherJob(queue, daemon);
+            daemon.send(delivery(1, "0 postpone 5000"));
+            awaitReport(daemon, report -> report.getReleasedList().contains(1L));
+            reconnect(daemon, daemon::cut);
+            Pause.seconds(6);
+            daemon.send(delivery(2, "0 postpone 5000"));
+            AckRequest outcome = awaitReport(
+                    daemon,
+                    report -> report.getReleasedList().contains(2L)
+                            || report.getDeliveryIdsList().contains(2L));
+            assertThat(outcome.getReleaseDelayMs()).isZero();
+        });
+    }
+
+    /** The claim would take the job from another worker that runs the same attempt. */
+    @TestFactory
+    List<DynamicTest> shouldNotClaimAPostponedJobThatIsDue() {
+        return inEachLanguage((queue, daemon) -> {
+            workAfterOtherJob(queue, daemon);
+            daemon.send(delivery(1, "0 postpone 1"));
             awaitReport(daemon, report -> report.getReleasedList().contains(1L));
             Pause.seconds(1);
+            assertClaimsNoReturnedJob(daemon);
+        });
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldNotClaimAJobThatHasFailedLongAgo() {
+        return inEachLanguage((queue, daemon) -> {
+            workAfterOtherJob(queue, daemon);
+            daemon.send(delivery(1, "0 json 0"));
+            awaitReport(daemon, AckRequest::getGiveUp);
+            Pause.seconds(AFTER_CLAIMS_S);
+            assertClaimsNoReturnedJob(daemon);
+        });
+    }
+
+    @TestFactory
+    List<DynamicTest> shouldRepeatARecentRejection() {
+        return inEachLanguage((queue, daemon) -> {
+            work(queue, "");
+            daemon.send(delivery(1, "0 json 0"));
+            awaitReport(daemon, AckRequest::getGiveUp);
             reconnect(daemon, daemon::cut);
-            daemon.send(delivery(2, "0 postpone 500"));
-            AckRequest repeated =
-                    awaitReport(daemon, report -> report.getReleasedList().contains(2L));
-            assertThat(repeated.getReleaseDelayMs()).isZero();
+            daemon.send(delivery(2, "0 sleep 0"));
+            awaitReport(
+                    daemon,
+                    report -> report.getGiveUp() && report.getRejectedList().contains(2L));
         });
     }
 
@@ -95,9 +136,7 @@ class ReconnectProtocolIT {
             Pause.seconds(1);
             daemon.send(delivery(2, "0 sleep 3600000"));
             worker.awaitEvents("started", 2);
-            assertThat(reconnect(daemon, daemon::cut))
-                    .extracting(JobClaim::getRejected)
-                    .containsExactly(false);
+            assertClaimsNoReturnedJob(daemon);
         });
     }
 
@@ -139,6 +178,21 @@ class ReconnectProtocolIT {
 
     private static Role work(TrackedQueue queue, String options) {
         return queue.run("work", "ack=true group=workers " + options);
+    }
+
+    /** The other job is acknowledged, so that each new stream has a claim. */
+    private static void workAfterOtherJob(TrackedQueue queue, ScriptedDaemon daemon) {
+        work(queue, "");
+        MessageEvent.Builder other = delivery(OTHER_DELIVERY, "other sleep 0").toBuilder();
+        other.getMessageBuilder().setMessageId("other").setSourceSequence(2);
+        daemon.send(other.build());
+        awaitReport(daemon, report -> report.getDeliveryIdsList().contains(OTHER_DELIVERY));
+    }
+
+    private static void assertClaimsNoReturnedJob(ScriptedDaemon daemon) {
+        assertThat(reconnect(daemon, daemon::cut))
+                .extracting(JobClaim::getRejected)
+                .containsExactly(false);
     }
 
     /** Returns the claims on the new stream. */
