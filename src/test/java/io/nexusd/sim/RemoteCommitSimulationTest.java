@@ -14,6 +14,7 @@ import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,10 +26,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RemoteCommitSimulationTest {
     /** Servers, followed by sidecars. */
     private static Simulation mesh(int servers, int sidecars) {
+        return planned(servers, sidecars).up();
+    }
+
+    private static Simulation planned(int servers, int sidecars) {
         Simulation sim = new Simulation(1, servers + sidecars).set("mqtt.port", 1883);
         sim.nodes().subList(0, servers).forEach(node -> node.set("data.dir", "data"));
         sim.nodes().subList(servers, servers + sidecars).forEach(node -> node.set("node.role", "sidecar"));
-        return sim.up();
+        return sim;
     }
 
     private static SubscribeRequest.Builder durable() {
@@ -279,6 +284,44 @@ class RemoteCommitSimulationTest {
         GrpcSubscription index = sim.grpc(sim.node(0)).subscribe(durable());
         sim.run(ofSeconds(5));
         assertThat(index.payloads()).containsExactly("0", "1", "x");
+    }
+
+    /** Leaves node 2 without a link to node 0. */
+    private static Fault breakLink(Simulation sim) {
+        Fault fault = sim.blockDials(sim.select(2), sim.select(0));
+        sim.resetConnections(sim.node(2), sim.node(0));
+        sim.run(ofMillis(100));
+        return fault;
+    }
+
+    @Test
+    void shouldConfirmWhatALinkHasDroppedOnlyWhenTheSessionsHaveReadItFromTheLog() {
+        Simulation sim = planned(2, 1).set("mesh.outbound-queue-limit", 100).up();
+        // So many sessions need several round trips to read the log.
+        List<String> ids = numbers(0, 60);
+        for (String id : ids) {
+            MqttDevice device = sim.mqtt(0);
+            device.connect(id);
+            device.subscribe("t");
+            device.disconnect();
+        }
+        sim.run(ofSeconds(2));
+        sim.slow(sim.select(2), sim.select(0), ofMillis(50));
+        Fault broken = breakLink(sim);
+        GrpcClient.Flood flood = sim.grpc(sim.node(2)).flood("t", 150, 1000);
+        sim.run(ofMillis(500));
+
+        broken.end();
+        sim.awaitClosely("all answers", flood::hasEnded);
+        assertThat(sim.node(2).log()).anyMatch(line -> line.contains("outbound queue is full"));
+        sim.node(2).vanish();
+
+        assertThat(flood.accepted()).isEqualTo(150);
+        List<MqttDevice> fleet = ids.stream().map(id -> sim.mqtt(0)).toList();
+        IntStream.range(0, ids.size()).forEach(i -> fleet.get(i).connect(ids.get(i)));
+        sim.run(ofSeconds(60));
+        assertThat(fleet.stream().map(device -> device.texts().size()).distinct())
+                .containsExactly(150);
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,7 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
     private final AtomicLong coveredSeconds = new AtomicLong();
 
     private final AtomicLong bytes = new AtomicLong();
+    private Consumer<String> interruptionListener = origin -> {};
     private long maxEventBytes;
     private long ticks;
 
@@ -66,7 +68,7 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
                 settings.cluster().id(),
                 new ReplayLimits(0, 0, settings.history().lingerMs() * 1_000_000L),
                 isRouted,
-                event -> bus.publish(Recovery.INTERRUPTED, event));
+                this::interrupt);
         apply(settings);
         meters.gauge(MeterId.ORIGIN_LOG_COVERED, coveredSeconds);
         meters.gauge(MeterId.ORIGIN_LOG_BYTES, bytes);
@@ -77,6 +79,16 @@ public final class ReplayService implements NoteExchange.Protocol, Drainable {
 
         node.setCluster(settings.cluster().id());
         maxEventBytes = EventSize.limit(settings.app().maxPayloadBytes());
+    }
+
+    /** Sets what gets the id of each origin of which messages may be missing. */
+    public void setInterruptionListener(Consumer<String> listener) {
+        interruptionListener = listener;
+    }
+
+    private void interrupt(Recovery.Interrupted event) {
+        bus.publish(Recovery.INTERRUPTED, event);
+        interruptionListener.accept(event.origin());
     }
 
     public ReplayNode node() {

@@ -227,6 +227,12 @@ public final class RoamingService
         return haveSessionsLeft() || !moves.isEmpty();
     }
 
+    /** Whether a stored session has yet to take in messages from the log of an origin. */
+    public Future<Boolean> isAnyBehind(NodeId origin) {
+        return bus.request(Roaming.BEHIND, new Roaming.Readers(Optional.of(origin), List.copyOf(routes.keys())))
+                .map(behind -> !behind.keys().isEmpty());
+    }
+
     @Override
     public boolean areInTransit(Optional<NodeId> ended) {
         return !isStarted

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lets a publish wait until the stored sessions of other nodes have committed it. If sessions have left their node, the publish waits for the
+ * Lets a publish wait until the stored sessions of other nodes have committed it. If sessions have left their node or are behind, the publish waits for the
  * {@link Takeover}. It is unconfirmed if that takes too long, or if no server is in reach. The windows of the publishing calls bound the waits.
  * Does no I/O. Not thread-safe.
  */

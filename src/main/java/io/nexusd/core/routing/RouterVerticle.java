@@ -184,6 +184,7 @@ public final class RouterVerticle extends VerticleBase {
         HolderNews holders = new HolderNews(notes.peers(), takeovers);
         commits = new RemoteCommits(notes.peers(), takeovers, bus.memory().open(Holder.SUBSCRIPTIONS));
         commitReports = new CommitReports(notes.peers(), roaming);
+        replay.setInterruptionListener(commitReports::onInterrupted);
         early = new EarlyPublishes(
                 notes.peers(),
                 disk,
