@@ -6,6 +6,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttVersion;
@@ -322,6 +323,19 @@ class RemoteCommitSimulationTest {
         sim.run(ofSeconds(60));
         assertThat(fleet.stream().map(device -> device.texts().size()).distinct())
                 .containsExactly(150);
+    }
+
+    @Test
+    void shouldConfirmTheNextPublishAfterOneThatHasExpiredOnItsWay() {
+        Simulation sim = mesh(2, 1);
+        leaveDurable(sim, 0);
+        GrpcClient publisher = sim.node(2).client();
+        breakLink(sim).endAfter(ofSeconds(1));
+
+        catchThrowable(() -> publisher.publish(GrpcClient.message("t", "0").setTtlMs(200)));
+        sim.run(ofSeconds(10));
+
+        timeOfPublish(sim, 2, "t");
     }
 
     @Test

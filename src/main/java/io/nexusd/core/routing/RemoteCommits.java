@@ -13,11 +13,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Lets a publish wait until the stored sessions of other nodes have committed it. If sessions have left their node or are behind, the publish waits for the
@@ -38,8 +39,8 @@ final class RemoteCommits implements NoteExchange.Protocol {
     private final Account memory;
     private final Map<NodeId, Deque<Wait>> waits = new LinkedHashMap<>();
 
-    /** The question that each node has not answered in time. Publishers wait for it once, and again when it has answered. */
-    private final Map<NodeId, Long> overdue = new HashMap<>();
+    /** The nodes that have not answered in time. Publishers wait for such a node once, and again after its next report. */
+    private final Set<NodeId> overdue = new LinkedHashSet<>();
 
     RemoteCommits(NotePeers peers, Takeovers takeovers, Account memory) {
         this.peers = peers;
@@ -52,7 +53,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
         if (publishes.lastNumber() == 0 || !peers.isMember(peer)) {
             return takeovers.await(peer, publishes);
         }
-        if (overdue.containsKey(peer) || !(takeovers.mayAnswer(peer) || takeovers.hasServerFor(peer))) {
+        if (overdue.contains(peer) || !(takeovers.mayAnswer(peer) || takeovers.hasServerFor(peer))) {
             return Future.succeededFuture(Optional.of(takeovers.withoutAnswer(peer)));
         }
         Wait wait = new Wait(publishes, peers.clock().nowNs(), Promise.promise());
@@ -76,7 +77,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
     }
 
     private void onCommitted(NodeId from, Committed committed) {
-        overdue.computeIfPresent(from, (peer, number) -> number <= committed.getNumber() ? null : number);
+        overdue.remove(from);
         Optional<Unconfirmed> problem = Optional.of(committed.getProblem())
                 .filter(text -> !text.isEmpty())
                 .map(text -> Unconfirmed.at(peers.name(from), "that node reports: " + SafeText.of(text)));
@@ -106,8 +107,6 @@ final class RemoteCommits implements NoteExchange.Protocol {
     public void onReset(NodeId peer) {
         if (waits.containsKey(peer)) {
             ask(peer, waits.get(peer).getLast().number());
-        } else if (overdue.containsKey(peer)) {
-            ask(peer, overdue.get(peer));
         }
     }
 
@@ -121,6 +120,8 @@ final class RemoteCommits implements NoteExchange.Protocol {
 
     @Override
     public void tick() {
+        // The awaited message may never arrive, so the question is for whatever the node has.
+        overdue.stream().filter(peers::isReachable).forEach(peer -> ask(peer, 0));
         takeovers.tick();
         memory.set(takeovers.heldBytes());
     }
@@ -142,7 +143,7 @@ final class RemoteCommits implements NoteExchange.Protocol {
         }
         if (waitedNs >= Takeover.WAIT_NS || !takeovers.hasServerFor(peer)) {
             if (waitedNs >= NotePeers.PATIENCE_NS) {
-                overdue.put(peer, first.number());
+                overdue.add(peer);
             }
             Optional<Unconfirmed> problem = Optional.of(takeovers.withoutAnswer(peer));
             waits.remove(peer).forEach(wait -> wait.problem().complete(problem));
