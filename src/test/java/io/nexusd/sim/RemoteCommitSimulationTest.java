@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import io.nexusd.proto.sidecar.SubscribeRequest;
+import io.nexusd.proto.sidecar.WaitFor;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import java.time.Duration;
@@ -336,6 +337,19 @@ class RemoteCommitSimulationTest {
         sim.run(ofSeconds(10));
 
         timeOfPublish(sim, 2, "t");
+    }
+
+    @Test
+    void shouldReportAPublishWithReceiptsAsUnconfirmedWhileNoServerIsInReach() {
+        Simulation sim = mesh(1, 1);
+        leaveDurable(sim, 0);
+        sim.node(0).kill();
+        sim.run(ofSeconds(40));
+
+        assertThatThrownBy(() -> sim.node(1)
+                        .client()
+                        .publish(GrpcClient.message("t", "0").setWaitFor(WaitFor.WAIT_DELIVERED)))
+                .hasMessageContainingAll("UNAVAILABLE", "unconfirmed", "'n0'");
     }
 
     @Test

@@ -321,7 +321,11 @@ final class DispatchBatch implements JobBatch {
 
     /** Completes after {@code others}, when the stored sessions of other nodes have the publishes or these are reported as unconfirmed. */
     Future<?> withCommits(Future<?> others, RemoteCommits remote) {
-        if (commits.isEmpty() || receipt != 0) {
+        if (receipt != 0 && !commits.isEmpty()) {
+            // Only a node to which the message is forwarded has a receipt, which covers its sessions.
+            commits.values().removeIf(awaited -> awaited.lastNumber() != 0);
+        }
+        if (commits.isEmpty()) {
             return others;
         }
         Future<?> all = others;
