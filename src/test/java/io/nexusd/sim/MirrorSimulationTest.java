@@ -206,6 +206,45 @@ class MirrorSimulationTest {
         assertThat(fleet.stream().map(MqttDevice::texts).distinct()).containsExactly(numbers(0, 15));
     }
 
+    /** The server is killed before it has read from the log what an overloaded link has dropped here and there. */
+    @ParameterizedTest(name = "with the log: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldKeepWhatOnlyTheKeeperHasBetweenTheStoredMessagesOfAKilledServer(boolean hasLog) {
+        Simulation sim = mesh(3).set("mesh.outbound-queue-limit", 20).set("delivery.block-timeout-ms", 0);
+        sim.node(2).set("node.role", "sidecar");
+        leaveSessions(sim.up());
+        List<String> ids = numbers(0, 60);
+        for (String id : ids) {
+            MqttDevice device = sim.mqtt(0);
+            device.connect(id);
+            device.subscribe("t");
+            device.disconnect();
+        }
+        sim.run(ofSeconds(2));
+        publish(sim.node(2), 0, 5, 0);
+        sim.slow(sim.select(2), sim.select(0), ofMillis(100));
+        GrpcClient.Flood flood = sim.grpc(sim.node(2)).flood("t", 120, 200);
+        sim.run(ofMillis(650));
+        sim.node(0).kill();
+        sim.heal();
+        sim.await("all answers", flood::hasEnded);
+        assertThat(flood.accepted()).isEqualTo(120);
+        if (!hasLog) {
+            sim.node(2).kill();
+        }
+        sim.run(ofMinutes(3));
+
+        sim.up(0).run(ofSeconds(20));
+
+        List<MqttDevice> fleet = ids.stream().map(id -> sim.mqtt(0)).toList();
+        IntStream.range(0, ids.size()).forEach(i -> fleet.get(i).connect(ids.get(i)));
+        GrpcSubscription index = sim.grpc(sim.node(0)).subscribe(durable());
+        sim.run(ofSeconds(15));
+        assertThat(index.payloads()).hasSize(125);
+        assertThat(fleet.stream().map(device -> device.texts().size()).distinct())
+                .containsExactly(125);
+    }
+
     @Test
     void shouldKeepTheSessionOfAConnectedDeviceWhoseCopyExpiresBehindAPartition() {
         Simulation sim = mesh(2).up();

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 public final class Lanes {
     private static final long RETRY_NS = 250_000_000L;
     /** An entry of a map, with an id and its {@link Stored}. */
-    private static final int ORIGIN_BYTES = 168;
+    private static final int ORIGIN_BYTES = 176;
 
     /** A lane with its open read, apart from the messages. A fleet that continues after a fault has one for each session and origin. */
     private static final int LANE_BYTES = 512;
@@ -48,12 +48,19 @@ public final class Lanes {
         }
     }
 
-    /** The highest number of the stored messages of an origin, and whether they wait for its log. */
-    private record Stored(long through, boolean awaitsLog) {
-        static final Stored NONE = new Stored(0, false);
+    /**
+     * The highest number of the stored messages of an origin, and whether they wait for its log.
+     *
+     * @param incompleteThrough the highest number of those that may lack earlier ones
+     */
+    private record Stored(long through, boolean awaitsLog, long incompleteThrough) {
+        static final Stored NONE = new Stored(0, false, 0);
 
         Stored and(Stored other) {
-            return new Stored(Math.max(through, other.through), awaitsLog || other.awaitsLog);
+            return new Stored(
+                    Math.max(through, other.through),
+                    awaitsLog || other.awaitsLog,
+                    Math.max(incompleteThrough, other.incompleteThrough));
         }
     }
 
@@ -69,6 +76,9 @@ public final class Lanes {
         private long through;
         private long pageBytes;
         private long evictedThrough;
+        /** The last number after which live messages went missing. */
+        private long interruptedAfter;
+
         private boolean isReading;
         /** Whether live messages went missing during the read, so that its answer cannot end the lane. */
         private boolean isOutdated;
@@ -121,6 +131,7 @@ public final class Lanes {
             lane.state = State.BEHIND;
             lane.isOutdated = true;
         }
+        lanes.get(origin).interruptedAfter = lane == null ? after : Math.max(after, lane.interruptedAfter);
     }
 
     /**
@@ -130,7 +141,14 @@ public final class Lanes {
      */
     public void onStored(Envelope message, boolean awaitsLog) {
         stored = stored.isEmpty() ? new HashMap<>() : stored;
-        stored.merge(message.source(), new Stored(message.number(), awaitsLog), Stored::and);
+        Stored added = new Stored(message.number(), awaitsLog, awaitsLog ? message.number() : 0);
+        stored.merge(message.source(), added, Stored::and);
+    }
+
+    /** The number up to which others may be missing between the live and stored messages of an open lane's origin. */
+    public long incompleteThrough(String origin) {
+        Stored ofOrigin = stored.getOrDefault(origin, Stored.NONE);
+        return Math.max(lanes.get(origin).interruptedAfter, ofOrigin.incompleteThrough());
     }
 
     public boolean hasStored() {
@@ -249,6 +267,8 @@ public final class Lanes {
         if (lane.prematureBytes < maxBytes) {
             lane.premature.add(message);
             lane.prematureBytes += message.memoryBytes();
+        } else {
+            lane.interruptedAfter = Math.max(lane.interruptedAfter, message.number());
         }
     }
 
@@ -307,7 +327,7 @@ public final class Lanes {
         if (lane.askedNs - lane.awaySinceNs < ORDER_NS) {
             return State.AWAITED;
         }
-        stored.put(lane.origin, new Stored(later.through(), false));
+        stored.put(lane.origin, new Stored(later.through(), false, later.incompleteThrough()));
         return State.AWAY;
     }
 

@@ -320,9 +320,7 @@ public final class CatchUp {
     private void onFound(String origin, long after, Found found, boolean isNewLoss) {
         boolean isLost = found.progress() == Progress.LOST;
         if (isNewLoss) {
-            journal.onGap(origin, after);
-            // A stored message may lie within the gap. Its run must not grow across the rest of the gap.
-            journal.onGap(origin, Math.max(after, found.evictedThrough()));
+            endRuns(origin, after, isLost ? Long.MAX_VALUE : found.evictedThrough());
         }
         boolean precedesFloor =
                 !found.messages().isEmpty() && found.messages().get(0).number() <= cursor.floor();
@@ -345,6 +343,14 @@ public final class CatchUp {
         }
 
         onProgress.run();
+    }
+
+    /** Waiting messages may lie within a gap. Their runs must not cover the lost ones, which another copy may have. */
+    private void endRuns(String origin, long after, long lostThrough) {
+        journal.onGap(origin, after, Math.min(lostThrough, lanes.incompleteThrough(origin)));
+        if (lostThrough != Long.MAX_VALUE) {
+            journal.onGap(origin, lostThrough, lostThrough);
+        }
     }
 
     /** Whether the queue must not be read. */

@@ -196,10 +196,10 @@ public final class Journal implements SessionPages.Owner {
         }
     }
 
-    /** Messages of an origin after this number are lost. */
-    public void onGap(String origin, long after) {
+    /** See {@link PassedMessages#onGap}. */
+    public void onGap(String origin, long after, long through) {
         if (notesPassed) {
-            passed.onGap(origin, after);
+            passed.onGap(origin, after, through);
         }
     }
 

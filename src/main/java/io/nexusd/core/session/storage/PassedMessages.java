@@ -6,12 +6,13 @@ import io.nexusd.model.Bytes;
 import io.nexusd.model.Position;
 import io.nexusd.proto.notes.Wire.BacklogPage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +29,8 @@ public final class PassedMessages {
     private final List<Run> closed = new ArrayList<>(0);
     /** The runs that grow, by origin. */
     private final Map<String, Run> open = new LinkedHashMap<>(2, 1, true);
-    /** The numbers after which an origin has gaps that the session has yet to pass. */
-    private final Map<String, NavigableSet<Long>> gaps = new LinkedHashMap<>(2);
+    /** The gaps that the session has yet to pass, by origin: the number after which each begins, and its last number. */
+    private final Map<String, NavigableMap<Long, Long>> gaps = new LinkedHashMap<>(2);
 
     /** A gap that had no room here may follow any number up to this one, so a run that ends there must not grow. */
     private long forgottenThrough = Long.MIN_VALUE;
@@ -38,7 +39,12 @@ public final class PassedMessages {
 
     /** Adds the next message of an origin. */
     void add(String origin, long number) {
-        if (!extend(origin, number)) {
+        if (extend(origin, number)) {
+            return;
+        }
+        if (gaps.containsKey(origin) && gaps.get(origin).firstKey() < number) {
+            addSingle(origin, number);
+        } else {
             open.put(origin, new Run(hash(origin), number, number));
             onChanged();
         }
@@ -46,11 +52,7 @@ public final class PassedMessages {
 
     /** Lets the growing run of an origin end at a number; false if it has none, or a gap lies between. */
     boolean extend(String origin, long number) {
-        NavigableSet<Long> ahead = gaps.isEmpty() ? null : gaps.get(origin);
-        boolean passesGap = ahead != null && ahead.removeIf(after -> after < number);
-        if (passesGap && ahead.isEmpty()) {
-            gaps.remove(origin);
-        }
+        boolean passesGap = !gaps.isEmpty() && passGaps(origin, number);
         Run run = open.get(origin);
         if (run == null) {
             return false;
@@ -61,6 +63,19 @@ public final class PassedMessages {
         }
         open.put(origin, new Run(run.origin(), run.first(), number));
         isChanged = true;
+        return true;
+    }
+
+    /** Forgets the gaps that end before a number. Returns whether any gap has begun before that number. */
+    private boolean passGaps(String origin, long number) {
+        NavigableMap<Long, Long> ahead = gaps.get(origin);
+        if (ahead == null || ahead.firstKey() >= number) {
+            return false;
+        }
+        ahead.headMap(number).values().removeIf(through -> through < number);
+        if (ahead.isEmpty()) {
+            gaps.remove(origin);
+        }
         return true;
     }
 
@@ -85,12 +100,12 @@ public final class PassedMessages {
         }
     }
 
-    /** Messages of an origin after this number are missing. */
-    void onGap(String origin, long after) {
-        gaps.computeIfAbsent(origin, first -> new TreeSet<>()).add(after);
+    /** Messages of an origin may be missing right after a number, and after each of its messages up to {@code through}. */
+    void onGap(String origin, long after, long through) {
+        gaps.computeIfAbsent(origin, first -> new TreeMap<>()).merge(after, Math.max(after, through), Math::max);
         if (gaps.size() > MAX_RUNS) {
-            NavigableSet<Long> oldest = gaps.remove(gaps.keySet().iterator().next());
-            forgottenThrough = Math.max(forgottenThrough, oldest.last());
+            Map<Long, Long> oldest = gaps.remove(gaps.keySet().iterator().next());
+            forgottenThrough = Math.max(forgottenThrough, Collections.max(oldest.values()));
         }
     }
 

@@ -16,7 +16,7 @@ class PassedMessagesTest {
     @Test
     void shouldKnowTheRangesBetweenGapsAlsoInAnotherCopy() {
         passed.add("a", 2);
-        passed.onGap("a", 4);
+        passed.onGap("a", 4, 4);
         List.of(4, 7, 9).forEach(number -> passed.add("a", number));
         assertThat(List.of(passed.takeChange(), passed.takeChange())).containsExactly(true, false);
         PassedMessages copy = new PassedMessages();
@@ -33,8 +33,8 @@ class PassedMessagesTest {
     @Test
     void shouldGrowNoRangeAcrossAGapThatOthersHaveDisplaced() {
         passed.add("a", 1);
-        passed.onGap("a", 3);
-        IntStream.range(0, 40).forEach(other -> passed.onGap("other" + other, 2));
+        passed.onGap("a", 3, 3);
+        IntStream.range(0, 40).forEach(other -> passed.onGap("other" + other, 2, 2));
         List.of(3, 7, 9).forEach(number -> passed.add("a", number));
 
         assertThat(IntStream.range(3, 11).filter(number -> passed.contains("a", number)))
@@ -44,11 +44,21 @@ class PassedMessagesTest {
     @Test
     void shouldEndARangeAtEachOfSeveralGaps() {
         passed.add("a", 1);
-        List.of(1, 5).forEach(after -> passed.onGap("a", after));
+        List.of(1, 5).forEach(after -> passed.onGap("a", after, after));
         List.of(3, 7, 9).forEach(number -> passed.add("a", number));
 
         assertThat(IntStream.range(0, 11).filter(number -> passed.contains("a", number)))
                 .containsExactly(1, 3, 7, 8, 9);
+    }
+
+    @Test
+    void shouldKnowOnlySingleMessagesWithinAGap() {
+        passed.add("a", 1);
+        passed.onGap("a", 1, 7);
+        List.of(3, 5, 7, 9, 11).forEach(number -> passed.add("a", number));
+
+        assertThat(IntStream.range(0, 13).filter(number -> passed.contains("a", number)))
+                .containsExactly(1, 3, 5, 7, 9, 10, 11);
     }
 
     @Test
