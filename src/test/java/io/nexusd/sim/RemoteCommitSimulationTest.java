@@ -340,6 +340,35 @@ class RemoteCommitSimulationTest {
     }
 
     @Test
+    void shouldConfirmTheNextPublishAfterOneThatALinkHasDropped() {
+        Simulation sim = planned(2, 1)
+                .set("mesh.outbound-queue-limit", 20)
+                .set("delivery.backpressure-policy", "drop-newest")
+                .up();
+        leaveDurable(sim, 0);
+        breakLink(sim).endAfter(ofSeconds(1));
+
+        GrpcClient.Flood flood = sim.grpc(sim.node(2)).flood("t", 30, 1000);
+        sim.await("all answers", flood::hasEnded);
+        sim.run(ofSeconds(10));
+
+        timeOfPublish(sim, 2, "t");
+    }
+
+    @Test
+    void shouldNotWaitForAMessageThatHasExpiredOnItsWay() {
+        Simulation sim = mesh(2, 1);
+        leaveDurable(sim, 0);
+        GrpcClient publisher = sim.node(2).client();
+        breakLink(sim).endAfter(ofSeconds(1));
+        Duration begun = sim.now();
+
+        publisher.publish(GrpcClient.message("t", "0").setTtlMs(200));
+
+        assertThat(sim.now().minus(begun)).isLessThan(ofSeconds(5));
+    }
+
+    @Test
     void shouldReportAPublishWithReceiptsAsUnconfirmedWhileNoServerIsInReach() {
         Simulation sim = mesh(1, 1);
         leaveDurable(sim, 0);

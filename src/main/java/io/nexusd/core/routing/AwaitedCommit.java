@@ -16,6 +16,12 @@ final class AwaitedCommit {
 
     private long lastNumber;
 
+    /** The same for those without a lifetime. */
+    private long lastLastingNumber;
+
+    /** The forwarded one whose lifetime ends last; null if none has a lifetime. */
+    private Envelope lastToExpire;
+
     /** Whether a publisher can be told of a failure. An MQTT 3 device would repeat the message for ever, and send no other. */
     static boolean isRefusable(Envelope message) {
         return message.sender().retaining() == Sender.Retaining.OR_REFUSE;
@@ -29,8 +35,26 @@ final class AwaitedCommit {
         }
         topics.add(message.topic());
         if (isForwarded) {
-            lastNumber = message.number();
+            onForwarded(message);
         }
+    }
+
+    private void onForwarded(Envelope message) {
+        lastNumber = message.number();
+        if (message.expiresNs() == Envelope.NEVER) {
+            lastLastingNumber = lastNumber;
+        } else if (lastToExpire == null || message.expiresNs() - lastToExpire.expiresNs() > 0) {
+            lastToExpire = message;
+        }
+    }
+
+    /** A link drops expired messages, so they are not awaited. Returns whether that lowers {@link #lastNumber}. */
+    boolean skipExpired(long nowNs) {
+        boolean skips = lastNumber > lastLastingNumber && lastToExpire.expiredAt(nowNs);
+        if (skips) {
+            lastNumber = lastLastingNumber;
+        }
+        return skips;
     }
 
     /** The number of the last one that is forwarded to the node; 0 if none is. */

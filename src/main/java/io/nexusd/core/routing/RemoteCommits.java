@@ -16,14 +16,15 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets a publish wait until the stored sessions of other nodes have committed it. If sessions have left their node or are behind, the publish waits for the
- * {@link Takeover}. It is unconfirmed if that takes too long, or if no server is in reach. The windows of the publishing calls bound the waits.
- * Does no I/O. Not thread-safe.
+ * Lets a publish wait until the stored sessions of other nodes have committed it. If sessions have left their node or are behind, the
+ * publish waits for the {@link Takeover}. It is unconfirmed if that takes too long, or if no server is in reach. The windows of the publishing
+ * calls bound the waits. Does no I/O. Not thread-safe.
  */
 final class RemoteCommits implements NoteExchange.Protocol {
 
@@ -106,7 +107,10 @@ final class RemoteCommits implements NoteExchange.Protocol {
     @Override
     public void onReset(NodeId peer) {
         if (waits.containsKey(peer)) {
-            ask(peer, waits.get(peer).getLast().number());
+            LongSummaryStatistics numbers =
+                    waits.get(peer).stream().mapToLong(Wait::number).summaryStatistics();
+            ask(peer, numbers.getMin());
+            ask(peer, numbers.getMax());
         }
     }
 
@@ -122,8 +126,21 @@ final class RemoteCommits implements NoteExchange.Protocol {
     public void tick() {
         // The awaited message may never arrive, so the question is for whatever the node has.
         overdue.stream().filter(peers::isReachable).forEach(peer -> ask(peer, 0));
+        waits.forEach(this::skipExpired);
         takeovers.tick();
         memory.set(takeovers.heldBytes());
+    }
+
+    private void skipExpired(NodeId peer, Deque<Wait> open) {
+        long lowest = Long.MAX_VALUE;
+        for (Wait wait : open) {
+            if (wait.publishes().skipExpired(peers.clock().nowNs())) {
+                lowest = Math.min(lowest, wait.number());
+            }
+        }
+        if (lowest != Long.MAX_VALUE) {
+            ask(peer, lowest);
+        }
     }
 
     /** The tick ends overdue waits, so that the usual short ones need no timer. */
