@@ -10,7 +10,6 @@ import io.nexusd.proto.notes.Wire.Title;
 import io.nexusd.security.Access;
 import io.nexusd.security.Caller;
 import io.nexusd.telemetry.SafeText;
-import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +32,7 @@ final class ClientSession {
     /** The ids of the client's QoS 2 packets that it has not released. */
     private final Set<Integer> unreleased = new HashSet<>(2);
 
-    private Future<?> earlierPublishes = Future.succeededFuture();
+    private final EarlierPublishes earlierPublishes = new EarlierPublishes();
     private Title epoch;
     private Caller caller;
     /** Null while the client is away. */
@@ -291,15 +290,8 @@ final class ClientSession {
         journal.onPartChanged(SessionSource.slotOfReceived(packetId));
     }
 
-    /** Completes when the router has accepted or refused the QoS 2 packets of the connections that have ended. */
-    Future<?> earlierPublishes() {
+    EarlierPublishes earlierPublishes() {
         return earlierPublishes;
-    }
-
-    void addEarlierPublishes(Future<?> decided) {
-        if (!decided.isComplete()) {
-            earlierPublishes = earlierPublishes.isComplete() ? decided : Future.join(earlierPublishes, decided);
-        }
     }
 
     SessionServices services() {

@@ -168,9 +168,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** The repetition of a QoS 2 packet would be confirmed as a duplicate, although its original may yet be refused. */
     private void awaitEarlierPublishes() {
-        if (!session.earlierPublishes().isComplete()) {
+        if (!session.earlierPublishes().isEmpty()) {
             wire.pause(Wire.Pause.EARLIER_PUBLISHES);
             session.earlierPublishes()
+                    .decided()
                     .onComplete(decided -> node.later(() -> wire.resume(Wire.Pause.EARLIER_PUBLISHES)));
         }
     }
@@ -377,7 +378,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (session != null) {
             node.meters().connections.decrementAndGet();
             publishes.flush();
-            session.addEarlierPublishes(publishes.qos2Decided());
+            session.earlierPublishes().add(publishes);
             session.onDisconnected(expiryNs(), will(), willDelayNs(), timedOutAfterNs);
         }
     }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The PUBLISH packets of one connection. Those that arrive together go to the router together, and are acknowledged in order when it has
@@ -290,15 +291,28 @@ final class Publishes {
                 .orElseGet(Future::succeededFuture);
     }
 
-    /** The client repeats these packets, which must not count as duplicates. */
+    Stream<String> unansweredTopics() {
+        return unanswered.stream().flatMap(sent -> sent.messages.stream()).map(Envelope::topic);
+    }
+
+    /** Takes the ids of the QoS 2 packets that have no answer from the session. */
+    void forgetUnanswered() {
+        unanswered.forEach(this::forgetIds);
+    }
+
     private void onNotRouted(Burst sent) {
+        forgetIds(sent);
+        connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
+    }
+
+    /** The client repeats these packets, which must not count as duplicates. */
+    private void forgetIds(Burst sent) {
         for (Answer answer : sent.answers) {
             if (answer.qos() == 2 && answer.index() >= 0) {
                 session.unreleased().remove(answer.packetId());
                 store(sent, answer, false);
             }
         }
-        connection.fail(Reason.BUSY, "the node is starting or stopping; connect again");
     }
 
     private Future<Routing.Published> route(List<Envelope> messages) {

@@ -20,6 +20,7 @@ import io.nexusd.security.Refusal;
 import io.nexusd.security.Sha256;
 import io.nexusd.telemetry.SafeText;
 import io.vertx.core.Future;
+import io.vertx.core.Timer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,9 @@ import java.util.Optional;
 final class SessionTable implements HeldSessions.Kind<ClientSession> {
     /** The part of the memory limit that {@link RetainedOrder} may take. */
     private static final int ORDER_MEMORY_DIVISOR = 24;
+
+    /** Longer than a publish waits for stored sessions, so that only a node that hangs reaches it. */
+    private static final long MAX_DECISION_WAIT_MS = 25_000;
 
     private static final String TAKEN_OVER = "another connection has the same client id";
 
@@ -276,9 +280,34 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     private void send(ClientSession session, Reason reason, String text) {
         session.disconnect(reason, text);
-        if (!session.hasEnded()) {
+        if (session.hasEnded()) {
+            return;
+        }
+        if (awaitsRouter(session)) {
+            whenDecided(session.earlierPublishes(), () -> send(session, reason, text));
+        } else {
             release(session.epoch(), Optional.of(session.leave()));
         }
+    }
+
+    /**
+     * The next node cannot learn that the router has refused a QoS 2 packet, so the session stays until the router has
+     * decided. A drain cannot wait. Nor can a session whose filters match its own publish, which awaits the move.
+     */
+    private boolean awaitsRouter(ClientSession session) {
+        EarlierPublishes earlier = session.earlierPublishes();
+        return !earlier.isEmpty()
+                && !held.isSealed()
+                && !earlier.awaitSessionWith(session.filters().unshared());
+    }
+
+    private void whenDecided(EarlierPublishes earlier, Runnable action) {
+        Timer limit = node.vertx().timer(MAX_DECISION_WAIT_MS);
+        Future.any(earlier.decided(), limit.onSuccess(late -> earlier.abandon()))
+                .onSuccess(first -> {
+                    limit.cancel();
+                    node.later(action);
+                });
     }
 
     private void release(Title epoch, Optional<Parcel> parcel) {

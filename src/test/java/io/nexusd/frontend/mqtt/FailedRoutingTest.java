@@ -11,20 +11,26 @@ import io.nexusd.config.LoadResult;
 import io.nexusd.launch.Node;
 import io.nexusd.testkit.FreePort;
 import io.nexusd.testkit.LiveFile;
+import io.nexusd.testkit.LongRun;
 import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A daemon in this process, whose router fails or delays one request. */
+/** Daemons in this process, one of whose routers fails or delays one request. */
 class FailedRoutingTest {
     private static final String PING = "c000";
     private static final int PUBLISH_QOS_1 = 0x32;
@@ -114,12 +120,125 @@ class FailedRoutingTest {
         }
     }
 
+    @ParameterizedTest(name = "the original fails: {0}")
+    @ValueSource(booleans = {true, false})
+    void shouldPublishOnceWhenTheSessionMovesBeforeTheOutcome(boolean fails, @TempDir Path dir) throws Exception {
+        CompletableFuture<Void> isDue = new CompletableFuture<>();
+        String message = text("a/b") + "0007" + "01";
+        try (Pair nodes = new Pair(dir, after(isDue, fails ? FailedRoutingTest::fail : DeliveryContext::next));
+                RawClient subscriber = RawClient.connected(nodes.firstPort, connect3("subscriber", false));
+                RawClient first = RawClient.connected(nodes.firstPort, connect3("publisher", false));
+                RawClient second = new RawClient(nodes.secondPort)) {
+            subscriber.send(packet(0x82, "0001" + text("a/#") + "01")).read();
+            assertThat(first.send(packet(PUBLISH_QOS_2, message) + PING).read()).isEqualTo("d0");
+            second.send(connect3("publisher", false) + packet(PUBLISH_QOS_2 | DUP, message));
+            assertThat(first.read()).as("the takeover").isEmpty();
+
+            isDue.complete(null);
+
+            assertThat(second.read()).isEqualTo("200100");
+            assertThat(second.read()).isEqualTo("500007");
+            second.send(packet(0x30, text("a/end")));
+            assertThat(subscriber.read()).isEqualTo("32" + text("a/b") + "0001" + "01");
+            assertThat(subscriber.read()).isEqualTo("30" + text("a/end"));
+        }
+    }
+
+    @Test
+    void shouldMoveASessionAtOnceForWhichItsOwnPublishWaits(@TempDir Path dir) throws Exception {
+        CompletableFuture<Void> isDue = new CompletableFuture<>();
+        String message = text("a/b") + "0007" + "01";
+        try (Pair nodes = new Pair(dir, after(isDue, DeliveryContext::next));
+                RawClient first = RawClient.connected(nodes.firstPort, connect3("publisher", false));
+                RawClient second = new RawClient(nodes.secondPort)) {
+            first.send(packet(0x82, "0001" + text("a/#") + "01")).read();
+            assertThat(first.send(packet(PUBLISH_QOS_2, message) + PING).read()).isEqualTo("d0");
+
+            assertThat(second.send(connect3("publisher", false)).read()).isEqualTo("200100");
+
+            isDue.complete(null);
+        }
+    }
+
+    @Nested
+    @LongRun
+    class HangingRouter {
+        @Test
+        void shouldPublishTheRepetitionIfTheRouterOfTheOriginalHangs(@TempDir Path dir) throws Exception {
+            CompletableFuture<Void> isDue = new CompletableFuture<>();
+            String message = text("a/b") + "0007" + "01";
+            try (Pair nodes = new Pair(dir, after(isDue, FailedRoutingTest::fail));
+                    RawClient subscriber = RawClient.connected(nodes.secondPort, connect3("subscriber", true));
+                    RawClient first = RawClient.connected(nodes.firstPort, connect3("publisher", false))) {
+                subscriber.send(packet(0x82, "0001" + text("a/#") + "00")).read();
+                assertThat(first.send(packet(PUBLISH_QOS_2, message) + PING).read())
+                        .isEqualTo("d0");
+
+                Awaitility.await().atMost(2, TimeUnit.MINUTES).untilAsserted(() -> {
+                    try (RawClient second = new RawClient(nodes.secondPort)) {
+                        assertThat(second.send(connect3("publisher", false)).read())
+                                .isEqualTo("200100");
+                        assertThat(second.send(packet(PUBLISH_QOS_2 | DUP, message))
+                                        .read())
+                                .isEqualTo("500007");
+                    }
+                });
+
+                assertThat(subscriber.read()).isEqualTo("30" + text("a/b") + "01");
+                isDue.complete(null);
+            }
+        }
+    }
+
+    /** A mesh of two nodes. The first one intercepts a request. */
+    private static final class Pair implements AutoCloseable {
+        private final int firstPort = FreePort.tcp();
+        private final int secondPort = FreePort.tcp();
+        private final Node first;
+        private final Node second;
+
+        Pair(Path dir, Consumer<DeliveryContext<?>> onFirstPublish) throws Exception {
+            int meshPort = FreePort.tcp();
+            first = start(member(dir.resolve("first"), firstPort, meshPort), onFirstPublish);
+            second = start(
+                    member(dir.resolve("second"), secondPort, FreePort.tcp())
+                            .set("peers.static", "127.0.0.1:" + meshPort),
+                    DeliveryContext::next);
+            awaitMesh();
+        }
+
+        private static LiveFile member(Path dir, int port, int meshPort) {
+            return file(dir, port).set("mesh.port", meshPort).set("data.dir", dir.resolve("data"));
+        }
+
+        private void awaitMesh() throws IOException {
+            try (RawClient writer = RawClient.connected(secondPort, connect3("writer", true));
+                    RawClient reader = RawClient.connected(firstPort, connect3("reader", true))) {
+                reader.send(packet(0x82, "0001" + text("ready") + "00")).read();
+                writer.send(packet(0x31, text("ready") + "01"));
+                assertThat(reader.read()).endsWith(text("ready") + "01");
+            }
+        }
+
+        @Override
+        public void close() {
+            Future.join(first.stop(), second.stop()).await();
+        }
+    }
+
     private static Node start(Path dir, int port, Consumer<DeliveryContext<?>> onFirstPublish) throws Exception {
-        Path config = LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), 0, 0)
+        return start(file(dir, port), onFirstPublish);
+    }
+
+    private static LiveFile file(Path dir, int port) {
+        return LiveFile.alone(dir.resolve("nexusd.yaml"), FreePort.tcp(), 0, 0)
                 .set("mqtt.bind", "127.0.0.1")
-                .set("mqtt.port", port)
-                .write()
-                .path();
+                .set("mqtt.port", port);
+    }
+
+    private static Node start(LiveFile file, Consumer<DeliveryContext<?>> onFirstPublish) throws Exception {
+        Path config = file.write().path();
+        Path dir = config.getParent();
         var loaded =
                 (LoadResult.Loaded) ConfigLoader.parse(new String[] {"--config", config.toString()}, Map.of(), dir);
         return await(Node.start(loaded.config())
