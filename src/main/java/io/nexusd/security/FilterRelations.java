@@ -1,6 +1,9 @@
 package io.nexusd.security;
 
 import io.nexusd.model.Topic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The relations between filters by the rules of {@link Topic#matches}. Filters must be valid. A topic is a filter without wildcards, so
@@ -63,6 +66,25 @@ public final class FilterRelations {
             j = otherEnd + 1;
         }
         return isEndOrRest(one, i) && isEndOrRest(other, j);
+    }
+
+    /** The filter that matches exactly the topics that both filters match; empty if there is no such topic. */
+    public static Optional<String> intersection(String one, String other) {
+        if (!overlap(one, other)) {
+            return Optional.empty();
+        }
+        List<String> first = List.of(one.split("/"));
+        List<String> second = List.of(other.split("/"));
+        List<String> levels = new ArrayList<>();
+        for (int i = 0; i < Math.min(first.size(), second.size()); i++) {
+            if (first.get(i).equals("#") || second.get(i).equals("#")) {
+                List<String> narrower = first.get(i).equals("#") ? second : first;
+                levels.addAll(narrower.subList(i, narrower.size()));
+                break;
+            }
+            levels.add(first.get(i).equals("+") ? second.get(i) : first.get(i));
+        }
+        return Optional.of(String.join("/", levels));
     }
 
     /** Whether a filter matches the parent of the level at this position, which is past the end if there is no such level. */

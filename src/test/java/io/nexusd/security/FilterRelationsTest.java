@@ -43,6 +43,14 @@ class FilterRelationsTest {
                         != matched.get(i).intersects(matched.get(j))) {
                     wrong.add(filters.get(i) + " overlaps " + filters.get(j));
                 }
+                BitSet inBoth = (BitSet) matched.get(j).clone();
+                inBoth.and(matched.get(i));
+                if (!FilterRelations.intersection(filters.get(i), filters.get(j))
+                        .map(common -> matched.get(filters.indexOf(common)))
+                        .orElseGet(BitSet::new)
+                        .equals(inBoth)) {
+                    wrong.add(filters.get(i) + " intersects " + filters.get(j));
+                }
             }
         }
         assertThat(wrong).isEmpty();

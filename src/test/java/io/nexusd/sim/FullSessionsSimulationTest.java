@@ -12,9 +12,13 @@ import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -335,6 +339,26 @@ class FullSessionsSimulationTest {
         valve.connect("valve-1");
         sim.await("all messages", () -> valve.texts().size() >= confirmed);
         assertThat(trimmed(valve.texts())).isEqualTo(numbers(0, confirmed));
+    }
+
+    @Test
+    void shouldRefuseOnlyTheReadableTopicsOfAFullSessionWithAWideFilter(@TempDir Path directory) throws IOException {
+        Path rules = Files.writeString(directory.resolve("acl.yaml"), """
+                rules:
+                  - {who: [anonymous], allow: [subscribe], topics: ['home/+/temp']}
+                  - {who: [anonymous], allow: [publish], topics: ['#']}
+                """);
+        Simulation sim = mesh(1).set("mqtt.kept-sessions", "valve-*").set("acl.file", rules);
+        sim.applicationNetwork = "127.";
+        GrpcClient publisher = sim.up().node(0).client();
+        leaveSession(sim, 0, "valve-1", "+/cellar/#");
+
+        int confirmed = fill(publisher, "home/cellar/temp");
+
+        assertThat(confirmed).isLessThan(TOO_MANY);
+        assertThat(refusal(publisher, "home/cellar/temp", "m")).contains("`nexusd-cli MQTT END valve-1`");
+        assertThat(List.of("home/cellar/alarm", "home/attic/temp"))
+                .allMatch(topic -> refusal(publisher, topic, "m").isEmpty());
     }
 
     @Test
