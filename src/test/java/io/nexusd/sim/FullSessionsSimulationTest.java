@@ -5,6 +5,7 @@ import static io.nexusd.sim.GrpcClient.numbers;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.mqtt.MqttMessageType;
@@ -13,6 +14,7 @@ import io.nexusd.proto.sidecar.SubscribeRequest;
 import io.nexusd.sim.load.Simulated;
 import io.nexusd.testkit.LongRun;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -359,6 +361,51 @@ class FullSessionsSimulationTest {
         assertThat(refusal(publisher, "home/cellar/temp", "m")).contains("`nexusd-cli MQTT END valve-1`");
         assertThat(List.of("home/cellar/alarm", "home/attic/temp"))
                 .allMatch(topic -> refusal(publisher, topic, "m").isEmpty());
+    }
+
+    @Test
+    void shouldFindAPlaceForANewClientWithoutVisitingEverySession() {
+        int limit = 1000;
+        Simulation sim = new Simulation(1, 1)
+                .set("mqtt.port", 1883)
+                .set("mqtt.max-sessions", limit)
+                .set("mqtt.kept-sessions", "valve-*")
+                .up();
+        bytesToConnect(sim, 0, limit - 50);
+
+        long belowLimit = bytesToConnect(sim, limit - 50, limit);
+        long atLimit = bytesToConnect(sim, limit, limit + 50);
+
+        assertThat(sim.node(0).metric("nexusd_mqtt_sessions_evicted_total")).isEqualTo(50);
+        assertThat(atLimit).isLessThan(belowLimit * 3 / 2);
+    }
+
+    /** The whole simulation runs on this thread, so its allocations measure the work. */
+    private static long bytesToConnect(Simulation sim, int from, int to) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int i = from; i < to; i++) {
+            MqttDevice device = sim.mqtt(0);
+            device.connect("sensor-" + i);
+            device.disconnect();
+        }
+        return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    @Test
+    void shouldEndNoSessionWhoseClientHasReturnedSinceTheLastEviction() {
+        Simulation sim = mesh(1).set("mqtt.max-sessions", 3).up();
+        List.of("first", "second", "third").forEach(id -> leaveSession(sim, 0, id, "t"));
+        sim.mqtt(0).connect("new-1");
+        MqttDevice returned = sim.mqtt(0);
+        returned.connect("second");
+
+        sim.mqtt(0).connect("new-2");
+
+        assertThat(returned.isOpen()).isTrue();
+        assertThat(sim.mqtt(0).connect("new-3").connectReturnCode()).isNotEqualTo(CONNECTION_ACCEPTED);
+        returned.disconnect();
+        assertThat(sim.mqtt(0).connect("new-3").connectReturnCode()).isEqualTo(CONNECTION_ACCEPTED);
     }
 
     @Test

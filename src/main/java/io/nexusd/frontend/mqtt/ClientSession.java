@@ -130,6 +130,8 @@ final class ClientSession {
         if (expiryNs == 0) {
             isDeleted = true;
             finish(!isOutdated);
+        } else {
+            services.eviction().onAbsent(this);
         }
         tick(nowNs);
     }

@@ -40,7 +40,7 @@ record SessionBacklog(ClientSession session, FilterSet filters) implements Backl
 
     @Override
     public boolean givesWay(boolean isOverrun) {
-        return SessionEviction.mayEnd(session) && (session.connection() == null || isOverrun);
+        return session.services().eviction().mayEnd(session) && (session.connection() == null || isOverrun);
     }
 
     @Override

@@ -4,7 +4,10 @@ import io.nexusd.model.ClientIdPattern;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Optional;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -15,7 +18,28 @@ final class SessionEviction {
     /** A session with less than this part of the disk is not what fills it. */
     private static final int SMALL_DIVISOR = 1024;
 
+    /** The time since which a client is away. The longest absence comes first. */
+    private record Absence(ClientSession session, long sinceNs) implements Comparable<Absence> {
+        Absence(ClientSession session) {
+            this(session, session.sinceNs());
+        }
+
+        boolean lasts() {
+            return session.connection() == null && session.sinceNs() == sinceNs;
+        }
+
+        @Override
+        public int compareTo(Absence other) {
+            return Long.signum(sinceNs - other.sinceNs);
+        }
+    }
+
     private final MqttNode node;
+    /** Lets the new clients between two ticks share one scan of the sessions; null until one needs a place. */
+    private Queue<Absence> absences;
+
+    private String keptText = "";
+    private ClientIdPattern kept = new ClientIdPattern("");
     /** The share counts as full until this commit has ended, even if the last session has made enough room. */
     private Future<Void> lastDeletion = Future.succeededFuture();
 
@@ -24,12 +48,31 @@ final class SessionEviction {
     }
 
     /** Ends the session that has been absent longest; false if none may end. */
-    boolean makeRoomForSession(Collection<ClientSession> sessions) {
-        long nowNs = System.nanoTime();
-        Optional<ClientSession> longest =
-                absent(sessions).max(Comparator.comparingLong(session -> nowNs - session.sinceNs()));
-        longest.ifPresent(session -> end(session, "a new client needs its place (mqtt.max-sessions)"));
-        return longest.isPresent();
+    boolean makeRoomForSession(Supplier<List<ClientSession>> sessions) {
+        if (absences == null) {
+            absences =
+                    new PriorityQueue<>(absent(sessions.get()).map(Absence::new).toList());
+        }
+        while (!absences.isEmpty()) {
+            Absence longest = absences.remove();
+            if (longest.lasts() && mayEnd(longest.session())) {
+                end(longest.session(), "a new client needs its place (mqtt.max-sessions)");
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The client of a session has left, or the session has come from another node. */
+    void onAbsent(ClientSession session) {
+        if (absences != null) {
+            absences.add(new Absence(session));
+        }
+    }
+
+    /** To be called periodically, because the queue holds ended sessions and depends on the settings. */
+    void forgetAbsences() {
+        absences = null;
     }
 
     /** Ends the absent session with the largest backlog, if sessions have used up their share of the disk. */
@@ -48,14 +91,18 @@ final class SessionEviction {
         lastDeletion = node.sessions().store().committed();
     }
 
-    private static Stream<ClientSession> absent(Collection<ClientSession> sessions) {
+    private Stream<ClientSession> absent(Collection<ClientSession> sessions) {
         return sessions.stream().filter(session -> session.connection() == null && mayEnd(session));
     }
 
     /** False for a session that the operator has named, whose publishers are refused instead. */
-    static boolean mayEnd(ClientSession session) {
-        String kept = session.node().settings().mqtt().keptSessions();
-        return !session.hasEnded() && (kept.isEmpty() || !new ClientIdPattern(kept).matches(session.clientId()));
+    boolean mayEnd(ClientSession session) {
+        String text = node.settings().mqtt().keptSessions();
+        if (!text.equals(keptText)) {
+            keptText = text;
+            kept = new ClientIdPattern(text);
+        }
+        return !session.hasEnded() && (text.isEmpty() || !kept.matches(session.clientId()));
     }
 
     static void end(ClientSession session, String cause) {

@@ -4,4 +4,9 @@ import java.util.function.Consumer;
 
 /** What the sessions of a node share. */
 record SessionServices(
-        MqttNode node, Wills wills, RetainedOrder order, AbsentMembers absent, Consumer<ClientSession> onEnded) {}
+        MqttNode node,
+        Wills wills,
+        RetainedOrder order,
+        AbsentMembers absent,
+        SessionEviction eviction,
+        Consumer<ClientSession> onEnded) {}

@@ -53,7 +53,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
                 node.vertx(), node.bus(), node.meters().node, node.sessions().store(), this);
         memory = node.bus().memory().open(Holder.SUBSCRIPTIONS);
         RetainedOrder order = new RetainedOrder(node.bus().memory().limit() / ORDER_MEMORY_DIVISOR);
-        services = new SessionServices(node, wills, order, new AbsentMembers(node), this::onEnded);
+        services = new SessionServices(node, wills, order, new AbsentMembers(node), eviction, this::onEnded);
     }
 
     void listen() {
@@ -183,7 +183,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
      */
     private void findPlace(Connection connection) {
         int limit = node.settings().mqtt().maxSessions();
-        if (held.size() >= limit && !eviction.makeRoomForSession(held.opened())) {
+        if (held.size() >= limit && !eviction.makeRoomForSession(held::opened)) {
             connection.fail(
                     Reason.QUOTA_EXCEEDED,
                     "this node has " + limit
@@ -323,6 +323,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
             if (isLoaded && session.will() != null) {
                 services.wills().onLoaded();
             }
+            eviction.onAbsent(session);
             return session;
         } catch (InvalidProtocolBufferException | Violation e) {
             throw new IllegalArgumentException(e.getMessage(), e);
@@ -346,6 +347,7 @@ final class SessionTable implements HeldSessions.Kind<ClientSession> {
 
     void tick(long nowNs) {
         held.tick();
+        eviction.forgetAbsences();
         eviction.makeRoomOnDisk(held.opened());
         long earlyBytes = 0;
         for (ClientSession session : held.opened()) {
