@@ -30,6 +30,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +53,7 @@ final class WebSocketSession implements OpenCall {
     private static final int MAX_UNANSWERED = 1000;
     private static final long MAX_UNANSWERED_BYTES = 4 * 1024 * 1024;
     private static final int REQUEST_BYTES = 512;
+    private static final int MAX_REF_LENGTH = 256;
 
     private static final short GOING_AWAY = 1001;
     private static final short INVALID_DATA = 1007;
@@ -173,11 +175,21 @@ final class WebSocketSession implements OpenCall {
                 throw invalid("a binary message with the payload was expected");
             }
             JsonObject request = parse(message);
-            ref = request.remove("ref");
+            ref = checkedRef(request.remove("ref"));
             serve(request, ref, message.length());
         } catch (GrpcStatusException e) {
             countUntil(fail(ref, e), message.length());
         }
+    }
+
+    /** A subscription keeps its {@code ref} and repeats it in every event, which no memory budget counts. */
+    private static Object checkedRef(Object ref) {
+        int length = (ref instanceof String text ? text : Json.encode(ref)).length();
+        if (length > MAX_REF_LENGTH) {
+            throw invalid("the field 'ref' has " + length + " characters; use a string or number with at most "
+                    + MAX_REF_LENGTH);
+        }
+        return ref;
     }
 
     private static JsonObject parse(Buffer message) {

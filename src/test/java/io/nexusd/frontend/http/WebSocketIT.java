@@ -230,6 +230,20 @@ class WebSocketIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'%s'", "{'a': ['%s']}"})
+    void shouldRefuseALongRefWithoutRepeatingIt(String form) {
+        try (Client client = new Client()) {
+            String request = "{'type': 'subscribe', 'topics': ['refs'], 'ref': %s}";
+            client.send(request.formatted(form.formatted("r".repeat(257))));
+            assertThat(client.json(0).getMap()).containsEntry("type", "error").doesNotContainKey("ref");
+            assertThat(detail(client.json(0))).contains("'ref'", "256");
+
+            client.send(request.formatted(form.formatted("r".repeat(200))));
+            assertThat(client.json(1).getMap()).containsEntry("type", "subscription_info");
+        }
+    }
+
     @Test
     void shouldAnswerEachPublishBeforeItClosesForADrain() {
         try (TestDaemon node = TestDaemon.onLoopback("web-socket-drain").start().awaitReady();
@@ -261,7 +275,7 @@ class WebSocketIT {
     @ParameterizedTest
     @ValueSource(strings = {"'type': 'publish', 'topik': 'a'", "'type': 'subscribe', 'topics': ['a//b']"})
     void shouldStopReadingAClientThatDoesNotReadItsRefusals(String fields) {
-        String request = "{" + fields.replace('\'', '"') + ", \"ref\": \"" + "r".repeat(50_000) + "\"}";
+        String request = "{" + fields.replace('\'', '"') + ", \"ref\": \"" + "r".repeat(256) + "\"}";
         WebSocket socket = HttpClient.newHttpClient()
                 .newWebSocketBuilder()
                 .buildAsync(URI.create("ws://127.0.0.1:" + daemon.appPort() + "/v1/ws"), new WebSocket.Listener() {
@@ -274,7 +288,7 @@ class WebSocketIT {
         try {
             // This is far more than the buffers of the two sockets hold.
             assertThatThrownBy(() -> {
-                        for (int i = 0; i < 1500; i++) {
+                        for (int i = 0; i < 300_000; i++) {
                             socket.sendText(request, true).get(3, TimeUnit.SECONDS);
                         }
                     })
