@@ -34,7 +34,12 @@ final class Durables implements CommandGroup {
         private boolean isAwayOnly;
 
         @Option(names = "--principal", paramLabel = "P", description = "Only names of this owner.")
-        private String principal = "";
+        private String principal;
+
+        /** An unset variable of a script must not select the names of all owners. */
+        String principal() {
+            return JobQueries.stated("--principal", principal, "an owner");
+        }
     }
 
     /** Lists the names. */
@@ -53,7 +58,7 @@ final class Durables implements CommandGroup {
             Set<String> silent = new TreeSet<>();
             GetDurablesRequest.Builder request = GetDurablesRequest.newBuilder()
                     .setPattern(pattern == null ? "" : pattern)
-                    .setPrincipal(scope.principal)
+                    .setPrincipal(scope.principal())
                     .setAwayOnly(scope.isAwayOnly);
             List<Durable> rows = new ArrayList<>();
             GetDurablesResponse page;
@@ -83,7 +88,7 @@ final class Durables implements CommandGroup {
         void run() {
             DeleteDurablesRequest request = DeleteDurablesRequest.newBuilder()
                     .setPattern(pattern)
-                    .setPrincipal(scope.principal)
+                    .setPrincipal(scope.principal())
                     .setAwayOnly(scope.isAwayOnly)
                     .build();
             DeleteDurablesResponse deleted = daemon().admin("DeleteDurables", request, DeleteDurablesResponse.parser());

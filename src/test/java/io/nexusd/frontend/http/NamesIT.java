@@ -13,6 +13,10 @@ import io.nexusd.testkit.LoopbackMesh;
 import io.nexusd.testkit.ShowLogs;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscriptions with a name in a real mesh: the Java client, HTTP, the command line and principals. */
 @ExtendWith(ShowLogs.class)
@@ -117,6 +123,7 @@ class NamesIT {
                     .asString()
                     .contains("\"name\":\"shared\"", "\"principal\":\"bob\"");
 
+            cli(0, "DURABLES", "DELETE", "shared", "--principal", "").ends(2);
             cli(0, "DURABLES", "DELETE", "shared", "--principal", "ann").ends(0);
             publisher.publish("shared", "message");
 
@@ -124,6 +131,23 @@ class NamesIT {
             assertThat(seen).contains("newer: the name 'shared' was deleted by an operator", "other: message");
             cli(0, "DURABLES", "DELETE", "shared", "--principal", "ann").ends(6);
             mesh.node(0).awaitLogged("named subscriptions deleted");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"principal=", "away_only=true", "away=false&away=true"})
+    void shouldDeleteNoNameIfAParameterWouldBeIgnored(String parameter) throws IOException, InterruptedException {
+        URI uri = URI.create("http://" + mesh.node(0).adminAddress() + "/api/v1/durables?pattern=spared&" + parameter);
+        try (NexusdClient owner = connect(1, "ann");
+                HttpClient http = HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()) {
+            owner.subscribe(named("spared"), message -> {});
+
+            var answer = http.send(HttpRequest.newBuilder(uri).DELETE().build(), HttpResponse.BodyHandlers.ofString());
+
+            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(400);
+            cli(0, "DURABLES", "DELETE", "spared").ends(0);
         }
     }
 

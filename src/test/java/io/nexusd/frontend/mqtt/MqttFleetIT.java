@@ -200,6 +200,7 @@ class MqttFleetIT {
                     .containsExactly(1, 1);
 
             assertThat(end("pattern=")).isEqualTo(400);
+            assertThat(end("pattern=op-*&away_only=true")).isEqualTo(400);
             assertThat(end("pattern=op-*&away=true")).isEqualTo(200);
             assertThat(end("pattern=op-asleep")).isEqualTo(404);
             assertThat(publisher.disconnects).isEmpty();

@@ -50,6 +50,19 @@ public record ApiRequest(Caller caller, Access access, Supplier<MultiMap> query,
         return value;
     }
 
+    /** Refuses a parameter that is unknown, empty or repeated. An action that ignored it would affect too much. */
+    void allowOnly(String... known) {
+        for (String name : parameters().names()) {
+            if (!List.of(known).contains(name)) {
+                throw GrpcStatusException.invalid("the parameter '" + SafeText.excerpt(name)
+                        + "' is unknown; there are " + String.join(", ", known));
+            }
+            if (all(name).size() > 1 || text(name, "").isEmpty()) {
+                throw GrpcStatusException.invalid("the parameter " + name + " is empty or repeated; give it one value");
+            }
+        }
+    }
+
     public List<String> all(String name) {
         return parameters().getAll(name);
     }

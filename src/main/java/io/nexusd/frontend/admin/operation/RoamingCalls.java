@@ -36,12 +36,7 @@ record RoamingCalls(Bus bus, Audit audit) {
                                 .setAwayOnly(query.flag("away", false))
                                 .setAfter(query.text("after", "")));
         all.add("EndMqttClients", ADMINISTER, EndMqttClientsRequest.getDefaultInstance(), this::endClients)
-                .alias(
-                        "/api/v1/mqtt",
-                        "MqttTotals",
-                        query -> EndMqttClientsRequest.newBuilder()
-                                .setPattern(query.required("pattern", "?pattern=sensor-7"))
-                                .setAwayOnly(query.flag("away", false)));
+                .alias("/api/v1/mqtt", "MqttTotals", RoamingCalls::endRequest);
         all.add("GetDurables", INSPECT, GetDurablesRequest.getDefaultInstance(), this::listDurables)
                 .alias(
                         "/api/v1/durables",
@@ -52,13 +47,22 @@ record RoamingCalls(Bus bus, Audit audit) {
                                 .setAwayOnly(query.flag("away", false))
                                 .setAfter(query.text("after", "")));
         all.add("DeleteDurables", ADMINISTER, DeleteDurablesRequest.getDefaultInstance(), this::deleteDurables)
-                .alias(
-                        "/api/v1/durables",
-                        "MqttTotals",
-                        query -> DeleteDurablesRequest.newBuilder()
-                                .setPattern(query.required("pattern", "?pattern=billing"))
-                                .setPrincipal(query.text("principal", ""))
-                                .setAwayOnly(query.flag("away", false)));
+                .alias("/api/v1/durables", "MqttTotals", RoamingCalls::deleteRequest);
+    }
+
+    private static EndMqttClientsRequest.Builder endRequest(ApiRequest query) {
+        query.allowOnly("pattern", "away");
+        return EndMqttClientsRequest.newBuilder()
+                .setPattern(query.required("pattern", "?pattern=sensor-7"))
+                .setAwayOnly(query.flag("away", false));
+    }
+
+    private static DeleteDurablesRequest.Builder deleteRequest(ApiRequest query) {
+        query.allowOnly("pattern", "principal", "away");
+        return DeleteDurablesRequest.newBuilder()
+                .setPattern(query.required("pattern", "?pattern=billing"))
+                .setPrincipal(query.text("principal", ""))
+                .setAwayOnly(query.flag("away", false));
     }
 
     private Future<GetMqttClientsResponse> listClients(Call call, GetMqttClientsRequest request) {
