@@ -14,6 +14,7 @@ import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -543,6 +544,21 @@ class CliIT {
         assertThat(cli("--json", "INFO", "STATS").ends(0).objects())
                 .extracting(sample -> sample.getString("metric"))
                 .isSorted();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {"it's late, quote", "café, UTF-8", "-, standard input"})
+    void shouldRefuseALineOfAScriptInsteadOfPublishingOtherText(String payload, String problem) {
+        cliAt(0, "PUB --retain script/value 'für alle'").ends(0);
+        byte[] script = ("PUB --retain script/value " + payload + "\nPING\n").getBytes(StandardCharsets.ISO_8859_1);
+
+        CliRun run = CliRun.start("127.0.0.1", MESH.get(0).appPort(), script);
+
+        assertThat(run.ends(2).err()).contains(problem);
+        assertThat(cli("GET", "script/value").ends(0).lines()).containsExactly("für alle");
+        cli("PUB", "--retain", "script/value", "").ends(0);
     }
 
     @Test

@@ -25,12 +25,12 @@ public final class CliRun {
     private final List<String> arguments;
     private final CompletableFuture<Integer> code;
 
-    private CliRun(String input, List<String> arguments) {
+    private CliRun(byte[] input, List<String> arguments) {
         this.arguments = arguments;
         this.code = CompletableFuture.supplyAsync(
                 () -> Cli.run(
                         arguments.toArray(String[]::new),
-                        new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                        new ByteArrayInputStream(input),
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
                         BackupJobs::open),
@@ -39,6 +39,11 @@ public final class CliRun {
 
     /** Starts a run. */
     public static CliRun start(String host, int port, String input, String... arguments) {
+        return start(host, port, input.getBytes(StandardCharsets.UTF_8), arguments);
+    }
+
+    /** Starts a run whose input may be in any encoding. */
+    public static CliRun start(String host, int port, byte[] input, String... arguments) {
         List<String> all = new ArrayList<>(List.of("-h", host, "-p", String.valueOf(port), "--timeout", "20000"));
         all.addAll(List.of(arguments));
         return new CliRun(input, all);
@@ -46,7 +51,7 @@ public final class CliRun {
 
     /** Starts a run without the default options. */
     public static CliRun bare(String... arguments) {
-        return new CliRun("", List.of(arguments));
+        return new CliRun(new byte[0], List.of(arguments));
     }
 
     /** Waits until its stream has started. */

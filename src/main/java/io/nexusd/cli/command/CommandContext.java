@@ -55,6 +55,7 @@ public final class CommandContext implements AutoCloseable {
 
     /** Null in a context that only describes the commands. */
     private JobBackup.Opener backups;
+    private boolean readsScript;
 
     public CommandContext(InputStream in, Output output) {
         this.in = in;
@@ -281,7 +282,20 @@ public final class CommandContext implements AutoCloseable {
         backups = opener;
     }
 
-    public InputStream in() {
+    /** Standard input as the source of a payload. */
+    InputStream in() {
+        if (readsScript) {
+            throw new CliException(
+                    CliException.USAGE,
+                    "standard input has the commands, so it has no payload; give the command as arguments of"
+                            + " nexusd-cli, or write -- before a payload that is a dash");
+        }
+        return in;
+    }
+
+    /** Standard input as the source of commands, which leaves none of it for a payload. */
+    public InputStream inForScript() {
+        readsScript = true;
         return in;
     }
 

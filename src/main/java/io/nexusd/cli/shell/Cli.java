@@ -1,5 +1,6 @@
 package io.nexusd.cli.shell;
 
+import com.google.protobuf.ByteString;
 import io.nexusd.cli.CliException;
 import io.nexusd.cli.command.CommandContext;
 import io.nexusd.cli.command.Commands;
@@ -107,23 +108,25 @@ public final class Cli {
     private static int prompt(CommandContext context, CommandLine commands, String[] args, Screen screen) {
         try {
             ((Commands) commands.getCommandSpec().userObject()).applyToContext();
+            if (!screen.terminal() || System.console() == null) {
+                return script(context, commands);
+            }
         } catch (CliException e) {
             context.output().note("nexusd-cli: " + e.getMessage());
             return e.exitCode();
         }
-        if (screen.terminal() && System.console() != null) {
-            return new Shell(context, commands).run();
-        }
-        return script(context, commands);
+        return new Shell(context, commands).run();
     }
 
     /** Runs the commands on standard input until one fails. */
     private static int script(CommandContext context, CommandLine commands) {
-        BufferedReader lines = new BufferedReader(new InputStreamReader(context.in(), StandardCharsets.UTF_8));
+        // Each line is decoded by itself, so that the lines before an invalid one still run.
+        BufferedReader lines =
+                new BufferedReader(new InputStreamReader(context.inForScript(), StandardCharsets.ISO_8859_1));
         try {
             String line;
             while (!context.isQuitting() && (line = lines.readLine()) != null) {
-                List<String> words = CommandTokenizer.split(line);
+                List<String> words = CommandTokenizer.split(utf8(line));
                 int code = words.isEmpty() ? 0 : commands.execute(words.toArray(String[]::new));
                 if (code != 0) {
                     return code;
@@ -134,5 +137,13 @@ public final class Cli {
             context.output().note("nexusd-cli: standard input cannot be read: " + e.getMessage());
             return CliException.FAILED;
         }
+    }
+
+    private static String utf8(String bytes) {
+        ByteString line = ByteString.copyFrom(bytes, StandardCharsets.ISO_8859_1);
+        if (!line.isValidUtf8()) {
+            throw new CliException(CliException.USAGE, "a line of standard input is not UTF-8; convert the script");
+        }
+        return line.toStringUtf8();
     }
 }

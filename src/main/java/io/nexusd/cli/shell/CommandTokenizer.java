@@ -1,5 +1,6 @@
 package io.nexusd.cli.shell;
 
+import io.nexusd.cli.CliException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,6 +11,11 @@ import java.util.List;
 public final class CommandTokenizer {
     private CommandTokenizer() {}
 
+    /**
+     * Returns the words of a line.
+     *
+     * @throws CliException if a quote is not closed
+     */
     public static List<String> split(String line) {
         List<String> words = new ArrayList<>();
         StringBuilder word = new StringBuilder();
@@ -40,6 +46,11 @@ public final class CommandTokenizer {
                 word.append(c);
                 inWord = true;
             }
+        }
+        if (quote != 0) {
+            throw new CliException(
+                    CliException.USAGE,
+                    "the quote " + quote + " is not closed; close it on the same line, or write \\" + quote);
         }
         if (inWord) {
             words.add(word.toString());

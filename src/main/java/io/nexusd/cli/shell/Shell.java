@@ -81,6 +81,9 @@ final class Shell {
             words = CommandTokenizer.split(reader.readLine(prompt()));
         } catch (UserInterruptException e) {
             return;
+        } catch (CliException e) {
+            context.output().note(e.getMessage());
+            return;
         }
         if (words.isEmpty()) {
             return;
