@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.nexusd.cli.command.CommandContext;
+import io.nexusd.cli.command.Commands;
+import io.nexusd.cli.render.Output;
+import io.nexusd.cli.render.Screen;
 import io.nexusd.client.ForeignSubscription;
 import io.nexusd.proto.sidecar.AckMode;
 import io.nexusd.proto.sidecar.SubscribeRequest;
@@ -13,7 +17,9 @@ import io.nexusd.testkit.ShowLogs;
 import io.nexusd.testkit.TestDaemon;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** Runs each command against a mesh of three daemons and checks tables, JSON and exit codes. */
 @ExtendWith(ShowLogs.class)
@@ -492,6 +500,31 @@ class CliIT {
         }
         assertThat(cli("SUB", "@/etc/hostname", "--timeout", "1").ends(0).err()).isEmpty();
         assertThat(cli("@/etc/passwd").ends(2).err()).contains("@/etc/passwd").doesNotContain("root:");
+    }
+
+    @Test
+    void shouldBeginEachMonitorAnew() {
+        CliRun script = cliAt(0, "MON anew --ready --timeout 1s\n".repeat(2));
+
+        assertThat(script.ends(0).err().lines()).containsExactly("ready", "ready");
+    }
+
+    @Test
+    void shouldBeginEachTopAnewAfterAnInterrupt() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Output output = new Output(out, System.err, new Screen(() -> 80, false), false);
+        try (CommandContext context = new CommandContext(InputStream.nullInputStream(), output)) {
+            CommandLine prompt = Commands.parser(context);
+            String top = "-h 127.0.0.1 -p " + MESH.get(0).appPort() + " --timeout 20000 TOP --interval 100";
+            CompletableFuture<Integer> first = CompletableFuture.supplyAsync(() -> prompt.execute(top.split(" ")));
+            await().atMost(LIMIT).until(context::interrupt);
+            assertThat(first.join()).isZero();
+            out.reset();
+
+            assertThat(prompt.execute((top + " --count 1").split(" "))).isZero();
+
+            assertThat(out.size()).isPositive();
+        }
     }
 
     @Test

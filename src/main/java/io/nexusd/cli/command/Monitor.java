@@ -48,6 +48,7 @@ final class Monitor extends Subcommand {
     @Override
     void run() {
         stop.begin();
+        started = false;
         hintAt(filters);
         hintAt(topics);
         WatchRequest request = WatchRequest.newBuilder()

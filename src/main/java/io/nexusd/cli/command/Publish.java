@@ -103,13 +103,15 @@ final class Publish extends Subcommand {
         }
         Message message = message();
         Thread publishing = Thread.currentThread();
+        interrupted = false;
         context().onInterrupt(() -> {
             interrupted = true;
             publishing.interrupt();
         });
+        long confirmed = 0;
         try {
-            for (long i = 0; i < count && !interrupted && pause(i); i++) {
-                publish(message, i == 0);
+            for (; confirmed < count && !interrupted && pause(confirmed); confirmed++) {
+                publish(message, confirmed == 0);
             }
         } catch (CliException e) {
             if (!interrupted) {
@@ -119,6 +121,10 @@ final class Publish extends Subcommand {
             context().onInterrupt(null);
             // Clear the flag, so that it does not interrupt the next command.
             interrupted |= Thread.interrupted();
+        }
+        if (confirmed == 0) {
+            throw new CliException(
+                    CliException.FAILED, "interrupted before a message was confirmed; it may have been published");
         }
     }
 

@@ -18,19 +18,18 @@ final class Retire extends Subcommand {
     /** After so many seconds without progress, the user gets a hint. */
     private static final int PATIENCE_S = 8;
 
-    private final CountDownLatch interrupted = new CountDownLatch(1);
-
     @Parameters(paramLabel = "node", description = "The name of the connected node, as a confirmation.")
     private String node;
 
     @Override
     void run() {
+        CountDownLatch interrupted = new CountDownLatch(1);
         context().onInterrupt(interrupted::countDown);
         try {
             RetireResponse last = ask();
             show(last);
             for (int unchangedS = 0; !last.getDone(); ) {
-                pause();
+                pause(interrupted);
                 RetireResponse next = ask();
                 unchangedS = hasSameCounts(next, last) ? unchangedS + 1 : 0;
                 if (unchangedS == 0) {
@@ -72,7 +71,7 @@ final class Retire extends Subcommand {
         output().flush();
     }
 
-    private void pause() {
+    private static void pause(CountDownLatch interrupted) {
         try {
             if (!interrupted.await(1, TimeUnit.SECONDS)) {
                 return;

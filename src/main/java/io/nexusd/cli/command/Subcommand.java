@@ -11,7 +11,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** The base class of commands: gives access to the shared context, and returns 0 unless the command throws. */
+/**
+ * The base class of commands: gives access to the shared context, and returns 0 unless the command throws. A prompt or
+ * a script uses the same object again, so each run must set up its own state.
+ */
 abstract class Subcommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

@@ -53,18 +53,18 @@ final class Top extends Subcommand {
     private final CounterRates forwarded = new CounterRates();
     private final CounterRates delivered = new CounterRates();
     private final CounterRates dropped = new CounterRates();
-    private final CountDownLatch interrupted = new CountDownLatch(1);
 
     @Override
     void run() {
         atLeast("--interval", intervalMs, MIN_INTERVAL_MS);
         atLeast("--count", count, 0);
         atLeast("--rows", rows, 1);
+        CountDownLatch interrupted = new CountDownLatch(1);
         context().onInterrupt(interrupted::countDown);
         try {
             sample(0);
             long lastNs = System.nanoTime();
-            for (long i = 0; (count == 0 || i < count) && !pause(); i++) {
+            for (long i = 0; (count == 0 || i < count) && !pause(interrupted); i++) {
                 long nowNs = System.nanoTime();
                 Sample sample = sample(nowNs - lastNs);
                 lastNs = nowNs;
@@ -202,7 +202,7 @@ final class Top extends Subcommand {
     }
 
     /** Waits for the next refresh; returns true on Ctrl-C. */
-    private boolean pause() {
+    private boolean pause(CountDownLatch interrupted) {
         try {
             return interrupted.await(intervalMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
