@@ -244,6 +244,12 @@ final class BatchPublisher implements Link.CallHandler {
                         Reason.UNCONFIRMED,
                         "the connection broke before the daemon answered (" + text + "); the message may be published");
             }
+        } else if (Failures.reasonOf(status) == Reason.UNAVAILABLE) {
+            // Not sent again: the connection stays, so the time limit of a proxy would end each attempt alike.
+            failBatches(
+                    sent,
+                    Reason.UNCONFIRMED,
+                    "the call ended with " + status + " (" + text + "); the message may be published");
         } else {
             failBatches(sent, Failures.reasonOf(status), text);
         }

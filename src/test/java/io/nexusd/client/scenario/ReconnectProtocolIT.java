@@ -9,6 +9,7 @@ import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Pause;
+import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** What clients carry from one stream to the next. The scenarios mostly wait, so all languages run at the same time. */
+/** What clients do when calls end or stay unanswered. The scenarios mostly wait, so all languages run at the same time. */
 @LongRun
 class ReconnectProtocolIT {
     /** Longer than clients claim a rejected job. */
@@ -166,6 +167,19 @@ class ReconnectProtocolIT {
     @TestFactory
     List<DynamicTest> shouldKeepAResentMessageInDoubtThatNoDaemonTakes() {
         return inEachLanguage((queue, _) -> assertInDoubt(queue, "lost/draining"));
+    }
+
+    /** A publish that awaits its delivery may have a call of its own. */
+    @TestFactory
+    List<DynamicTest> shouldKeepAMessageInDoubtWhoseCallIsCutOff() {
+        return inEachLanguage((queue, daemon) -> {
+            for (GrpcStatus status : List.of(GrpcStatus.CANCELLED, GrpcStatus.DEADLINE_EXCEEDED)) {
+                Role publisher = queue.send("job", "awaits=1 topic=held");
+                daemon.awaitCall().end(status, "cut");
+                publisher.awaitEvents("outcome", 1);
+                assertThat(publisher.events("outcome").getFirst()).containsPattern("may (be|have been) published");
+            }
+        });
     }
 
     private static void assertInDoubt(TrackedQueue queue, String topic) {

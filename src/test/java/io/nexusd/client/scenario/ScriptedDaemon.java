@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * {@link #GAP} and a message when a job is published on {@code gap}. One on {@code cut} ends its stream, and it resumes with a gap of two parts.
  * Groups miss messages on {@code full}, those on {@code plain} become no jobs, and a worker for {@code rant} gets one job.
  * The first publish below {@code lost/} breaks its stream. Further ones are refused, or on {@code lost/draining} meet a drain.
+ * The test answers a publish on {@code held}.
  */
 final class ScriptedDaemon implements AutoCloseable {
     /** Also has the word by which clients recognize a drain. */
@@ -87,7 +88,7 @@ final class ScriptedDaemon implements AutoCloseable {
         nextRefusal.set(refusal);
     }
 
-    /** A call of {@code WatchRetained}, {@code Announce} or {@code WatchJobs}, which the test answers. */
+    /** A call of {@code WatchRetained}, {@code Announce} or {@code WatchJobs}, or a held publish, which the test answers. */
     record OpenCall(ByteString request, HttpServerResponse out) {
         void write(MessageLite message) {
             ScriptedDaemon.write(out, message);
@@ -99,7 +100,7 @@ final class ScriptedDaemon implements AutoCloseable {
     }
 
     OpenCall awaitCall() {
-        Application.waitFor("a watch or an announcement", () -> !openCalls.isEmpty());
+        Application.waitFor("an open call", () -> !openCalls.isEmpty());
         return openCalls.remove();
     }
 
@@ -161,15 +162,7 @@ final class ScriptedDaemon implements AutoCloseable {
         HttpServerResponse out = call.response();
         try {
             switch (call.path().substring(call.path().lastIndexOf('/') + 1)) {
-                case "Publish" -> {
-                    PublishResponse response = publish(PublishRequest.parseFrom(request));
-                    if (response.getSuccess()) {
-                        write(out, response);
-                    } else if (response.getErrorCode() == GrpcStatus.UNAVAILABLE.code) {
-                        out.putTrailer(RefusalCode.TRAILER, RefusalCode.POSTPONED.text());
-                    }
-                    end(out, response.getErrorCode(), response.getErrorMessage());
-                }
+                case "Publish" -> answer(PublishRequest.parseFrom(request), out);
                 case "PublishBatchStream" -> answer(PublishBatch.parseFrom(request), out);
                 case "Subscribe" -> {
                     subscriber = out;
@@ -230,12 +223,28 @@ final class ScriptedDaemon implements AutoCloseable {
         }
     }
 
+    private void answer(PublishRequest request, HttpServerResponse out) {
+        if (request.getTopic().equals("held")) {
+            openCalls.add(new OpenCall(request.toByteString(), out));
+            return;
+        }
+        PublishResponse response = publish(request);
+        if (response.getSuccess()) {
+            write(out, response);
+        } else if (response.getErrorCode() == GrpcStatus.UNAVAILABLE.code) {
+            out.putTrailer(RefusalCode.TRAILER, RefusalCode.POSTPONED.text());
+        }
+        end(out, response.getErrorCode(), response.getErrorMessage());
+    }
+
     private void answer(PublishBatch batch, HttpServerResponse out) {
         String topic = batch.getRequestsCount() == 0 ? "" : batch.getRequests(0).getTopic();
         if (topic.startsWith("lost/") && !hasLostPublish.getAndSet(true)) {
             end(out, GrpcStatus.UNAVAILABLE.code, "cut");
         } else if (topic.equals("lost/draining")) {
             drain(out);
+        } else if (topic.equals("held")) {
+            openCalls.add(new OpenCall(batch.toByteString(), out));
         } else {
             PublishBatchResponse.Builder responses = PublishBatchResponse.newBuilder();
             batch.getRequestsList().forEach(one -> responses.addResponses(publish(one)));
