@@ -156,16 +156,19 @@ export function replying(responder: Responder, contentType: string, publish: Pub
       const text = `a reply to a request on ${request.topic} was not published: ${error.message}`;
       process.emitWarning(text, { type: 'NexusdWarning', code: 'NEXUSD_REPLY' });
     };
-    // The next request does not wait for the receipt of this reply.
+    let answered: Promise<unknown>;
     try {
-      publish(topic, (await responder(request)) ?? '', { correlationId, contentType }).catch((error: NexusdError) => {
+      answered = publish(topic, (await responder(request)) ?? '', { correlationId, contentType }).catch((error: NexusdError) => {
         warn(error);
-        if (['REFUSED', 'RESOURCE_EXHAUSTED', 'INVALID_ARGUMENT'].includes(error.code)) {
-          fail(`the reply was refused: ${error.message}`).catch(warn);
-        }
+        const isRefused = ['REFUSED', 'RESOURCE_EXHAUSTED', 'INVALID_ARGUMENT'].includes(error.code);
+        return isRefused ? fail(`the reply was refused: ${error.message}`).catch(warn) : undefined;
       });
     } catch (error) {
-      fail(textOf(error)).catch(warn);
+      answered = fail(textOf(error)).catch(warn);
+    }
+    // The return acknowledges a delivery. Other requests need not wait for the receipt.
+    if (request.run !== undefined) {
+      await answered;
     }
   };
 }

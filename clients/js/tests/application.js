@@ -52,7 +52,7 @@ class Role {
       }
       return this.#work(request).then(() => 'reply');
     };
-    return this.client.respond(this.options.topic, responder, { awaitInterestMs: 60_000 });
+    return this.client.respond(this.options.topic, responder, this.#subscribeOptions());
   }
 
   async request() {
@@ -196,13 +196,16 @@ class Role {
     }
   }
 
-  async #open(handler) {
-    const { topic, group, durable, ack, window, limit, deliveries, dead, allows, hasty } = this.options;
+  #subscribeOptions() {
+    const { group, durable, ack, window, limit, deliveries, dead, allows, hasty } = this.options;
     const rules = { maxInFlight: window, timeoutMs: limit, timeLimitMs: allows && Number(allows), maxDeliveries: deliveries, deadLetterTopic: dead };
     rules.sendErrors = this.options.discreet && false;
     rules.autoExtendMs = this.options.extends && 600_000;
-    const options = { group, durable, acknowledge: ack && rules, awaitInterestMs: hasty ? undefined : 60_000 };
-    const subscription = await this.client.subscribe(topic, options, handler);
+    return { group, durable, acknowledge: ack && rules, awaitInterestMs: hasty ? undefined : 60_000 };
+  }
+
+  async #open(handler) {
+    const subscription = await this.client.subscribe(this.options.topic, this.#subscribeOptions(), handler);
     for (const event of ['gap', 'drop']) {
       subscription.on(event, (details) => this.#print('problem', `${event} ${JSON.stringify(details)}`));
     }

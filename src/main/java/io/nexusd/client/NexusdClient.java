@@ -197,7 +197,7 @@ public final class NexusdClient implements AutoCloseable {
 
     /** Answers requests. With {@link Subscribe#group}, each request is answered by one member. */
     public Subscription respond(Subscribe options, Responder responder) {
-        return subscribe(options, new Replies(this, responder));
+        return subscribe(options, new Replies(this, loop, responder, options.isAcknowledged()));
     }
 
     /** Submits a text as a tracked job, whose outcome is kept for a day. */

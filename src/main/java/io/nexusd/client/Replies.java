@@ -1,6 +1,8 @@
 package io.nexusd.client;
 
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,11 +13,15 @@ final class Replies implements MessageHandler {
     private static final int MAX_ERROR_CHARS = 1000;
 
     private final NexusdClient client;
+    private final ClientLoop loop;
     private final Responder responder;
+    private final boolean isAcknowledged;
 
-    Replies(NexusdClient client, Responder responder) {
+    Replies(NexusdClient client, ClientLoop loop, Responder responder, boolean isAcknowledged) {
         this.client = client;
+        this.loop = loop;
         this.responder = responder;
+        this.isAcknowledged = isAcknowledged;
     }
 
     @Override
@@ -23,23 +29,30 @@ final class Replies implements MessageHandler {
         if (!request.isRequest()) {
             return;
         }
+        CompletionStage<Void> answered = answer(request);
+        // The return acknowledges the request. The event loop cannot wait, because it reads the receipt.
+        if (isAcknowledged && !loop.isCurrent()) {
+            answered.toCompletableFuture().join();
+        }
+    }
+
+    /** The stage completes when the reply, or the error in its place, has an outcome. */
+    private CompletionStage<Void> answer(ReceivedMessage request) {
         try {
             Message reply = Objects.requireNonNull(
                     responder.respond(request), "the responder returned null instead of a reply");
-            client.publishAsync(reply).whenComplete((receipt, failure) -> {
-                if (failure != null) {
-                    onUnsent(request, failure);
-                }
-            });
+            return client.publishAsync(reply)
+                    .<Void>thenApply(receipt -> null)
+                    .exceptionallyCompose(failure -> onUnsent(request, NexusdClient.unwrapped(failure)));
         } catch (Exception e) {
-            sendError(request, e.getMessage() == null ? e.toString() : e.getMessage());
+            return sendError(request, e.getMessage() == null ? e.toString() : e.getMessage());
         } catch (Error e) {
             sendError(request, e.toString());
             throw e;
         }
     }
 
-    private void onUnsent(ReceivedMessage request, Throwable failure) {
+    private CompletionStage<Void> onUnsent(ReceivedMessage request, Throwable failure) {
         client.callbacks()
                 .run(() -> LOG.warn(
                         "a reply was not published topic={} reason={}", request.topic(), failure.getMessage()));
@@ -47,14 +60,15 @@ final class Replies implements MessageHandler {
         if (failure instanceof NexusdException known
                 && (known.reason() == NexusdException.Reason.REJECTED
                         || known.reason() == NexusdException.Reason.FAILED)) {
-            sendError(request, "the reply was refused: " + failure.getMessage());
+            return sendError(request, "the reply was refused: " + failure.getMessage());
         }
+        return CompletableFuture.completedFuture(null);
     }
 
-    private void sendError(ReceivedMessage request, String error) {
+    private CompletionStage<Void> sendError(ReceivedMessage request, String error) {
         String text = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
-        client.publishAsync(request.reply("").header(ReceivedMessage.REPLY_ERROR, text))
-                .whenComplete((receipt, failure) -> {
+        return client.publishAsync(request.reply("").header(ReceivedMessage.REPLY_ERROR, text))
+                .handle((receipt, failure) -> {
                     if (failure != null) {
                         client.callbacks()
                                 .run(() -> LOG.warn(
@@ -62,6 +76,7 @@ final class Replies implements MessageHandler {
                                         request.topic(),
                                         failure.getMessage()));
                     }
+                    return null;
                 });
     }
 }

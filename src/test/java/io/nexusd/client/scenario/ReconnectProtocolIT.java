@@ -3,10 +3,13 @@ package io.nexusd.client.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.nexusd.client.scenario.ScriptedDaemon.OpenCall;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.JobClaim;
 import io.nexusd.proto.sidecar.Message;
 import io.nexusd.proto.sidecar.MessageEvent;
+import io.nexusd.proto.sidecar.PublishBatchResponse;
+import io.nexusd.proto.sidecar.PublishResponse;
 import io.nexusd.testkit.LongRun;
 import io.nexusd.testkit.Pause;
 import io.vertx.grpc.common.GrpcStatus;
@@ -182,6 +185,23 @@ class ReconnectProtocolIT {
         });
     }
 
+    @TestFactory
+    List<DynamicTest> shouldAcknowledgeARequestAfterTheReceiptOfItsReply() {
+        return inEachLanguage((queue, daemon) -> {
+            queue.run("respond", "ack=true group=workers limit=300 allows=3600000");
+            daemon.send(request("0 sleep 0"));
+            OpenCall reply = daemon.awaitCall();
+            // Renewals of the lease show that the client has had the time to acknowledge.
+            for (int renewal = 0; renewal < 2; renewal++) {
+                daemon.reports().removeIf(report -> report.getDeliveryIdsCount() == 0);
+                awaitReport(daemon, report -> report.getExtendedCount() + report.getDeliveryIdsCount() > 0);
+            }
+            assertThat(daemon.reports()).flatMap(AckRequest::getDeliveryIdsList).isEmpty();
+            confirm(reply);
+            awaitReport(daemon, report -> report.getDeliveryIdsList().contains(1L));
+        });
+    }
+
     private static void assertInDoubt(TrackedQueue queue, String topic) {
         assertThat(queue.run("job", "resends=1 topic=" + topic).events("outcome"))
                 .singleElement()
@@ -218,6 +238,19 @@ class ReconnectProtocolIT {
     private static AckRequest awaitReport(ScriptedDaemon daemon, Predicate<AckRequest> isWanted) {
         Application.waitFor("a report", () -> daemon.reports().stream().anyMatch(isWanted));
         return daemon.reports().stream().filter(isWanted).findFirst().orElseThrow();
+    }
+
+    private static void confirm(OpenCall publish) {
+        publish.write(PublishBatchResponse.newBuilder()
+                .addResponses(PublishResponse.newBuilder().setSuccess(true))
+                .build());
+    }
+
+    /** The test answers the publish of its reply. */
+    private static MessageEvent request(String text) {
+        MessageEvent.Builder request = delivery(1, text).toBuilder();
+        request.getMessageBuilder().putHeaders("reply-to", "held");
+        return request.build();
     }
 
     /** Each is the first attempt of the same job. */
