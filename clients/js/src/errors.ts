@@ -4,7 +4,7 @@ import { status, type StatusObject } from '@grpc/grpc-js';
 /**
  * Why an operation failed: the name of a gRPC status, such as `INVALID_ARGUMENT` or `PERMISSION_DENIED`, or one of
  *
- * - `REFUSED`: the daemon refused a message; the text says which rule it broke.
+ * - `REFUSED`: the daemon refused a message, and the text says which rule it broke; or it has removed a subscription.
  * - `UNANSWERED`: the connection, a node or a disk failed before the message was confirmed. The message may have been published or not.
  * - `OUTBOX_FULL`: as many messages as allowed already wait for an answer, or this one was dropped for a newer one.
  * - `CLOSED`: the client was closed.

@@ -95,8 +95,10 @@ export class Feed implements SettlementListener {
       while (!this.#isClosed) {
         const link = await this.connector.link(() => !this.#isClosed);
         const ended = this.#isClosed ? CLOSED : await this.#read(link);
-        if (this.#isClosed || ended.code === status.OK) {
-          this.#isClosed = true;
+        if (this.#isClosed) {
+          break;
+        } else if (ended.code === status.OK) {
+          throw new NexusdError('REFUSED', 'the subscription was removed at the daemon');
         } else if (isPositionRefused(ended) && this.#inMesh.token !== '') {
           // It belongs to another mesh. Without it, the daemon reports a gap.
           this.#inMesh.moveTo('');

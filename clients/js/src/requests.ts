@@ -109,7 +109,10 @@ export class Requests {
       this.#calls.forEach((call) => this.#publish(call));
       await this.#inbox.forEach((reply) => this.#onReply(reply));
     } catch (error) {
-      reason = error as NexusdError;
+      // REFUSED stands for the removal here. To a caller it would mean that its request was not published.
+      if ((error as NexusdError).code !== 'REFUSED') {
+        reason = error as NexusdError;
+      }
     }
     this.#inbox = undefined;
     this.#isListening = false;

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** What clients do when calls end or stay unanswered. The scenarios mostly wait, so all languages run at the same time. */
@@ -199,6 +200,17 @@ class ReconnectProtocolIT {
             assertThat(daemon.reports()).flatMap(AckRequest::getDeliveryIdsList).isEmpty();
             confirm(reply);
             awaitReport(daemon, report -> report.getDeliveryIdsList().contains(1L));
+        });
+    }
+
+    @Test
+    void shouldReportARemovedSubscriptionInJavaScript() {
+        Application node = applications.get(Language.JAVASCRIPT.ordinal());
+        run(node, (queue, daemon) -> {
+            Role listener = queue.run("listen", "");
+            daemon.remove();
+            listener.awaitEvents("problem", 1);
+            assertThat(listener.events("problem").getFirst()).contains("removed at the daemon");
         });
     }
 

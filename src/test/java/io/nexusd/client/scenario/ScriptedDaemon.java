@@ -114,6 +114,11 @@ final class ScriptedDaemon implements AutoCloseable {
         end(subscriber, GrpcStatus.UNAVAILABLE.code, "cut");
     }
 
+    /** Ends the stream of the last subscription as its removal by an operator does. */
+    void remove() {
+        end(subscriber, GrpcStatus.OK.code, "");
+    }
+
     /** Ends the stream of the last subscription as a draining daemon does, which keeps the stream of its reports. */
     void drain() {
         drain(subscriber);
