@@ -29,10 +29,13 @@ func (r *replies) handle(ctx context.Context, request *Delivery) error {
 	}
 	address := replyAddress{request.Topic, topic, request.CorrelationID}
 	var reply Message
-	if err := protected(func() (err error) {
+	err := protected(func() (err error) {
 		reply, err = r.responder(ctx, request)
 		return err
-	}); err != nil {
+	})
+	// The requester needs an answer also if the responder was cancelled. The outbox has its own time limit.
+	ctx = context.WithoutCancel(ctx)
+	if err != nil {
 		r.client.config.Logger.Error("nexusd: a responder has failed", append(attributesOf(err), "topic", request.Topic)...)
 		r.fail(ctx, address, err)
 		return nil

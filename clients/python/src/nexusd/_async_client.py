@@ -108,6 +108,11 @@ class AsyncClient:
                     outcome = await result if isinstance(result, Awaitable) else result
                 except Exception as error:
                     outcome = error
+                except asyncio.CancelledError:
+                    if request.is_cancelled:
+                        reason = TimeoutError("the responder has reached its time limit, or its job is cancelled")
+                        await run_async(replies.send(request, reason))
+                    raise
                 await run_async(replies.send(request, outcome))
 
         consumer = await run_async(self._core.subscribe(filters, options, True))

@@ -214,6 +214,18 @@ class ReconnectProtocolIT {
         });
     }
 
+    @TestFactory
+    List<DynamicTest> shouldAnswerARequestAtTheTimeLimitOfItsResponder() {
+        return inEachLanguage((queue, daemon) -> {
+            Role responder = queue.run("respond", "ack=true group=workers allows=100");
+            // In asyncio the cancellation passes through the responder. The others return when they see it.
+            boolean isAsyncio = responder.application().language() == Language.ASYNCIO;
+            daemon.send(request(isAsyncio ? "0 sleep 3600000" : "0 stop 3600000"));
+            confirm(daemon.awaitCall());
+            awaitReport(daemon, AckRequest::getTimedOut);
+        });
+    }
+
     private static void assertInDoubt(TrackedQueue queue, String topic) {
         assertThat(queue.run("job", "resends=1 topic=" + topic).events("outcome"))
                 .singleElement()
