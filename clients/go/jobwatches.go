@@ -230,6 +230,9 @@ func (j *jobWatches) onStates(jobs []*pb.TrackedJob) {
 		}
 		if isLast(job) {
 			delete(j.watchers, job.Id)
+		} else if j.watchers[job.Id] == nil {
+			// An addition has crossed the last state, so the daemon would keep the job and the stream.
+			j.tell(job.Id, false)
 		}
 	}
 	if len(j.watchers) == 0 {

@@ -161,6 +161,9 @@ export class JobWatches {
       this.#watchers.get(job.id)?.forEach((watcher) => watcher.onState(job));
       if (isLast(job)) {
         this.#watchers.delete(job.id);
+      } else if (!this.#watchers.has(job.id)) {
+        // An addition has crossed the last state, so the daemon would keep the job.
+        this.#tell(job.id, false);
       }
     }
     this.#endIfIdle();

@@ -194,6 +194,9 @@ class JobWatches:
         with self.lock:
             for job in response.jobs:
                 is_last = job.state in LAST_STAGES
+                if not is_last and job.id not in self._watchers:
+                    # An addition has crossed the last state, so the daemon would keep the job and the stream.
+                    self._tell(job.id, False)
                 for watcher in list(self._watchers.pop(job.id, ()) if is_last else self._watchers.get(job.id, ())):
                     if job != watcher.latest:
                         watcher.latest, watcher.is_unread = job, True

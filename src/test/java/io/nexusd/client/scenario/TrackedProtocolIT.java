@@ -77,6 +77,21 @@ class TrackedProtocolIT {
         });
     }
 
+    /** An id that is added again can cross the last state of its job, which an operator then retries. */
+    @Test
+    void shouldRemoveAJobThatHasNoWatcher() throws InvalidProtocolBufferException {
+        inEachLanguage((queue, daemon) -> {
+            Role watcher = queue.send("track", "job=a");
+            OpenCall call = daemon.awaitCall();
+            call.write(state("b", JobStage.JOB_WAITING));
+            WatchJobsRequest next =
+                    WatchJobsRequest.parseFrom(daemon.awaitCall().request());
+            assertThat(next.getRemoveList()).containsExactly("b");
+            call.write(state("a", JobStage.JOB_DELETED));
+            watcher.awaitEvents("did", 1);
+        });
+    }
+
     @Test
     void shouldSayThatADaemonIsTooOld() throws InvalidProtocolBufferException {
         inEachLanguage((queue, daemon) -> {
