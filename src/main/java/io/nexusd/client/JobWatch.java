@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +18,9 @@ public final class JobWatch implements AutoCloseable {
 
     /** Completes with the last state as soon as that arrives. Cancelling it ends the watch. */
     private final CompletableFuture<JobState> arrived = new CompletableFuture<>();
+
+    /** Completes with the first state, or with the end of the watch. */
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
     /** Completes after the last call of the listener. */
     private final CompletableFuture<JobState> ended = new CompletableFuture<>();
@@ -34,6 +38,7 @@ public final class JobWatch implements AutoCloseable {
 
     void start(JobWatches watches) {
         var _ = arrived.whenComplete((last, failure) -> {
+            begun.complete(null);
             if (failure != null) {
                 stages.addAll(List.<Runnable>of(() -> ended.completeExceptionally(failure)));
             }
@@ -41,9 +46,14 @@ public final class JobWatch implements AutoCloseable {
         watches.add(id, this::offer, arrived);
     }
 
+    /** Fails the watch unless its first state comes in time. */
+    void limitFirstState(ClientLoop loop, long timeoutMs, Supplier<NexusdException> failure) {
+        loop.run(() -> loop.runUnlessDone(begun, timeoutMs, () -> arrived.completeExceptionally(failure.get())));
+    }
+
     /**
      * Completes with the state in which the job {@linkplain JobState#hasEnded has ended}, after the listener has had that state. Fails if the
-     * daemon refuses the watch, or if the watch or the client is closed before.
+     * daemon refuses the watch, if the first state does not come in time, or if the watch or the client is closed before.
      */
     public CompletionStage<JobState> ended() {
         return ended.minimalCompletionStage();
@@ -58,6 +68,7 @@ public final class JobWatch implements AutoCloseable {
     }
 
     private synchronized void offer(JobState state) {
+        begun.complete(null);
         unread = state;
         if (!isScheduled) {
             isScheduled = true;

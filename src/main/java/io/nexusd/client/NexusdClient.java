@@ -250,10 +250,16 @@ public final class NexusdClient implements AutoCloseable {
 
     /**
      * Passes the present state of a tracked job to a listener, and then its changes until the job {@linkplain JobState#hasEnded has ended}.
-     * Does not wait. The listener runs like the callback of a stage, so a watch needs no thread.
+     * Does not wait. The listener runs like the callback of a stage, so a watch needs no thread. The watch fails with UNAVAILABLE unless
+     * its first state comes within the {@linkplain ClientBuilder#timeout timeout} of the client.
      */
     public JobWatch watchJob(String id, Consumer<JobState> listener) {
-        return jobs.watch(id, listener);
+        return watchJob(id, Duration.ofMillis(settings.timeoutMs()), listener);
+    }
+
+    /** As {@link #watchJob(String, Consumer)}, with another time limit for the first state. */
+    public JobWatch watchJob(String id, Duration timeout, Consumer<JobState> listener) {
+        return jobs.watch(id, timeout, listener);
     }
 
     /**

@@ -64,19 +64,25 @@ final class TrackedJobs {
         }));
     }
 
-    JobWatch watch(String id, Consumer<JobState> listener) {
+    JobWatch watch(String id, Duration timeout, Consumer<JobState> listener) {
+        long timeoutMs = millisOf(timeout);
         JobWatch watch = new JobWatch(
                 Objects.requireNonNull(id, "id"), loop.stages(), Objects.requireNonNull(listener, "listener"));
         watch.start(watches);
+        watch.limitFirstState(loop, timeoutMs, () -> timedOut(id, timeoutMs, null));
         return watch;
+    }
+
+    private static long millisOf(Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("the timeout is " + timeout + "; it must be positive");
+        }
+        return Math.clamp(TimeUnit.MILLISECONDS.convert(timeout), 1, TimeLimits.NEVER_MS);
     }
 
     CompletableFuture<JobOutput> result(String id, Duration timeout) {
         Objects.requireNonNull(id, "id");
-        if (!timeout.isPositive()) {
-            throw new IllegalArgumentException("the timeout is " + timeout + "; it must be positive");
-        }
-        long timeoutMs = Math.clamp(TimeUnit.MILLISECONDS.convert(timeout), 1, TimeLimits.NEVER_MS);
+        long timeoutMs = millisOf(timeout);
         CompletableFuture<JobOutput> result = new CompletableFuture<>();
         CompletableFuture<JobState> ended = new CompletableFuture<>();
         AtomicReference<JobState> latest = new AtomicReference<>();

@@ -12,6 +12,7 @@ import io.nexusd.client.JobWatch;
 import io.nexusd.client.NexusdClient;
 import io.nexusd.codec.Amounts;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
@@ -108,7 +109,8 @@ final class TrackedJobCommands {
             context().onInterrupt(events::interrupt);
             AtomicReference<JobState> latest = new AtomicReference<>();
             String addresses = context().addresses();
-            try (JobWatch watch = client.watchJob(id, latest::set)) {
+            // Only --timeout limits the wait, also for the first state.
+            try (JobWatch watch = client.watchJob(id, ChronoUnit.FOREVER.getDuration(), latest::set)) {
                 watch.ended().whenComplete((last, failure) -> {
                     if (failure == null) {
                         events.end();

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
+import io.nexusd.client.JobWatch;
+import io.nexusd.client.NexusdClient;
+import io.nexusd.client.NexusdException;
+import io.nexusd.client.NexusdException.Reason;
 import io.nexusd.client.scenario.ScriptedDaemon.OpenCall;
 import io.nexusd.proto.sidecar.AckRequest;
 import io.nexusd.proto.sidecar.CancelledJobs;
@@ -17,6 +21,8 @@ import io.nexusd.proto.sidecar.WatchJobsRequest;
 import io.nexusd.proto.sidecar.WatchJobsResponse;
 import io.nexusd.testkit.LongRun;
 import io.vertx.grpc.common.GrpcStatus;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -90,6 +96,26 @@ class TrackedProtocolIT {
             call.write(state("a", JobStage.JOB_DELETED));
             watcher.awaitEvents("did", 1);
         });
+    }
+
+    @Test
+    void shouldLimitTheWaitForTheFirstStateInJava() {
+        try (ScriptedDaemon daemon = new ScriptedDaemon();
+                NexusdClient client = NexusdClient.builder(daemon.address())
+                        .timeout(Duration.ofMillis(100))
+                        .connect()) {
+            JobWatch patient = client.watchJob("b", ChronoUnit.FOREVER.getDuration(), _ -> {});
+            OpenCall call = daemon.awaitCall();
+            assertThat(client.watchJob("a", _ -> {}).ended())
+                    .failsWithin(Application.LIMIT)
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOfSatisfying(
+                            NexusdException.class,
+                            failure -> assertThat(failure.reason()).isEqualTo(Reason.UNAVAILABLE));
+            call.write(state("b", JobStage.JOB_DELETED));
+            assertThat(patient.ended()).succeedsWithin(Application.LIMIT);
+        }
     }
 
     @Test
