@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import importlib.util
+import itertools
 import logging
 import math
 import pickle
@@ -15,6 +16,7 @@ import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any, NoReturn
 from unittest import mock
 
 from google.protobuf import descriptor_pool
@@ -45,6 +47,35 @@ _FORKING = """
 def needs(module: str) -> bool:
     """PythonClientIT installs the optional libraries in one of its two runs."""
     return importlib.util.find_spec(module) is not None
+
+
+type _Tracer = Callable[[object, str, object], _Tracer]
+
+
+def _signal_with_waiters(count: int) -> tuple[_waiting.Signal, list[threading.Lock]]:
+    changed, waiters = _waiting.Signal(threading.RLock()), [threading.Lock() for _ in range(count)]
+    for waiter in waiters:
+        waiter.acquire()
+        changed._waiters[waiter] = None
+    return changed, waiters
+
+
+def _run_with_intruder(work: Callable[[], object], line: int, intruder: Callable[[], object]) -> bool:
+    """Calls the intruder after so many lines of the work. Returns whether the work was long enough for that."""
+    lines = itertools.count()
+
+    def trace(_frame: object, event: str, _argument: object) -> _Tracer:
+        if event == "line" and next(lines) == line:
+            intruder()
+        return trace
+
+    earlier = sys.gettrace()
+    sys.settrace(trace)
+    try:
+        work()
+    finally:
+        sys.settrace(earlier)
+    return next(lines) > line
 
 
 class HostTest(unittest.TestCase):
@@ -313,6 +344,23 @@ class HostTest(unittest.TestCase):
             self.assertRaises(KeyboardInterrupt, wake, changed)
         waiter.join(LIMIT_S)
         self.assertFalse(waiter.is_alive())
+
+    def test_wakes_one_waiter_without_reading_the_others(self) -> None:
+        class Unreadable(dict[Any, None]):
+            def __iter__(self) -> NoReturn:
+                raise AssertionError("all waiters are read")
+
+        changed, waiters = _signal_with_waiters(3)
+        changed._waiters = Unreadable.fromkeys(waiters)
+        changed.wake_one()
+        self.assertEqual([waiter.locked() for waiter in waiters], [True, True, False])
+
+    def test_wakes_two_waiters_wherever_two_wake_ups_cross(self) -> None:
+        for line in itertools.count():
+            changed, waiters = _signal_with_waiters(2)
+            if not _run_with_intruder(changed.wake_one, line, changed.wake_one):
+                break
+            self.assertEqual([waiter.locked() for waiter in waiters], [False, False], line)
 
     def test_does_not_count_the_write_of_a_report_as_the_time_of_its_handler(self) -> None:
         jobs = self.client.subscribe(self.topic, acknowledge=True)

@@ -81,13 +81,14 @@ class Signal:
 
     def wake_one(self) -> None:
         if self._waiters:
-            # Without a call such as `popitem`, after which a signal handler could raise an exception.
-            waiter = [*self._waiters][-1]
-            del self._waiters[waiter]
+            taken: dict[LockType | asyncio.Future[None], None] = {}
             try:
-                _wake([waiter])
+                # One call of C code checks for a waiter, removes it and notes it. No signal handler or other thread
+                # comes between these steps, as it could after a plain `popitem`.
+                taken.update(map(dict.popitem, filter(None, [self._waiters])))
+                _wake(taken)
             except BaseException:
-                _wake([waiter])
+                _wake(taken or [*self._waiters])
                 raise
 
     @staticmethod
