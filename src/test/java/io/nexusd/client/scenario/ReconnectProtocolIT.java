@@ -1,6 +1,7 @@
 package io.nexusd.client.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicContainer.dynamicContainer;
 
 import com.google.protobuf.ByteString;
 import io.nexusd.client.scenario.ScriptedDaemon.OpenCall;
@@ -19,6 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -43,22 +45,28 @@ class ReconnectProtocolIT {
         applications.forEach(Application::close);
     }
 
-    /** A postponement uses no attempt, so the job that has become due looks like the answer to its claim. */
+    /** These scenarios wait for times that a test cannot shorten, so they run side by side. */
     @TestFactory
-    List<DynamicTest> shouldNotPostponeADueJobAgain() {
-        return inEachLanguage((queue, daemon) -> {
-            workAfterOtherJob(queue, daemon);
-            daemon.send(delivery(1, "0 postpone 5000"));
-            awaitReport(daemon, report -> report.getReleasedList().contains(1L));
-            reconnect(daemon, daemon::cut);
-            Pause.seconds(6);
-            daemon.send(delivery(2, "0 postpone 5000"));
-            AckRequest outcome = awaitReport(
-                    daemon,
-                    report -> report.getReleasedList().contains(2L)
-                            || report.getDeliveryIdsList().contains(2L));
-            assertThat(outcome.getReleaseDelayMs()).isZero();
-        });
+    List<DynamicContainer> shouldLetClaimsExpire() {
+        return List.of(
+                dynamicContainer("a due job", inEachLanguage(ReconnectProtocolIT::postponesNoDueJobAgain)),
+                dynamicContainer("a failure", inEachLanguage(ReconnectProtocolIT::claimsNoJobThatHasFailedLongAgo)),
+                dynamicContainer("a late retry", inEachLanguage(ReconnectProtocolIT::runsALateRetry)));
+    }
+
+    /** A postponement uses no attempt, so the job that has become due looks like the answer to its claim. */
+    private static void postponesNoDueJobAgain(TrackedQueue queue, ScriptedDaemon daemon) {
+        workAfterOtherJob(queue, daemon);
+        daemon.send(delivery(1, "0 postpone 5000"));
+        awaitReport(daemon, report -> report.getReleasedList().contains(1L));
+        reconnect(daemon, daemon::cut);
+        Pause.seconds(6);
+        daemon.send(delivery(2, "0 postpone 5000"));
+        AckRequest outcome = awaitReport(
+                daemon,
+                report -> report.getReleasedList().contains(2L)
+                        || report.getDeliveryIdsList().contains(2L));
+        assertThat(outcome.getReleaseDelayMs()).isZero();
     }
 
     /** The claim would take the job from another worker that runs the same attempt. */
@@ -73,15 +81,12 @@ class ReconnectProtocolIT {
         });
     }
 
-    @TestFactory
-    List<DynamicTest> shouldNotClaimAJobThatHasFailedLongAgo() {
-        return inEachLanguage((queue, daemon) -> {
-            workAfterOtherJob(queue, daemon);
-            daemon.send(delivery(1, "0 json 0"));
-            awaitReport(daemon, AckRequest::getGiveUp);
-            Pause.seconds(AFTER_CLAIMS_S);
-            assertClaimsNoReturnedJob(daemon);
-        });
+    private static void claimsNoJobThatHasFailedLongAgo(TrackedQueue queue, ScriptedDaemon daemon) {
+        workAfterOtherJob(queue, daemon);
+        daemon.send(delivery(1, "0 json 0"));
+        awaitReport(daemon, AckRequest::getGiveUp);
+        Pause.seconds(AFTER_CLAIMS_S);
+        assertClaimsNoReturnedJob(daemon);
     }
 
     @TestFactory
@@ -113,22 +118,19 @@ class ReconnectProtocolIT {
     }
 
     /** The retry of an operator counts the attempts from the beginning. */
-    @TestFactory
-    List<DynamicTest> shouldRunAFailedJobThatIsRetriedLongAfterItsClaim() {
-        return inEachLanguage((queue, daemon) -> {
-            Role worker = work(queue, "");
-            daemon.send(delivery(1, "0 json 0"));
-            awaitReport(daemon, AckRequest::getGiveUp);
-            reconnect(daemon, daemon::cut);
-            Pause.seconds(AFTER_CLAIMS_S);
-            daemon.send(delivery(2, "0 sleep 0"));
-            AckRequest outcome = awaitReport(
-                    daemon,
-                    report -> report.getDeliveryIdsCount() > 0
-                            || report.getRejectedList().contains(2L));
-            assertThat(outcome.getDeliveryIdsList()).containsExactly(2L);
-            worker.awaitEvents("started", 2);
-        });
+    private static void runsALateRetry(TrackedQueue queue, ScriptedDaemon daemon) {
+        Role worker = work(queue, "");
+        daemon.send(delivery(1, "0 json 0"));
+        awaitReport(daemon, AckRequest::getGiveUp);
+        reconnect(daemon, daemon::cut);
+        Pause.seconds(AFTER_CLAIMS_S);
+        daemon.send(delivery(2, "0 sleep 0"));
+        AckRequest outcome = awaitReport(
+                daemon,
+                report -> report.getDeliveryIdsCount() > 0
+                        || report.getRejectedList().contains(2L));
+        assertThat(outcome.getDeliveryIdsList()).containsExactly(2L);
+        worker.awaitEvents("started", 2);
     }
 
     @TestFactory
