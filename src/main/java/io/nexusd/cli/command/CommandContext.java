@@ -55,6 +55,7 @@ public final class CommandContext implements AutoCloseable {
 
     /** Null in a context that only describes the commands. */
     private JobBackup.Opener backups;
+
     private boolean readsScript;
 
     public CommandContext(InputStream in, Output output) {

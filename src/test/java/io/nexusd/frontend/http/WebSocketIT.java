@@ -261,7 +261,9 @@ class WebSocketIT {
             assertThat(publisher.closeCode).isZero();
             publisher.send("{'type': 'publish', 'ref': 2, 'topic': 'a', 'payload_follows': true}");
             publisher.socket.sendBinary(ByteBuffer.allocate(1), true).join();
-            assertThat(publisher.json(0).getMap()).containsEntry("type", "error").containsEntry("ref", 2);
+            assertThat(publisher.json(0).getMap())
+                    .containsEntry("type", "error")
+                    .containsEntry("ref", 2);
             silent.send(
                     "{'type': 'ack', 'subscription_id': '" + subscription + "', 'delivery_ids': [" + delivery + "]}");
 

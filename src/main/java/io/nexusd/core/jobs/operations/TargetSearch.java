@@ -133,7 +133,8 @@ final class TargetSearch {
                 grown.addAll(segments.ofGroup(group));
             }
         }
-        grown.removeIf(segment -> !segments.owns(segment) || ranges.unread(segment).isEmpty());
+        grown.removeIf(
+                segment -> !segments.owns(segment) || ranges.unread(segment).isEmpty());
         Set<Segment> matching = ranges.withAny(wanted);
         matching.stream()
                 .filter(segment -> segments.owns(segment) && segment.hasJobs())

@@ -37,7 +37,9 @@ final class IdleJobs {
     /** To be called about once a second, with whether the disk works. */
     void tick(boolean mayUnload) {
         Set<String> changed = changes.take();
-        if (mayUnload && room.isNearlyFull() && store.backlog().active().stream().anyMatch(room::isStarving)) {
+        if (mayUnload
+                && room.isNearlyFull()
+                && store.backlog().active().stream().anyMatch(room::isStarving)) {
             NavigableSet<Job> idle = new TreeSet<>(Comparator.comparingLong(job -> job.serial));
             (isExhausted ? queuesOf(changed) : store.queues()).forEach(queue -> collect(queue, idle));
             isExhausted = unload(idle.reversed());

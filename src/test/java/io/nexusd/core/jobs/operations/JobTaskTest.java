@@ -133,10 +133,11 @@ class JobTaskTest extends DispatchFixture {
         String later = spillInTarget(1000);
 
         Map<String, Long> visits = new Visits(List.of(lookups, store))
-                .during(() -> assertThat(findInTarget(ids.get(30), later, "absent"))
-                        .containsOnly(ids.get(30), later));
+                .during(() ->
+                        assertThat(findInTarget(ids.get(30), later, "absent")).containsOnly(ids.get(30), later));
 
-        assertThat(visits).allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(50));
+        assertThat(visits)
+                .allSatisfy((field, count) -> assertThat(count).as(field).isLessThan(50));
     }
 
     @Test

@@ -311,7 +311,9 @@ class PagingTest extends JobFixture {
 
         store.retry(store.queue(OTHER).jobs(State.LEASED).iterator().next(), JobStatus.NEW, false);
         paging.tick();
-        assertThat(store.spilled()).as("after the last worker of a group has left").isEqualTo(100);
+        assertThat(store.spilled())
+                .as("after the last worker of a group has left")
+                .isEqualTo(100);
     }
 
     @Test
