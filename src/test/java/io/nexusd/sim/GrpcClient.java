@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -40,6 +41,7 @@ public final class GrpcClient {
     private final Host host;
     private final SimNode node;
     private final HttpClientAgent http;
+    private Optional<String> token = Optional.empty();
 
     GrpcClient(Simulation sim, Host host, SimNode node) {
         this.sim = sim;
@@ -49,6 +51,12 @@ public final class GrpcClient {
                 .createHttpClient(new HttpClientOptions()
                         .setProtocolVersion(HttpVersion.HTTP_2)
                         .setHttp2ClearTextUpgrade(false)));
+    }
+
+    /** Presents a token in the later calls. */
+    GrpcClient withToken(String secret) {
+        token = Optional.of(secret);
+        return this;
     }
 
     public static PublishRequest.Builder message(String topic, String payload) {
@@ -219,6 +227,7 @@ public final class GrpcClient {
                 .setURI(method.startsWith("/") ? method : "/nexusd.sidecar.SidecarService/" + method)
                 .putHeader("content-type", "application/grpc")
                 .putHeader("te", "trailers");
+        token.ifPresent(secret -> options.putHeader("authorization", "Bearer " + secret));
         return host.call(() ->
                 new GrpcCall<>(host, http.request(options).map(request -> request.setChunked(true)), parser, receiver));
     }

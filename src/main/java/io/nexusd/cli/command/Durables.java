@@ -67,7 +67,7 @@ final class Durables implements CommandGroup {
                 silent.addAll(page.getSilentNodesList());
                 for (Durable named : page.getDurablesList()) {
                     rows.add(named);
-                    request.setAfter(named.getName());
+                    request.setAfter(named.getName()).setAfterPrincipal(named.getPrincipal());
                 }
             } while (page.getDurablesCount() > 0 && rows.size() < page.getConnected() + page.getAway());
             output().rows(layout, rows, "There is no such name.");

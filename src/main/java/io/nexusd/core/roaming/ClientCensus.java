@@ -50,7 +50,8 @@ final class ClientCensus {
                 ClientCensus::sum,
                 (sum, silent) -> reply.accept(GetMqttClientsResponse.newBuilder()
                         .addAllClients(sum.getFirstList().stream()
-                                .sorted(Comparator.comparing(Roll.Client::getId))
+                                .sorted(Comparator.comparing(Roll.Client::getId)
+                                        .thenComparing(Roll.Client::getPrincipal))
                                 .limit(limit)
                                 .map(row -> MessageSlice.of(row.toByteArray()).parsed(MqttClient.parser()))
                                 .toList())

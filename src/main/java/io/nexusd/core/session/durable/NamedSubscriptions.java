@@ -311,6 +311,13 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         return sent;
     }
 
+    /** Several principals can have the same name, so a page can end between two of them. */
+    private static boolean isAfterLastPage(Roll.Client row, RollCall selection) {
+        int byName = row.getId().compareTo(selection.getAfter());
+        String principal = selection.getAfterPrincipal();
+        return byName == 0 && !principal.isEmpty() ? row.getPrincipal().compareTo(principal) > 0 : byName > 0;
+    }
+
     private Roll select(RollCall selection) {
         ClientIdPattern pattern = new ClientIdPattern(selection.getNamePattern());
         List<NamedSubscription> matching = held.all().stream()
@@ -325,8 +332,8 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
         List<Roll.Client> first = matching.stream()
                 .map(named ->
                         named.view(present.node().name(), present.history().durableSubscriptionTtlMs()))
-                .filter(view -> view.getId().compareTo(selection.getAfter()) > 0)
-                .sorted(Comparator.comparing(Roll.Client::getId))
+                .filter(view -> isAfterLastPage(view, selection))
+                .sorted(Comparator.comparing(Roll.Client::getId).thenComparing(Roll.Client::getPrincipal))
                 .limit(selection.getLimit())
                 .toList();
         if (selection.getEnds()) {

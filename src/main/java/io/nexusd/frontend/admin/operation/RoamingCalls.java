@@ -45,7 +45,8 @@ record RoamingCalls(Bus bus, Audit audit) {
                                 .setPattern(query.text("pattern", ""))
                                 .setPrincipal(query.text("principal", ""))
                                 .setAwayOnly(query.flag("away", false))
-                                .setAfter(query.text("after", "")));
+                                .setAfter(query.text("after", ""))
+                                .setAfterPrincipal(query.text("after_principal", "")));
         all.add("DeleteDurables", ADMINISTER, DeleteDurablesRequest.getDefaultInstance(), this::deleteDurables)
                 .alias("/api/v1/durables", "MqttTotals", RoamingCalls::deleteRequest);
     }
@@ -88,6 +89,7 @@ record RoamingCalls(Bus bus, Audit audit) {
 
     private Future<GetDurablesResponse> listDurables(Call call, GetDurablesRequest request) {
         RollCall.Builder selection = names(orAll(request.getPattern()), request.getPrincipal());
+        selection.setAfterPrincipal(request.getAfterPrincipal());
         return bus.request(Roaming.DURABLES, page(selection, request.getAwayOnly(), request.getAfter()));
     }
 
