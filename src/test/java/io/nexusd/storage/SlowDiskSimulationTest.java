@@ -24,13 +24,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @LongRun
 class SlowDiskSimulationTest {
     private static List<String> namedAsSlow(Simulation sim) {
+        return namedWith(sim, "disk is slow");
+    }
+
+    private static List<String> namedWith(Simulation sim, String finding) {
         return sim
                 .node(1)
                 .client()
                 .admin("GetMeshHealth", GetMeshHealthRequest.getDefaultInstance(), GetMeshHealthResponse.parser())
                 .getNodesList()
                 .stream()
-                .filter(node -> node.getFindingsList().stream().anyMatch(text -> text.contains("disk is slow")))
+                .filter(node -> node.getFindingsList().stream().anyMatch(text -> text.contains(finding)))
                 .map(NodeHealth::getInstanceUuid)
                 .toList();
     }
@@ -59,6 +63,24 @@ class SlowDiskSimulationTest {
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith("WARN").contains("is slow", "1003 ms"),
                         line -> assertThat(line).contains("no longer slow"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNameAFailingDiskOrAFullVolumeUntilItRecovers(boolean fails) {
+        Simulation sim = new Simulation(1, 2).set("data.dir", "data").up();
+        SimNode node = sim.node(0);
+        node.breakDisk(fails);
+        sim.node(1).client().publish(GrpcClient.message("state", "m").setRetain(true));
+        sim.await("the refusal", () -> node.metric("nexusd_data_refusing") == 1);
+
+        assertThat(namedWith(sim, "refuses writes")).containsExactly(node.id());
+
+        sim.heal();
+        sim.await("the recovery", () -> node.metric("nexusd_data_refusing") == 0);
+        sim.run(ofSeconds(3));
+
+        assertThat(namedWith(sim, "refuses writes")).isEmpty();
     }
 
     @ParameterizedTest

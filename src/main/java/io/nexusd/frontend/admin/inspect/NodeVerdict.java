@@ -110,9 +110,7 @@ final class NodeVerdict {
         if (!summary.getRefusedNode().isEmpty()) {
             add(Level.WATCH, "refuses a node at " + summary.getRefusedNode());
         }
-        if (summary.getSlowDisk()) {
-            add(Level.WATCH, "its disk is slow to sync; check the disk of data.dir and its limits");
-        }
+        addDisk(summary);
         if (summary.getRejectedConfig()) {
             add(Level.WATCH, "has rejected its configuration file, and runs with the values from before");
         }
@@ -214,6 +212,15 @@ final class NodeVerdict {
                         "its clock is " + count(Math.round(Math.abs(medianMs) / 1000.0), "second")
                                 + (medianMs > 0 ? " ahead of" : " behind") + " its peers; check NTP");
             }
+        }
+    }
+
+    private void addDisk(NodeSummary summary) {
+        if (summary.getRefusingDisk()) {
+            add(Level.BAD, "refuses writes to data.dir, which is full, fails or hangs; its log has the cause");
+        }
+        if (summary.getSlowDisk()) {
+            add(Level.WATCH, "its disk is slow to sync; check the disk of data.dir and its limits");
         }
     }
 

@@ -102,6 +102,7 @@ public final class OwnSummary {
                         .setIsolation(isolation)
                         .setRefusedNode(meters.security().recentlyRefusedNode().orElse(""))
                         .setSlowDisk(MeterSums.of(meters.registry(), MeterId.DATA_SLOW) > 0)
+                        .setRefusingDisk(MeterSums.of(meters.registry(), MeterId.DATA_REFUSING) > 0)
                         .setJobsPercent(jobsPercent())
                         .setEvictedSessions(MeterSums.of(meters.registry(), MeterId.MQTT_SESSIONS_EVICTED))
                         .setLacksPlace(self.lacksPlace())
