@@ -66,6 +66,10 @@ public final class ConfigVerticle extends VerticleBase {
     /** Also read by the thread that reads the files. */
     private volatile EffectiveConfig current;
 
+    private final RestartKeys restartKeys;
+    /** The settings that the components have. */
+    private Settings published;
+
     /** That of the current configuration, without what rejected reloads have revoked since. */
     private SecuritySettings security;
     /** 1 or 0; read by the metrics registry on other threads. */
@@ -106,6 +110,8 @@ public final class ConfigVerticle extends VerticleBase {
         this.watch = watch;
         this.scanIntervalMs = scanIntervalMs;
         current = initial;
+        restartKeys = new RestartKeys(initial);
+        published = initial.settings();
         security = initial.security();
         withServers = initial.settings().node().role() == Settings.Role.SIDECAR
                 ? SidecarAccess::awaiting
@@ -127,7 +133,7 @@ public final class ConfigVerticle extends VerticleBase {
         bus.answer(Configuration.RELOAD, this::reload);
         bus.on(Configuration.NOT_APPLIED, this::onNotApplied);
         bus.on(Configuration.SERVER_POLICY, this::onServerPolicy);
-        providerKeys = new Providers(vertx, meters.registry(), () -> publishChange(current.settings()));
+        providerKeys = new Providers(vertx, meters.registry(), this::publishChange);
         providerKeys.follow(security);
         bus.answer(Configuration.REFRESH_KEYS, wanted -> providerKeys.refresh(wanted.issuer()));
         ConfigReader reader = new ConfigReader(current.sources());
@@ -160,7 +166,7 @@ public final class ConfigVerticle extends VerticleBase {
                                         + " application; give it a sidecar certificate, or set auth.tokens");
                     }
                     countRules();
-                    publishChange(current.settings());
+                    publishChange();
                 })
                 .onFailure(e -> LOG.error(
                         "access rules of the servers cannot be read, the former ones stay; upgrade this sidecar: {}",
@@ -171,10 +177,12 @@ public final class ConfigVerticle extends VerticleBase {
         accessRules.set(withServers.apply(current.security()).access().rules());
     }
 
-    private void publishChange(Settings before) {
+    private void publishChange() {
+        Settings before = published;
+        published = restartKeys.inForce(current);
         bus.publish(
                 Lifecycle.CONFIG_CHANGED,
-                new ConfigChanged(before, current.settings(), withServers.apply(providerKeys.addTo(security))));
+                new ConfigChanged(before, published, withServers.apply(providerKeys.addTo(security))));
         warnOfDroppedJobs(JobKeys.droppingJobs(before.jobs()));
     }
 
@@ -208,6 +216,13 @@ public final class ConfigVerticle extends VerticleBase {
             notApplied.put(report.keys(), report);
         }
         updateGauge();
+    }
+
+    private void onRestartKeyChanged(NotApplied report) {
+        if (!report.problem().isEmpty()) {
+            LOG.warn("config not applied {}", report.problem());
+        }
+        onNotApplied(report);
     }
 
     private void updateGauge() {
@@ -338,7 +353,7 @@ public final class ConfigVerticle extends VerticleBase {
             security = remaining;
             LOG.warn("config revocations applied, although the reload is rejected");
             providerKeys.follow(security);
-            publishChange(current.settings());
+            publishChange();
         }
     }
 
@@ -370,12 +385,13 @@ public final class ConfigVerticle extends VerticleBase {
             LOG.info("config file changed key={} file=\"{}\"", key.path(), current.shown(key));
         }
         changed.addAll(changedFiles);
+        restartKeys.reports(changed, current).forEach(this::onRestartKeyChanged);
         if (!changed.isEmpty() || hadRevocations) {
             publishHash();
             checkSecurity();
             evaluated.warnings().forEach(warning -> LOG.warn("config warning {}", warning));
             providerKeys.follow(security);
-            publishChange(before.settings());
+            publishChange();
         }
         return new ReloadResult(nowMs, true, changed.stream().map(Key::path).toList(), List.of());
     }

@@ -47,7 +47,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -226,31 +225,6 @@ public final class Node implements ProcessSignals.Running {
                 .build());
     }
 
-    private void reportDataDir(String inUse) {
-        String problem = settings.data().dir().equals(inUse)
-                ? ""
-                : "data.dir: '" + settings.data().dir() + "' takes effect at the next start; until then this node has "
-                        + (inUse.isEmpty() ? "no data directory" : "'" + inUse + "'");
-        if (!problem.isEmpty()) {
-            LOG.warn("config not applied {}", problem);
-        }
-        bus.publish(Configuration.NOT_APPLIED, new Configuration.NotApplied("data.dir", problem, false));
-    }
-
-    private <T extends Enum<T>> void reportUntilRestart(String key, T inUse, T before, T wanted) {
-        if (wanted == before) {
-            return;
-        }
-        String problem = wanted == inUse
-                ? ""
-                : (key + ": '" + wanted + "' takes effect at the next start; until then it is '" + inUse + "'")
-                        .toLowerCase(Locale.ROOT);
-        if (!problem.isEmpty()) {
-            LOG.warn("config not applied {}", problem);
-        }
-        bus.publish(Configuration.NOT_APPLIED, new Configuration.NotApplied(key, problem, false));
-    }
-
     private static long memoryLimit(Settings settings) {
         return Heap.limit(settings.memory().limitBytes());
     }
@@ -288,8 +262,6 @@ public final class Node implements ProcessSignals.Running {
                 : config.security();
         Promise<Void> meshBound = Promise.promise();
         long startedAtMs = System.currentTimeMillis();
-        String dataDir = settings.data().dir();
-        Settings.Node started = settings.node();
         bus.on(Lifecycle.LISTENER_BOUND, bound -> {
             listeners.put(bound.listener(), bound);
             if (bound.listener() == ListenerRole.MESH) {
@@ -310,19 +282,6 @@ public final class Node implements ProcessSignals.Running {
             onSettings.accept(changed.after());
             levelOverride = sameLevel ? levelOverride : Optional.empty();
             levelOverride.ifPresent(onLevel);
-            if (!changed.before().data().dir().equals(settings.data().dir())) {
-                reportDataDir(dataDir);
-            }
-            reportUntilRestart(
-                    "node.role",
-                    started.role(),
-                    changed.before().node().role(),
-                    settings.node().role());
-            reportUntilRestart(
-                    "node.placement",
-                    started.placement(),
-                    changed.before().node().placement(),
-                    settings.node().placement());
         });
         // Clients that keep reconnecting get a refusal for their last call, and not a connection that closes under it.
         bus.on(Lifecycle.LEAVING, () -> connections.stopAccepting(ListenerRole.APP));

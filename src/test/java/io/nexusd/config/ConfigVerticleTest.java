@@ -13,6 +13,7 @@ import io.nexusd.bus.Configuration.ReloadResult;
 import io.nexusd.bus.Lifecycle;
 import io.nexusd.bus.Lifecycle.ConfigChanged;
 import io.nexusd.config.keys.Keys;
+import io.nexusd.model.Settings;
 import io.nexusd.proto.admin.ConfigEntry;
 import io.nexusd.proto.admin.GetConfigResponse;
 import io.nexusd.telemetry.Meters;
@@ -71,6 +72,33 @@ class ConfigVerticleTest {
         assertThat(effective.getLastReloadChangedList()).containsExactly("mesh.port", "log.level");
         assertThat(effective.getEntriesList()).contains(entry("mesh.port", "7002", "file " + file));
         assertThat(reloads("success")).isEqualTo(1);
+    }
+
+    @Test
+    void shouldPublishTheValuesOfTheStartForKeysThatNeedARestart() throws IOException {
+        replaceFile("data.dir: ''\n");
+        start(false);
+        replaceFile("data.dir: data\nnode.role: sidecar\nnode.placement: equal\nmesh.port: 7002\n");
+        reload();
+
+        Settings inForce = nextChange(1).after();
+        assertThat(inForce.data().lacksPlace()).isTrue();
+        assertThat(inForce.node().role()).isEqualTo(Settings.Role.SERVER);
+        assertThat(inForce.node().placement()).isEqualTo(Settings.Placement.RANKED);
+        assertThat(inForce.mesh().port()).isEqualTo(7002);
+        assertThat(lastReloadSuccessful()).isZero();
+        assertThat(effective().getLastReloadProblemsList())
+                .containsExactly(
+                        "data.dir: 'data' takes effect at the next start; until then it is empty",
+                        "node.placement: 'equal' takes effect at the next start; until then it is 'ranked'",
+                        "node.role: 'sidecar' takes effect at the next start; until then it is 'server'");
+
+        replaceFile("data.dir: ''\n");
+        reload();
+
+        assertThat(nextChange(2).before()).isEqualTo(inForce);
+        assertThat(effective().getLastReloadProblemsList()).isEmpty();
+        assertThat(lastReloadSuccessful()).isOne();
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class Keys {
     public static final Key<Settings.Placement> NODE_PLACEMENT = Key.of(
                     "node.placement",
                     oneOf(Settings.Placement.class, ValueTypes::lowerCase),
-                    "config, core.routing, frontend.grpc, launch, mesh.dialer",
+                    "config, core.routing, frontend.grpc, mesh.dialer",
                     "Which nodes keep state: ranked prefers servers with a data directory, then other servers; equal treats all nodes alike.")
             .defaultsTo("ranked")
             .explained("A change takes effect at the next start.");
