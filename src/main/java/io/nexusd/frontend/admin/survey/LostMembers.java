@@ -24,12 +24,14 @@ final class LostMembers {
     private final Map<NodeId, NodeIdentity> members = new HashMap<>();
     private final Map<NodeId, Removal> lost = new BoundedMap<>(MAX_LOST);
 
-    /** A restarted node has another id and the same name. */
     void onUp(NodeIdentity member) {
         members.put(member.id(), member);
-        lost.values()
-                .removeIf(one -> one.node().id().equals(member.id())
-                        || (!member.name().isEmpty() && one.node().name().equals(member.name())));
+        lost.values().removeIf(one -> one.node().id().equals(member.id()) || isRestart(member, one.node()));
+    }
+
+    /** A restarted node has another id. Its name is not enough, because the nodes of a host share the default name. */
+    private static boolean isRestart(NodeIdentity member, NodeIdentity dead) {
+        return !member.name().isEmpty() && member.name().equals(dead.name()) && member.isSidecar() == dead.isSidecar();
     }
 
     void onDown(PeerDown down, long nowMs) {

@@ -45,6 +45,14 @@ class LostMembersTest {
     }
 
     @Test
+    void shouldNotTakeASidecarOfTheSameHostForTheRestartOfAServer() {
+        remove(node("1", "host"), RemovalReason.DEAD);
+        lost.onUp(node("2", "host").withRole(Settings.Role.SIDECAR, false));
+
+        assertThat(verdicts(1000)).containsExactly("host BAD [did not answer: it was removed as dead 1 s ago]");
+    }
+
+    @Test
     void shouldForgetASidecarAfterFiveMinutes() {
         remove(node("1", "pod").withRole(Settings.Role.SIDECAR, false), RemovalReason.DEAD);
 
