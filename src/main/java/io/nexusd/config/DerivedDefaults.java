@@ -51,7 +51,7 @@ final class DerivedDefaults {
                         .map(Endpoint::host)
                         .allMatch(IpAddress::isLoopback)
                 || !values.get(DiscoveryKeys.PEERS_DNS).isEmpty()
-                || !values.get(DiscoveryKeys.MULTICAST_INTERFACE).equals(Settings.Multicast.LOOPBACK);
+                || !Settings.Multicast.isLoopback(values.get(DiscoveryKeys.MULTICAST_INTERFACE));
     }
 
     private static void derive(Map<Key<?>, Value<?>> byKey, Key<String> key, String text) {

@@ -299,7 +299,12 @@ public record Settings(
         public static final String LOOPBACK = "loopback";
 
         public boolean isOnHostOnly() {
-            return networkInterface.equals(LOOPBACK);
+            return isLoopback(networkInterface);
+        }
+
+        /** Linux calls its loopback interface lo, and macOS and the BSDs call it lo0. */
+        public static boolean isLoopback(String networkInterface) {
+            return List.of(LOOPBACK, "lo", "lo0").contains(networkInterface);
         }
 
         public static final int DEFAULT_PORT = 5670;

@@ -37,6 +37,15 @@ class DerivedDefaultsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"loopback, 127.0.0.1, true", "lo, 127.0.0.1, true", "lo0, 127.0.0.1, true", "eth0, 0.0.0.0, false"})
+    void shouldStayPrivateWithBeaconsOnTheLoopbackInterface(String name, String mesh, boolean isOnHostOnly) {
+        Settings settings = settings(Map.of("NEXUSD_DISCOVERY_MULTICAST_INTERFACE", name));
+
+        assertThat(settings.mesh().bind()).isEqualTo(mesh);
+        assertThat(settings.discovery().multicast().isOnHostOnly()).isEqualTo(isOnHostOnly);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "--name=a,         default/5672",
         "--app-port=5682,  default/5682",
