@@ -46,6 +46,16 @@ class DerivedDefaultsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"~/data, 1", "$HOME/data, 1", "\"/srv/data\", 1", "./~data, 0", "/srv/~a/$b, 0", "data, 0"})
+    void shouldWarnOfADirectoryThatWasWrittenForAShell(String path, int warnings) {
+        LoadResult loaded = ConfigLoader.parse(new String[0], Map.of("NEXUSD_DATA_DIR", path), dir);
+
+        assertThat(((LoadResult.Loaded) loaded).warnings())
+                .hasSize(warnings)
+                .allMatch(warning -> warning.toString().contains("below the working directory"));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "--name=a,         default/5672",
         "--app-port=5682,  default/5682",
