@@ -26,6 +26,7 @@ class BoundsTest {
             "jobs/operations/ErrorKinds.MAX_CODE_POINTS",
             "jobs/operations/ErrorKinds.MAX_KINDS",
             "jobs/operations/GroupCensus.MAX_OPEN",
+            "jobs/operations/IdRanges.RANGE_BYTES",
             "jobs/operations/TargetLookups.MAX_SEARCHES",
             "jobs/replication/IdStore.PAGE",
             "jobs/replication/ReplicaChoice.QUICK_BYTES",
