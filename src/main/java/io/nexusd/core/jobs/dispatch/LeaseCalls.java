@@ -12,11 +12,15 @@ import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseOrders;
 import io.nexusd.proto.jobs.LeaseToken;
 import io.nexusd.proto.jobs.LeaseVerdict;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -46,6 +50,7 @@ public final class LeaseCalls {
 
     /** A report, or the claims of a worker. */
     private final class Call {
+        private final long serial = ++lastSerial;
         private final List<String> groups;
         private final Set<LeaseOrder> undecided;
         private final int size;
@@ -93,17 +98,28 @@ public final class LeaseCalls {
     private final Leases leases;
     private final JobPost post;
     private final Digests digests = new Digests();
+    /** The calls that are not dormant. */
     private final Set<Call> calls = new LinkedHashSet<>();
+
+    /** The oldest first, which is the order in which they end. */
+    private final NavigableSet<Call> dormant = new TreeSet<>(Comparator.comparingLong(call -> call.serial));
+
+    private final Map<Long, Set<Call>> byClaimant = new HashMap<>();
     private final Map<Long, Request> requests = new HashMap<>();
     private long lastSerial;
     private int orders;
     private long roomBytes;
+
+    /** No dormant claim ends before this time, so that a server which has just returned can ask for it. */
+    private long keptUntilNs;
 
     public LeaseCalls(NotePeers peers, Workers workers, Leases leases, JobPost post) {
         this.peers = peers;
         this.workers = workers;
         this.leases = leases;
         this.post = post;
+        keptUntilNs = peers.clock().nowNs();
+        workers.onRemoved(this::endClaims);
     }
 
     /** The nodes that may own jobs, this one included. */
@@ -137,6 +153,11 @@ public final class LeaseCalls {
                 .ifPresent(worker -> begin(new Call(worker.groups(), claimed.jobs(), claimed.handle(), verdict -> {})));
     }
 
+    private void endClaims(long claimant) {
+        List.copyOf(byClaimant.getOrDefault(claimant, Set.of()))
+                .forEach(call -> end(call, LeaseVerdict.LEASE_IN_DOUBT));
+    }
+
     /** Sets the memory that is free. */
     public void setRoom(long bytes) {
         roomBytes = bytes;
@@ -147,8 +168,8 @@ public final class LeaseCalls {
     }
 
     private boolean begin(Call call) {
-        if (!fits(call)) {
-            calls.stream().filter(Call::isDormant).toList().forEach(old -> end(old, LeaseVerdict.LEASE_OVER));
+        while (!fits(call) && !dormant.isEmpty()) {
+            end(dormant.first(), LeaseVerdict.LEASE_OVER);
         }
         if (!fits(call)) {
             call.reply.accept(LeaseVerdict.LEASE_IN_DOUBT);
@@ -156,6 +177,9 @@ public final class LeaseCalls {
         }
         orders += call.size;
         roomBytes -= (long) ORDER_BYTES * call.size;
+        if (call.claimant != NO_WORKER) {
+            byClaimant.computeIfAbsent(call.claimant, first -> new HashSet<>(2)).add(call);
+        }
         return calls.add(call);
     }
 
@@ -176,8 +200,12 @@ public final class LeaseCalls {
 
     /** A node has taken jobs over, and will offer those that nobody states before this node has answered. Returns whether any were stated. */
     public boolean onInquiry(NodeId owner) {
-        boolean isAsked = !calls.isEmpty() && (owner.equals(peers.self()) || peers.isMember(owner));
+        boolean isAsked =
+                !(calls.isEmpty() && dormant.isEmpty()) && (owner.equals(peers.self()) || peers.isMember(owner));
         if (isAsked) {
+            dormant.forEach(call -> call.untilNs = peers.clock().nowNs() + TIMEOUT_NS);
+            calls.addAll(dormant);
+            dormant.clear();
             calls.forEach(call -> ask(call, owner));
         }
         return isAsked;
@@ -209,6 +237,8 @@ public final class LeaseCalls {
 
     private void end(Call call, LeaseVerdict verdict) {
         calls.remove(call);
+        dormant.remove(call);
+        byClaimant.computeIfPresent(call.claimant, (same, all) -> all.remove(call) && all.isEmpty() ? null : all);
         orders -= call.size;
         call.asked.values().forEach(requests::remove);
         call.reply.accept(verdict);
@@ -225,33 +255,45 @@ public final class LeaseCalls {
 
     /** Returns whether something waits for a timeout. */
     public boolean advance() {
-        if (calls.isEmpty()) {
+        if (calls.isEmpty() && dormant.isEmpty()) {
             return false;
         }
         long nowNs = peers.clock().nowNs();
         boolean lacksServer = peers.placement().lacksServer();
         for (Call call : List.copyOf(calls)) {
-            if ((lacksServer && call.claimant != NO_WORKER)
-                    || (call.isDormant() && nowNs - call.begunNs < DORMANT_NS)) {
+            if (lacksServer && call.claimant != NO_WORKER) {
                 // No caller waits, and nobody else can tell the server on its return that the job has run.
                 call.untilNs = nowNs + TIMEOUT_NS;
             }
-            if (call.untilNs - nowNs <= 0
-                    || (call.claimant != NO_WORKER
-                            && workers.find(call.claimant).isEmpty())) {
-                end(call, LeaseVerdict.LEASE_IN_DOUBT);
-            } else if (call.isAbsent()) {
-                if (call.claimant == NO_WORKER) {
-                    end(call, LeaseVerdict.LEASE_OVER);
-                }
-            } else if (call.retryNs - nowNs <= 0 || (call.asked.isEmpty() && !call.isInDoubt)) {
-                call.retryNs = nowNs + RETRY_NS;
-                call.isInDoubt = mayMissOwners();
-                call.rounds = call.isInDoubt ? 0 : call.rounds + 1;
-                owners().forEach(owner -> ask(call, owner));
-            }
+            advance(call, nowNs);
         }
-        return !calls.stream().allMatch(Call::isDormant);
+        keptUntilNs = lacksServer ? nowNs + TIMEOUT_NS : keptUntilNs;
+        endOldClaims(nowNs);
+        return !calls.isEmpty();
+    }
+
+    private void advance(Call call, long nowNs) {
+        if (call.isDormant()) {
+            calls.remove(call);
+            dormant.add(call);
+        } else if (call.untilNs - nowNs <= 0) {
+            end(call, LeaseVerdict.LEASE_IN_DOUBT);
+        } else if (call.isAbsent()) {
+            end(call, LeaseVerdict.LEASE_OVER);
+        } else if (call.retryNs - nowNs <= 0 || (call.asked.isEmpty() && !call.isInDoubt)) {
+            call.retryNs = nowNs + RETRY_NS;
+            call.isInDoubt = mayMissOwners();
+            call.rounds = call.isInDoubt ? 0 : call.rounds + 1;
+            owners().forEach(owner -> ask(call, owner));
+        }
+    }
+
+    private void endOldClaims(long nowNs) {
+        while (keptUntilNs - nowNs <= 0
+                && !dormant.isEmpty()
+                && nowNs - dormant.first().begunNs >= DORMANT_NS + TIMEOUT_NS) {
+            end(dormant.first(), LeaseVerdict.LEASE_IN_DOUBT);
+        }
     }
 
     private boolean mayMissOwners() {

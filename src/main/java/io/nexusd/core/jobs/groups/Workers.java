@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -144,11 +145,17 @@ public final class Workers {
     /** The sources among these that have done so twice in that time, and will probably have another job soon. */
     private final Set<Source> frequent = new HashSet<>();
 
+    private LongConsumer onRemoved = handle -> {};
     private long lastSerial;
 
     public Workers(MeshClock clock, JobPost post) {
         this.clock = clock;
         this.post = post;
+    }
+
+    /** Sets what gets the handle of each worker that has left. */
+    public void onRemoved(LongConsumer action) {
+        onRemoved = action;
     }
 
     void add(Worker worker) {
@@ -167,6 +174,7 @@ public final class Workers {
         worker.groups.forEach(group ->
                 byGroup.computeIfPresent(group, (key, all) -> all.remove(worker) && all.isEmpty() ? null : all));
         worker.groups.forEach(this::wake);
+        onRemoved.accept(handle);
         return worker.groups;
     }
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nexusd.bus.Jobs;
 import io.nexusd.core.jobs.DispatchFixture;
 import io.nexusd.core.jobs.RecordedEffects;
+import io.nexusd.core.jobs.Visits;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.LeaseNote;
 import io.nexusd.proto.jobs.LeaseOrder;
@@ -128,6 +129,25 @@ class LeaseCallsTest extends DispatchFixture {
         assertThat(calls.onInquiry(peer)).isTrue();
         answer(peer, LEASE_UNKNOWN);
         pass(30 * SECOND);
+        calls.advance();
+        assertThat(calls.bytes()).isZero();
+    }
+
+    @Test
+    void shouldVisitNoDormantClaimInAStep() {
+        join();
+        worker(GROUP);
+        for (int number = 0; number < 100; number++) {
+            calls.claim(new Jobs.Claimed(
+                    1, List.of(LeaseOrder.newBuilder().setNumber(number).build())));
+            denyRounds(2);
+        }
+        calls.advance();
+
+        assertThat(new Visits(calls).during(calls::advance).values()).allMatch(visits -> visits < 10);
+
+        assertThat(calls.bytes()).isEqualTo(100 * 256);
+        members.remove(1);
         calls.advance();
         assertThat(calls.bytes()).isZero();
     }
