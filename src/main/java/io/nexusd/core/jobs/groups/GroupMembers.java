@@ -360,6 +360,7 @@ public final class GroupMembers {
 
     private void onAbsencesChanged(Group group) {
         group.isCutOff &= !group.absent.isEmpty();
+        groups.charge(group);
         absences.remove(group.key);
         group.absent.values().forEach(absence -> absences.add(group.key, absence.untilNs()));
         groups.changes().add(group.key);
@@ -396,7 +397,7 @@ public final class GroupMembers {
     }
 
     public long bytes() {
-        return absences.bytes();
+        return absences.bytes() + rosters.bytes();
     }
 
     /** The members that have a group, or have recently had it. */

@@ -35,6 +35,10 @@ public final class GroupTable {
     /** The objects and entries of a group, without its texts. */
     private static final int GROUP_BYTES = 600;
 
+    /** The entry of a node. Its state is charged with its roster. */
+    private static final int NODE_BYTES = 40;
+
+    private static final int ABSENCE_BYTES = 64;
     private static final int DECLARER_BYTES = 96;
     private static final int MAX_DECLARERS = 16;
     /** A node that has failed, where it was reached, and until when it is expected back. */
@@ -75,6 +79,8 @@ public final class GroupTable {
         Optional<BacklogPolicy> whenFull = Optional.empty();
 
         Optional<RetryPolicy> retries = Optional.empty();
+
+        private long chargedBytes;
 
         Group(String key, long since, long idleSinceNs) {
             this.key = key;
@@ -228,8 +234,15 @@ public final class GroupTable {
         return bytes;
     }
 
-    private static long sizeOf(Group group) {
-        return GROUP_BYTES + 2L * group.key.length() + (long) DECLARER_BYTES * group.declarers.size();
+    /** To be called when the size of a group may have changed. */
+    void charge(Group group) {
+        long size = GROUP_BYTES
+                + 2L * group.key.length()
+                + (long) NODE_BYTES * group.nodes.size()
+                + (long) ABSENCE_BYTES * group.absent.size()
+                + (long) DECLARER_BYTES * group.declarers.size();
+        bytes += size - group.chargedBytes;
+        group.chargedBytes = size;
     }
 
     /** Sets what makes room when the table is full and a group that is in use begins. */
@@ -259,7 +272,7 @@ public final class GroupTable {
             index.put(group);
             byName.computeIfAbsent(group.shared.group(), name -> new ArrayList<>(1))
                     .add(group);
-            bytes += sizeOf(group);
+            charge(group);
             noteChange(group);
             store(group);
         }
@@ -274,6 +287,7 @@ public final class GroupTable {
         } else {
             group.nodes.put(node, state);
         }
+        charge(group);
         Collection<GroupState> states = group.nodes.values();
         boolean wasDeclared = group.isDeclared;
         workers -= group.workers;
@@ -338,7 +352,7 @@ public final class GroupTable {
             }
             group.declarers = names;
             changes.add(group.key);
-            bytes += declares ? DECLARER_BYTES : -DECLARER_BYTES;
+            charge(group);
             disk.put(Table.DECLARERS, group.key, 0, Bytes.utf8(String.join("\n", names)), null);
         }
     }
@@ -363,7 +377,7 @@ public final class GroupTable {
         disk.delete(Table.GROUPS, group.key, 0, 0);
         disk.delete(Table.DECLARERS, group.key, 0, 0);
         byName.computeIfPresent(group.shared.group(), (name, all) -> all.remove(group) && all.isEmpty() ? null : all);
-        bytes -= sizeOf(group);
+        bytes -= group.chargedBytes;
         workers -= group.workers;
         expire(group);
     }

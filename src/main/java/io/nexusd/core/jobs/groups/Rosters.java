@@ -19,6 +19,11 @@ final class Rosters {
     /** How long a roster outlives its node, and a group its last member on that node, whose leases may still matter. */
     private static final long MEMORY_NS = 600_000_000_000L;
 
+    private static final int ROSTER_BYTES = 300;
+
+    /** A state with its entry, and the objects of its texts. */
+    private static final int STATE_BYTES = 160;
+
     /** What a roster means to this node. */
     enum Verdict {
         NEW,
@@ -40,6 +45,7 @@ final class Rosters {
 
     private final NotePeers peers;
     private final Map<NodeId, Kept> byNode = new LinkedHashMap<>();
+    private long stateBytes;
 
     Rosters(NotePeers peers) {
         this.peers = peers;
@@ -68,13 +74,12 @@ final class Rosters {
         }
         kept = byNode.computeIfAbsent(new NodeId(roster.getNode()), node -> new Kept());
         if (roster.getWhole()) {
-            kept.groups.clear();
-            kept.emptiedNs.clear();
+            clear(kept);
         }
         kept.revision = roster.getRevision();
         kept.presentNs = peers.clock().nowNs();
         for (GroupState state : roster.getGroupsList()) {
-            kept.groups.put(state.getGroup(), state);
+            stateBytes += sizeOf(state) - sizeOf(kept.groups.put(state.getGroup(), state));
             if (isEmpty(state)) {
                 kept.emptiedNs.putLast(state.getGroup(), kept.presentNs);
             } else {
@@ -82,6 +87,20 @@ final class Rosters {
             }
         }
         return Verdict.NEW;
+    }
+
+    private void clear(Kept kept) {
+        stateBytes -= kept.groups.values().stream().mapToLong(Rosters::sizeOf).sum();
+        kept.groups.clear();
+        kept.emptiedNs.clear();
+    }
+
+    private static long sizeOf(GroupState state) {
+        return state == null ? 0 : STATE_BYTES + state.getGroup().length();
+    }
+
+    long bytes() {
+        return (long) ROSTER_BYTES * byNode.size() + stateBytes;
     }
 
     Optional<Roster> whole(NodeId node) {
@@ -135,7 +154,11 @@ final class Rosters {
             kept.presentNs = isPresent(node) ? nowNs : kept.presentNs;
             while (!kept.emptiedNs.isEmpty()
                     && nowNs - kept.emptiedNs.firstEntry().getValue() > MEMORY_NS) {
-                kept.groups.remove(kept.emptiedNs.pollFirstEntry().getKey());
+                String group = kept.emptiedNs.pollFirstEntry().getKey();
+                stateBytes -= sizeOf(kept.groups.remove(group));
+            }
+            if (nowNs - kept.presentNs > MEMORY_NS) {
+                clear(kept);
             }
         });
         byNode.values().removeIf(kept -> nowNs - kept.presentNs > MEMORY_NS);

@@ -65,6 +65,28 @@ class GroupMembersTest extends JobFixture {
     }
 
     @Test
+    void shouldChargeWhatItKeepsOfEachNodeOfAGroup() {
+        group(GROUP);
+        long groupBytes = groups.bytes();
+
+        receive(roster("a", 1, 1));
+        long rosterBytes = members.bytes();
+        assertThat(rosterBytes).as("a roster").isPositive();
+        assertThat(groups.bytes()).as("with a node").isGreaterThan(groupBytes);
+        receive(roster("a", 2, 2));
+        receive(roster("a", 3, 1).setWhole(true));
+        assertThat(members.bytes()).isEqualTo(rosterBytes);
+
+        lose(peer);
+        assertThat(groups.bytes()).as("with an absent node").isGreaterThan(groupBytes);
+
+        pass(DAY);
+        members.tick();
+        assertThat(members.bytes()).isZero();
+        assertThat(groups.bytes()).isEqualTo(groupBytes);
+    }
+
+    @Test
     void shouldGreetWithTheIdleTimesOfGroupsThatHaveNotExpired() {
         worker(GROUP);
         groups.expire(group("$share/old/j"));
