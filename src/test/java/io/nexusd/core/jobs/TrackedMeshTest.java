@@ -500,6 +500,17 @@ class TrackedMeshTest {
     }
 
     @Test
+    void shouldVisitAPausedLookUpOnlyWhenItIsDue() {
+        mesh.kill(b);
+        watch(Stream.generate(() -> UUID.randomUUID().toString()).limit(100).toList());
+        mesh.pass(3 * SECOND);
+
+        Map<String, Long> visits = new Visits(app.node.tracking()).during(() -> mesh.pass(SECOND));
+
+        assertThat(visits.get("Lookups.pausing")).isLessThan(1000);
+    }
+
+    @Test
     void shouldRefuseTrackedJobsAloneWhenOutcomesHaveTheirShare() {
         String id = submit(a);
         List.of(a, b).forEach(server -> server.disk.full.add(Tracked.OUTCOMES));

@@ -8,15 +8,18 @@ import io.nexusd.proto.jobs.JobAnswer.Kind;
 import io.nexusd.proto.jobs.JobQuestion;
 import io.nexusd.proto.jobs.TrackedState;
 import io.nexusd.proto.jobs.TrackedState.Stage;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -41,6 +44,10 @@ final class Lookups {
 
     /** An outcome that moves during one round can be missed by all its holders. */
     private static final int ROUNDS_FOR_ABSENCE = 2;
+
+    private static final Comparator<Lookup> FIRST_DUE = (one, other) -> one.atNs == other.atNs
+            ? Long.compare(one.question.getSerial(), other.question.getSerial())
+            : Long.signum(one.atNs - other.atNs);
 
     /** The question of one caller. It is in one of the sets of {@link Lookups} at a time. */
     final class Lookup {
@@ -73,7 +80,7 @@ final class Lookups {
     private final SequencedSet<Lookup> ready = new LinkedHashSet<>();
     private final SequencedSet<Lookup> readyWatches = new LinkedHashSet<>();
     private final Set<Lookup> asking = new LinkedHashSet<>();
-    private final Set<Lookup> pausing = new LinkedHashSet<>();
+    private final NavigableSet<Lookup> pausing = new TreeSet<>(FIRST_DUE);
     private final SequencedSet<Lookup> watching = new LinkedHashSet<>();
     private long lastSerial;
     private long polledNs;
@@ -251,10 +258,8 @@ final class Lookups {
                     .filter(lookup -> nowNs - lookup.atNs >= (isFound(lookup) ? STRAGGLER_NS : ROUND_NS))
                     .toList()
                     .forEach(this::conclude);
-            for (Lookup lookup :
-                    pausing.stream().filter(one -> one.atNs - nowNs <= 0).toList()) {
-                pausing.remove(lookup);
-                enqueue(lookup);
+            while (!pausing.isEmpty() && pausing.first().atNs - nowNs <= 0) {
+                enqueue(pausing.removeFirst());
             }
         }
         List<NodeId> owners = isDue() ? peers.placement().jobOwners() : List.of();
