@@ -559,6 +559,42 @@ class TrackedMeshTest {
     }
 
     @Test
+    void shouldVisitNoWatcherOfAnUnchangedJobInATick() {
+        watch(backlog());
+        mesh.pass(SECOND);
+
+        Map<String, Long> visits = new Visits(a.node.tracking()).during(() -> mesh.pass(SECOND));
+
+        assertThat(visits.getOrDefault("Watchers.byId", 0L)).isLessThan(10);
+    }
+
+    @Test
+    void shouldTellAWatchOfTheChangesOfJobsOnTheDisk() {
+        String moved = backlog().getLast();
+        String delayed = submit(a, JobHeaders.DELAY_MS, "10000");
+        List<TrackedState> ofMoved = watch(List.of(moved));
+        List<TrackedState> ofDelayed = watch(List.of(delayed));
+
+        a.run(command(JobCommand.Verb.MOVE, moved).addTargets(OTHER));
+        mesh.pass(2 * SECOND);
+        assertThat(ofMoved).extracting(TrackedState::getGroup).containsExactly("w/j/#", "o/j/#");
+
+        mesh.pass(10 * SECOND);
+        assertThat(ofDelayed).extracting(TrackedState::getStage).containsExactly(Stage.DELAYED, Stage.WAITING);
+    }
+
+    @Test
+    void shouldForgetTheWatchersOfAWatchThatHasEnded() {
+        List<String> ids = backlog();
+        app.node.tracking().watches().end(open(ids));
+        assertThat(a.node.tracking().bytes()).isPositive();
+
+        mesh.skip(90 * SECOND);
+
+        assertThat(a.node.tracking().bytes()).isZero();
+    }
+
+    @Test
     void shouldReadOnceForALookUp() {
         String id = backlog().getLast();
         List.of(a, b).forEach(server -> server.disk.reads.clear());

@@ -20,6 +20,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The jobs that this node owns and has only on its disk, by group. Does no I/O. Not thread-safe. */
@@ -111,6 +112,9 @@ public final class DiskBacklog {
 
     /** The ordered jobs for which a later job of their key waits in memory. */
     private final Set<Place> demanded = new LinkedHashSet<>();
+
+    /** Gets each segment of which jobs have left this backlog. */
+    Consumer<Segment> onRemoved = segment -> {};
 
     private long jobs;
     private long revision;
@@ -287,6 +291,7 @@ public final class DiskBacklog {
 
     void remove(OwnedSegment owned, int slot) {
         OfGroup group = byGroup.get(owned.segment.group());
+        onRemoved.accept(owned.segment);
         count(group, owned, slot, -1);
         clear(owned, owned.waiting, slot, group.withWaiting);
         clear(owned, owned.delayed, slot, group.withDelayed);

@@ -45,6 +45,7 @@ public final class OwnedSegments implements Ownership {
     private Consumer<String> onKeyedJobs = name -> {};
     private Consumer<OwnedSegment> onLastingJobs = owned -> {};
     private Consumer<Segment> onGrown = segment -> {};
+    private Consumer<Segment> onJobsLeft = segment -> {};
     private boolean needsInquiry;
 
     /** Whether an inquiry may yet show that a waiting job is running. */
@@ -81,6 +82,12 @@ public final class OwnedSegments implements Ownership {
     /** Sets what gets each owned segment that may have got jobs, by an admission, a takeover or a merge. */
     public void onGrown(Consumer<Segment> action) {
         onGrown = action;
+    }
+
+    /** Sets what gets each segment that this node stops owning, or of which jobs have left the backlog on the disk. */
+    public void onJobsLeft(Consumer<Segment> action) {
+        onJobsLeft = action;
+        store.backlog().onRemoved = action;
     }
 
     /** Returns the segment of a new job. */
@@ -265,6 +272,7 @@ public final class OwnedSegments implements Ownership {
             unclaimed.add(segment);
         }
         owned.isOwned = false;
+        onJobsLeft.accept(segment);
         owned.known.clear();
         store.screening().onDisowned(owned);
         countLeaving(segment, store.backlog().removeAll(owned).cardinality());

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Answers the questions about the tracked jobs and outcomes that this node has, and carries out cancellations. An answer never says more than
@@ -90,6 +91,7 @@ final class Answers {
         this.outbox = outbox;
         this.lostServers = lostServers;
         watchers = new Watchers(peers.clock());
+        store.segments().onJobsLeft(watchers::onChanged);
     }
 
     void onQuestion(NodeId from, JobQuestion question) {
@@ -274,7 +276,13 @@ final class Answers {
     private void sendOpen(NodeId to, JobQuestion question, Place place, TrackedState state, long untilNs) {
         send(to, question, Kind.OPEN, state);
         if (question.getWatches() && !TrackedStates.endsWatch(state)) {
-            watchers.add(new Watchers.Watcher(to, question, place, state.getDueMs(), untilNs));
+            long nowNs = peers.clock().nowNs();
+            long delayNs = state.getDueMs() > 0
+                    ? TimeUnit.MILLISECONDS.toNanos(
+                            state.getDueMs() - parts.disk().wallMs() + 1)
+                    : Long.MAX_VALUE;
+            long dueNs = nowNs + Math.min(delayNs, untilNs - nowNs);
+            watchers.add(new Watchers.Watcher(to, question, place, dueNs, untilNs));
         }
     }
 
@@ -302,10 +310,10 @@ final class Answers {
         Segment segment = watcher.place().segment();
         return !store.segments().owns(segment)
                 || !store.segments().isOpen(segment, watcher.place().slot())
-                || (watcher.dueMs() > 0 && watcher.dueMs() < parts.disk().wallMs());
+                || watcher.dueNs() - peers.clock().nowNs() <= 0;
     }
 
     long bytes() {
-        return (long) QUESTION_BYTES * (waiting() + watchers.size());
+        return (long) QUESTION_BYTES * (waiting() + watchers.size()) + watchers.indexBytes();
     }
 }

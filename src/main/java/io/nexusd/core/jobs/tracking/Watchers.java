@@ -1,14 +1,19 @@
 package io.nexusd.core.jobs.tracking;
 
 import io.nexusd.core.cluster.MeshClock;
+import io.nexusd.core.jobs.context.Deadlines;
 import io.nexusd.core.jobs.segment.Place;
+import io.nexusd.core.jobs.segment.Segment;
 import io.nexusd.model.NodeId;
 import io.nexusd.proto.jobs.JobQuestion;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The questions that the owner of a job answers again when the job changes. Each lapses unless its node repeats it. Not thread-safe. */
@@ -16,19 +21,34 @@ final class Watchers {
     /** A further watcher learns of changes only when its node asks again. */
     private static final int MAX_WATCHERS = 200_000;
 
+    private static final int INDEX_BYTES = 80;
     private static final long LIFETIME_NS = 3 * Lookups.RENEWAL_NS;
 
     /**
      * A question that has had an answer.
      *
-     * @param dueMs when the delay in that answer ends; 0 for none
+     * @param dueNs when the delay in that answer ends, or else when the watcher lapses
      */
-    record Watcher(NodeId node, JobQuestion question, Place place, long dueMs, long untilNs) {}
+    record Watcher(NodeId node, JobQuestion question, Place place, long dueNs, long untilNs) {}
 
-    private record Key(NodeId node, long serial) {}
+    private record Key(NodeId node, long serial, String id) {
+        static Key of(Watcher watcher) {
+            JobQuestion question = watcher.question();
+            return new Key(watcher.node(), question.getSerial(), question.getId());
+        }
+    }
 
     private final MeshClock clock;
     private final Map<String, Map<Key, Watcher>> byId = new LinkedHashMap<>();
+
+    /** The watchers of the jobs of each segment. */
+    private final Map<Segment, Set<Key>> bySegment = new HashMap<>();
+
+    private final Set<Segment> changed = new LinkedHashSet<>();
+
+    /** By id, when the next watcher is due or lapses. */
+    private final Deadlines deadlines = new Deadlines();
+
     private int size;
 
     Watchers(MeshClock clock) {
@@ -42,9 +62,31 @@ final class Watchers {
 
     void add(Watcher watcher) {
         if (size < MAX_WATCHERS) {
-            Watcher before = byId.computeIfAbsent(watcher.question().getId(), first -> new LinkedHashMap<>(2))
-                    .put(new Key(watcher.node(), watcher.question().getSerial()), watcher);
-            size += before == null ? 1 : 0;
+            String id = watcher.question().getId();
+            Watcher before = byId.computeIfAbsent(id, first -> new LinkedHashMap<>(2))
+                    .put(Key.of(watcher), watcher);
+            if (before != null) {
+                unindex(before);
+            }
+            bySegment
+                    .computeIfAbsent(watcher.place().segment(), first -> new LinkedHashSet<>(2))
+                    .add(Key.of(watcher));
+            size++;
+            deadlines.add(id, watcher.dueNs());
+        }
+    }
+
+    private void unindex(Watcher watcher) {
+        size--;
+        bySegment.computeIfPresent(
+                watcher.place().segment(),
+                (same, keys) -> keys.remove(Key.of(watcher)) && keys.isEmpty() ? null : keys);
+    }
+
+    /** Has the next {@link #takeIf} visit the watchers of the jobs of a segment. */
+    void onChanged(Segment segment) {
+        if (bySegment.containsKey(segment)) {
+            changed.add(segment);
         }
     }
 
@@ -55,23 +97,40 @@ final class Watchers {
     /** Removes the watchers of a job. */
     Collection<Watcher> take(String id) {
         Map<Key, Watcher> taken = byId.remove(id);
-        size -= taken == null ? 0 : taken.size();
-        return taken == null ? List.of() : taken.values();
+        if (taken == null) {
+            return List.of();
+        }
+        taken.values().forEach(this::unindex);
+        deadlines.remove(id);
+        return taken.values();
     }
 
-    /** Removes the watchers that have lapsed, and returns the others that meet a condition, which are removed too. */
+    /**
+     * Removes the watchers that have lapsed, and returns the others that meet a condition, which are removed too. It
+     * visits only the jobs whose segments have changed, and those with a watcher that is due.
+     */
     List<Watcher> takeIf(Predicate<Watcher> condition) {
-        List<Watcher> taken = new ArrayList<>();
         long nowNs = clock.nowNs();
-        size = 0;
-        byId.values().removeIf(ofJob -> {
-            ofJob.values()
-                    .removeIf(watcher ->
-                            watcher.untilNs() - nowNs <= 0 || (condition.test(watcher) && taken.add(watcher)));
-            size += ofJob.size();
-            return ofJob.isEmpty();
-        });
+        Set<String> ids = new LinkedHashSet<>(deadlines.takeDue(nowNs));
+        changed.forEach(segment -> bySegment.getOrDefault(segment, Set.of()).forEach(key -> ids.add(key.id())));
+        changed.clear();
+        List<Watcher> taken = new ArrayList<>();
+        for (String id : ids) {
+            for (Watcher watcher : take(id)) {
+                boolean hasLapsed = watcher.untilNs() - nowNs <= 0;
+                if (!hasLapsed && condition.test(watcher)) {
+                    taken.add(watcher);
+                } else if (!hasLapsed) {
+                    add(watcher);
+                }
+            }
+        }
         return taken;
+    }
+
+    /** The memory of the indexes. */
+    long indexBytes() {
+        return deadlines.bytes() + (long) INDEX_BYTES * size;
     }
 
     boolean isEmpty() {
