@@ -463,6 +463,20 @@ class TrackedMeshTest {
     }
 
     @Test
+    void shouldKeepAWatchWhoseRoundsASlowDiskAnswersTogether() {
+        String id = backlog().getLast();
+        a.disk.hangs = true;
+        List<TrackedState> seen = watch(List.of(id));
+        mesh.pass(3 * SECOND);
+        a.disk.hangs = false;
+        mesh.pass(100);
+
+        cancel(id);
+
+        assertThat(seen).extracting(TrackedState::getStage).containsExactly(Stage.WAITING, Stage.CANCELLED);
+    }
+
+    @Test
     void shouldEndTheWatchesOfDeletedAndPurgedJobs() {
         List<String> ids = backlog();
         List<TrackedState> seen = watch(ids);

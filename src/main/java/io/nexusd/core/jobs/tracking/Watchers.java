@@ -29,7 +29,11 @@ final class Watchers {
      *
      * @param dueNs when the delay in that answer ends, or else when the watcher lapses
      */
-    record Watcher(NodeId node, JobQuestion question, Place place, long dueNs, long untilNs) {}
+    record Watcher(NodeId node, JobQuestion question, Place place, long dueNs, long untilNs) {
+        long round() {
+            return question.getRound();
+        }
+    }
 
     private record Key(NodeId node, long serial, String id) {
         static Key of(Watcher watcher) {
@@ -60,20 +64,22 @@ final class Watchers {
         return clock.nowNs() + LIFETIME_NS;
     }
 
+    /** Adds a watcher, unless its node has asked again since. That node ignores the answers to an earlier round. */
     void add(Watcher watcher) {
-        if (size < MAX_WATCHERS) {
-            String id = watcher.question().getId();
-            Watcher before = byId.computeIfAbsent(id, first -> new LinkedHashMap<>(2))
-                    .put(Key.of(watcher), watcher);
-            if (before != null) {
-                unindex(before);
-            }
-            bySegment
-                    .computeIfAbsent(watcher.place().segment(), first -> new LinkedHashSet<>(2))
-                    .add(Key.of(watcher));
-            size++;
-            deadlines.add(id, watcher.dueNs());
+        Key key = Key.of(watcher);
+        Watcher before = byId.getOrDefault(key.id(), Map.of()).get(key);
+        if (before == null ? size >= MAX_WATCHERS : before.round() > watcher.round()) {
+            return;
         }
+        if (before != null) {
+            unindex(before);
+        }
+        byId.computeIfAbsent(key.id(), first -> new LinkedHashMap<>(2)).put(key, watcher);
+        bySegment
+                .computeIfAbsent(watcher.place().segment(), first -> new LinkedHashSet<>(2))
+                .add(key);
+        size++;
+        deadlines.add(key.id(), watcher.dueNs());
     }
 
     private void unindex(Watcher watcher) {
