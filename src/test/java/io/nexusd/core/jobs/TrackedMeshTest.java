@@ -18,6 +18,7 @@ import io.nexusd.model.NodeIdentity;
 import io.nexusd.model.Tracked;
 import io.nexusd.proto.jobs.JobCommand;
 import io.nexusd.proto.jobs.JobData;
+import io.nexusd.proto.jobs.JobProgress;
 import io.nexusd.proto.jobs.JobQuestion;
 import io.nexusd.proto.jobs.LeaseOrder;
 import io.nexusd.proto.jobs.LeaseVerdict;
@@ -428,6 +429,27 @@ class TrackedMeshTest {
         assertThat(state(id))
                 .extracting(TrackedState::getStage, TrackedState::getAttempts)
                 .containsExactly(Stage.CANCELLED, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+    void shouldNotMoveAStoppingJobWheneverItsHandlerEnds(int moment) {
+        String id = submit(a);
+        app.worker(GROUP, 1);
+        assertThat(cancel(id).getStopping()).isTrue();
+        List<List<JobProgress>> moved = new ArrayList<>();
+
+        mesh.interrupt(
+                () -> moved.add(a.begin(command(JobCommand.Verb.MOVE, id).addTargets(OTHER))), moment, () -> {
+                    // The report reaches the owner in one turn with the next notes of the move.
+                    mesh.notesPerTurn = Integer.MAX_VALUE;
+                    app.end(Result.RETURNED, 0);
+                });
+        mesh.pass(10 * SECOND);
+
+        assertThat(moved.getFirst()).hasSize(1);
+        assertThat(app.work(OTHER, Result.DONE)).isEmpty();
+        assertThat(stage(id)).isEqualTo(Stage.CANCELLED);
     }
 
     @Test

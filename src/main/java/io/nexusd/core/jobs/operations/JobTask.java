@@ -456,7 +456,10 @@ final class JobTask {
     /** Accounts for a job and adds its successor, if it has one. Returns whether the caller is to remove the job. */
     private boolean change(JobCopy job, JobState state, Place place) {
         boolean deletes = command.getVerb() == Verb.DELETE;
-        Optional<JobCopy> successor = deletes ? Optional.empty() : JobEdits.successor(job, state, command);
+        // The mark of a cancellation belongs to the place, so a successor would run again.
+        Optional<JobCopy> successor = deletes || place.segment().isCancelled(place.slot())
+                ? Optional.empty()
+                : JobEdits.successor(job, state, command);
         Found twin = inTarget.getOrDefault(job.message().messageId(), Found.NONE);
         // Its id would never get an outcome.
         boolean losesTracking = twin == Found.UNTRACKED && place.segment().isTracked(place.slot());
