@@ -396,6 +396,46 @@ class TrackedMeshTest {
         assertThat(app.work()).hasSize(98).doesNotContainAnyElementsOf(cancelled);
     }
 
+    /** Lets so many jobs fail that those which fail next leave the memory. */
+    private void fillTheRoomOfFailedJobs() {
+        a.publish(20);
+        app.work(GROUP, Result.FAILED);
+        mesh.pass(SECOND);
+    }
+
+    @ParameterizedTest(name = "tracked: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldTakeALateAcknowledgementOfAJobOnTheDisk(boolean isTracked) {
+        fillTheRoomOfFailedJobs();
+        String id = isTracked ? submit(a) : a.publish(1).getFirst();
+        app.worker(GROUP, 1);
+        long lease = app.effects.leases.getFirst().id();
+        long spilled = a.node.spilled();
+        app.end(Result.FAILED, 0);
+        assertThat(a.node.spilled()).isGreaterThan(spilled);
+
+        report(app, new Jobs.LeaseEnd(lease, Result.DONE, Optional.of(data("late"))));
+
+        assertThat(app.figures().getFailed()).isEqualTo(20);
+        assertThat(stage(id)).isEqualTo(isTracked ? Stage.DONE : Stage.NOT_FOUND);
+    }
+
+    @Test
+    void shouldTakeALateAcknowledgementOfAPolledJobOnTheDisk() {
+        fillTheRoomOfFailedJobs();
+        mesh.rules.declare(GROUP, "w attempts=1");
+        mesh.nodes.forEach(node -> node.node.setRules(mesh.rules.get()));
+        String id = submit(a);
+        Jobs.PolledJob job = app.await(app.poll(1, 1)).jobs().getFirst();
+        long spilled = a.node.spilled();
+        mesh.pass(12 * SECOND);
+        assertThat(a.node.spilled()).isGreaterThan(spilled);
+
+        assertThat(app.await(app.report(job, LeaseOrder.Verb.ACKNOWLEDGE))).isEqualTo(LeaseVerdict.LEASE_APPLIED);
+
+        assertThat(stage(id)).isEqualTo(Stage.DONE);
+    }
+
     @Test
     void shouldFreeTheDeduplicationIdOfACancelledJob() {
         String id = submit(a, JobHeaders.DEDUP_ID, "report");

@@ -97,14 +97,7 @@ public final class Attempts {
     public boolean onOutcome(NodeId from, JobOutcome outcome) {
         Job job = store.get(outcome.job());
         if (job == null) {
-            if (outcome.result() != Result.RUNNING && !outcome.status().hasLease()) {
-                boolean isLast = outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
-                store.keyQueues()
-                        .endHold(
-                                outcome.job(),
-                                from,
-                                isLast ? Integer.MAX_VALUE : outcome.status().deliveries());
-            }
+            onAbsent(from, outcome);
             return false;
         }
         switch (outcome.result()) {
@@ -141,6 +134,18 @@ public final class Attempts {
             }
         }
         return false;
+    }
+
+    /** Applies a report about a job that is not in memory. Only an end is worth a read. */
+    private void onAbsent(NodeId from, JobOutcome outcome) {
+        boolean isLast = outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
+        if (isLast && store.spilledAttempts().load(outcome.job(), () -> onOutcome(from, outcome))) {
+            return;
+        }
+        if (outcome.result() != Result.RUNNING && !outcome.status().hasLease()) {
+            int attempt = isLast ? Integer.MAX_VALUE : outcome.status().deliveries();
+            store.keyQueues().endHold(outcome.job(), from, attempt);
+        }
     }
 
     /**

@@ -59,6 +59,24 @@ public final class LeaseOwner {
 
     /** Answers orders: claims at once, so that the grant keeps its place among inquiries, and reports when disk and replica have them. */
     public void onOrders(NodeId from, LeaseNote request) {
+        if (!loadsAcknowledged(from, request)) {
+            decide(from, request);
+        }
+    }
+
+    /** Returns whether a request is a late acknowledgement of a job on the disk. It is then repeated after the read. */
+    private boolean loadsAcknowledged(NodeId from, LeaseNote request) {
+        List<LeaseOrder> orders = request.getOrders().getOrdersList();
+        if (orders.size() != 1 || orders.getFirst().getVerb() != Verb.ACKNOWLEDGE || request.getGroupsCount() != 1) {
+            return false;
+        }
+        LeaseOrder order = orders.getFirst();
+        JobId job = new JobId(request.getGroups(0), order.getSource(), order.getNumber());
+        return store.spilledAttempts().wasHeldBy(job, order.getHolder())
+                && store.spilledAttempts().load(job, () -> onOrders(from, request));
+    }
+
+    private void decide(NodeId from, LeaseNote request) {
         LeaseVerdicts.Builder verdicts = LeaseVerdicts.newBuilder();
         List<JobCopy> granted = new ArrayList<>();
         int room = Grants.GRANT_BYTES;
@@ -110,9 +128,10 @@ public final class LeaseOwner {
 
     /** Answers when the disk and the replicas have the ends that a node has reported. Those do not reach a second admission of a {@code repeatable} job. */
     public void onFlush(NodeId from, LeaseNote request, List<SubmittedJobs> repeatable) {
-        store.whenEndsAreWritten(() -> store.durability()
-                .awaitSuccess(() ->
-                        post.send(from, request.toBuilder().setFlushed(true).addAllRepeatable(repeatable), List.of())));
+        Runnable answer =
+                () -> post.send(from, request.toBuilder().setFlushed(true).addAllRepeatable(repeatable), List.of());
+        Runnable awaitCommit = () -> store.durability().awaitSuccess(answer);
+        store.spilledAttempts().whenLoaded(() -> store.whenEndsAreWritten(awaitCommit));
     }
 
     private static boolean continuesLease(LeaseOrder order) {

@@ -62,6 +62,7 @@ public final class JobStore {
     private final LeaseWrites leaseWrites;
     private final Outcomes outcomes;
     private final Purges purges;
+    private final SpilledAttempts spilledAttempts;
     private final Screening screening = new Screening(this);
 
     /** The loaded jobs for which no wait has begun. */
@@ -93,6 +94,7 @@ public final class JobStore {
         replication.setOwnership(segments);
         outcomes = new Outcomes(peers, replication);
         purges = new Purges(this, replication.reader());
+        spilledAttempts = new SpilledAttempts(clock, this, replication.reader());
         table.onTrackedMoved = outcomes::onMoved;
     }
 
@@ -232,6 +234,7 @@ public final class JobStore {
             return;
         }
         Job job = table.add(copy, owned, slot, screening.take(owned, slot) || mayRun || isInherited);
+        spilledAttempts.onLoaded(job);
         // The segment shares the error text of the store, which is charged only once.
         boolean sharesError = !job.status.error().isEmpty() && job.status.equals(copy.status());
         replication.cache(owned.segment, sharesError ? new Item(slot, item.revision(), job.copy()) : item);
@@ -281,6 +284,7 @@ public final class JobStore {
             replication.uncache(job.owned.segment, job.slot);
         }
         segments.onUnloaded(job.owned, job.slot, copy);
+        spilledAttempts.onUnloaded(job);
         takeTwins(job).forEach(segments::onUnreserved);
     }
 
@@ -797,6 +801,7 @@ public final class JobStore {
         }
         table.keyQueues.endHolds(clock.nowNs());
         purges.tick();
+        spilledAttempts.tick();
     }
 
     public void setErrorLimit(long bytes) {
@@ -814,6 +819,10 @@ public final class JobStore {
 
     public Outcomes outcomes() {
         return outcomes;
+    }
+
+    public SpilledAttempts spilledAttempts() {
+        return spilledAttempts;
     }
 
     public KeyQueues keyQueues() {
