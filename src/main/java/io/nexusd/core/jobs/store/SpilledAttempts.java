@@ -7,7 +7,7 @@ import io.nexusd.model.JobId;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.SequencedMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,17 +15,20 @@ import java.util.concurrent.TimeUnit;
  * acknowledge its job, and the indexes of the segments cannot find a job by its id. Does no I/O. Not thread-safe.
  */
 public final class SpilledAttempts {
-
     private static final int REMEMBERED = 4096;
     private static final int ENTRY_BYTES = 144;
     private static final long KEPT_NS = TimeUnit.HOURS.toNanos(1);
 
-    private record Spilled(OwnedSegment owned, int slot, long lateHolder, long untilNs) {}
+    private record Spilled(OwnedSegment owned, int slot, long lateHolder, long untilNs) {
+        boolean isOnDisk() {
+            return owned.isUnloaded(slot);
+        }
+    }
 
     private final MeshClock clock;
     private final JobStore store;
     private final SegmentReader reader;
-    private final SequencedMap<JobId, Spilled> byJob = new BoundedMap<>(REMEMBERED);
+    private final Map<JobId, Spilled> byJob = new BoundedMap<>(REMEMBERED);
     private final List<Runnable> waits = new ArrayList<>(0);
     private int openReads;
 
@@ -59,7 +62,7 @@ public final class SpilledAttempts {
      */
     public boolean load(JobId job, Runnable action) {
         Spilled spilled = byJob.get(job);
-        if (spilled == null || !spilled.owned().isUnloaded(spilled.slot())) {
+        if (spilled == null || !spilled.isOnDisk()) {
             return false;
         }
         BitSet slot = new BitSet();
@@ -93,11 +96,10 @@ public final class SpilledAttempts {
         }
     }
 
-    /** To be called about once a second. */
+    /** To be called about once a second. The entry of a job that has ended would keep its segment in memory. */
     void tick() {
-        while (!byJob.isEmpty() && byJob.firstEntry().getValue().untilNs() - clock.nowNs() <= 0) {
-            byJob.pollFirstEntry();
-        }
+        long nowNs = clock.nowNs();
+        byJob.values().removeIf(spilled -> spilled.untilNs() - nowNs <= 0 || !spilled.isOnDisk());
     }
 
     long bytes() {
