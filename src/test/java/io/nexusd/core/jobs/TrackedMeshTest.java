@@ -479,12 +479,11 @@ class TrackedMeshTest {
         assertThat(cancel(id).getStopping()).isTrue();
         List<List<JobProgress>> moved = new ArrayList<>();
 
-        mesh.interrupt(
-                () -> moved.add(a.begin(command(JobCommand.Verb.MOVE, id).addTargets(OTHER))), moment, () -> {
-                    // The report reaches the owner in one turn with the next notes of the move.
-                    mesh.notesPerTurn = Integer.MAX_VALUE;
-                    app.end(Result.RETURNED, 0);
-                });
+        mesh.interrupt(() -> moved.add(a.begin(command(JobCommand.Verb.MOVE, id).addTargets(OTHER))), moment, () -> {
+            // The report reaches the owner in one turn with the next notes of the move.
+            mesh.notesPerTurn = Integer.MAX_VALUE;
+            app.end(Result.RETURNED, 0);
+        });
         mesh.pass(10 * SECOND);
 
         assertThat(moved.getFirst()).hasSize(1);
