@@ -234,7 +234,7 @@ public final class JobStore {
             return;
         }
         Job job = table.add(copy, owned, slot, screening.take(owned, slot) || mayRun || isInherited);
-        spilledAttempts.onLoaded(job);
+        job.lateHolder = spilledAttempts.takeLateHolder(job.id);
         // The segment shares the error text of the store, which is charged only once.
         boolean sharesError = !job.status.error().isEmpty() && job.status.equals(copy.status());
         replication.cache(owned.segment, sharesError ? new Item(slot, item.revision(), job.copy()) : item);

@@ -44,11 +44,10 @@ public final class SpilledAttempts {
         }
     }
 
-    void onLoaded(Job job) {
-        Spilled spilled = byJob.remove(job.id);
-        if (spilled != null) {
-            job.lateHolder = spilled.lateHolder();
-        }
+    /** Forgets a job that is in memory again, and returns the {@link Job#lateHolder} that it had; 0 for none. */
+    long takeLateHolder(JobId job) {
+        Spilled spilled = byJob.remove(job);
+        return spilled == null ? 0 : spilled.lateHolder();
     }
 
     /** Whether a job has left the memory after the lease of a poll has ended without a report. */
