@@ -333,7 +333,8 @@ class RemoteCommitSimulationTest {
         GrpcClient publisher = sim.node(2).client();
         breakLink(sim).endAfter(ofSeconds(1));
 
-        catchThrowable(() -> publisher.publish(GrpcClient.message("t", "0").setTtlMs(200)));
+        var _ = catchThrowable(
+                () -> publisher.publish(GrpcClient.message("t", "0").setTtlMs(200)));
         sim.run(ofSeconds(10));
 
         timeOfPublish(sim, 2, "t");

@@ -52,7 +52,7 @@ class PublishTest {
     }
 
     private static ServerSocket listen() throws IOException {
-        ServerSocket silent = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+        ServerSocket silent = new ServerSocket(0, 10, InetAddress.ofLiteral("127.0.0.1"));
         silent.setSoTimeout(60_000);
         return silent;
     }

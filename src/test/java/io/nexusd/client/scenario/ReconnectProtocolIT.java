@@ -207,7 +207,10 @@ class ReconnectProtocolIT {
 
     @Test
     void shouldReportARemovedSubscriptionInJavaScript() {
-        Application node = applications.get(Language.JAVASCRIPT.ordinal());
+        Application node = applications.stream()
+                .filter(application -> application.language() == Language.JAVASCRIPT)
+                .findFirst()
+                .orElseThrow();
         run(node, (queue, daemon) -> {
             Role listener = queue.run("listen", "");
             daemon.remove();

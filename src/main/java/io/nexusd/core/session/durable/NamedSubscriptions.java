@@ -315,7 +315,7 @@ public final class NamedSubscriptions implements HeldSessions.Kind<NamedSubscrip
     private static boolean isAfterLastPage(Roll.Client row, RollCall selection) {
         int byName = row.getId().compareTo(selection.getAfter());
         String principal = selection.getAfterPrincipal();
-        return byName == 0 && !principal.isEmpty() ? row.getPrincipal().compareTo(principal) > 0 : byName > 0;
+        return (byName == 0 && !principal.isEmpty()) ? row.getPrincipal().compareTo(principal) > 0 : byName > 0;
     }
 
     private Roll select(RollCall selection) {
