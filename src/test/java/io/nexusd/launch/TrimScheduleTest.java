@@ -59,7 +59,7 @@ class TrimScheduleTest {
         assertThat(checksWith(TRIM_NATIVE_HEAP, 10, HEARTBEAT_BYTES)).containsExactly(1, 2);
     }
 
-    /** Runs checks, and returns the numbers of those that take the step, counted from 1. */
+    /** Runs checks, and returns the numbers of the checks that take the step, counted from 1. */
     private List<Integer> checksWith(Step step, int checks, long bytesEach) {
         List<Integer> numbers = new ArrayList<>();
         for (int number = 1; number <= checks; number++) {

@@ -51,7 +51,7 @@ public final class Lanes {
     /**
      * The highest number of the stored messages of an origin, and whether they wait for its log.
      *
-     * @param incompleteThrough the highest number of those that may lack earlier ones
+     * @param incompleteThrough the highest number of a stored message before which messages may be missing
      */
     private record Stored(long through, boolean awaitsLog, long incompleteThrough) {
         static final Stored NONE = new Stored(0, false, 0);
