@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -418,6 +419,28 @@ class TrackedMeshTest {
 
         assertThat(app.figures().getFailed()).isEqualTo(20);
         assertThat(stage(id)).isEqualTo(isTracked ? Stage.DONE : Stage.NOT_FOUND);
+    }
+
+    @ParameterizedTest(name = "after {0} further failures and {1} hours")
+    @CsvSource({"5000, 0", "0, 2"})
+    void shouldFindAJobOnTheDiskForAnyLateAcknowledgement(int failures, int hours) {
+        fillTheRoomOfFailedJobs();
+        String id = submit(a);
+        app.worker(GROUP, 1);
+        long lease = app.effects.leases.getFirst().id();
+        app.end(Result.FAILED, 0);
+        for (int i = 0; i < failures; i += 20) {
+            fillTheRoomOfFailedJobs();
+        }
+        mesh.skip(hours * HOUR);
+        mesh.pass(2 * SECOND);
+        long failed = app.figures().getFailed();
+
+        report(app, new Jobs.LeaseEnd(lease, Result.DONE, Optional.of(data("late"))));
+        mesh.pass(2 * SECOND);
+
+        assertThat(app.figures().getFailed()).isEqualTo(failed - 1);
+        assertThat(stage(id)).isEqualTo(Stage.DONE);
     }
 
     @Test

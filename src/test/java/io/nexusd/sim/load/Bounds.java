@@ -44,7 +44,6 @@ public final class Bounds {
             "jobs/store/Outcomes.CACHED_BYTES",
             "jobs/store/Room.FIRST_PAGE_BYTES",
             "jobs/store/Room.MAX_PAGE_BYTES",
-            "jobs/store/SpilledAttempts.REMEMBERED",
             "jobs/tracking/Answers.MAX_PUSHED_BYTES",
             "jobs/tracking/Outbox.NOTE_BYTES",
             "jobs/tracking/Watches.MAX_UNREAD_BYTES",

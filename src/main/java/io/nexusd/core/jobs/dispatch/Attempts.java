@@ -95,6 +95,19 @@ public final class Attempts {
 
     /** Applies what a node reports. Returns whether a job came back from a session of this node, so that it stays in the ledger. */
     public boolean onOutcome(NodeId from, JobOutcome outcome) {
+        // Only an end is worth a read.
+        if (isEnd(outcome) && store.get(outcome.job()) == null) {
+            store.lateAcknowledgements().load(outcome.job(), 0, () -> apply(from, outcome));
+            return false;
+        }
+        return apply(from, outcome);
+    }
+
+    private static boolean isEnd(JobOutcome outcome) {
+        return outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
+    }
+
+    private boolean apply(NodeId from, JobOutcome outcome) {
         Job job = store.get(outcome.job());
         if (job == null) {
             onAbsent(from, outcome);
@@ -136,14 +149,10 @@ public final class Attempts {
         return false;
     }
 
-    /** Applies a report about a job that is not in memory. Only an end is worth a read. */
+    /** Applies a report about a job that is not in memory. */
     private void onAbsent(NodeId from, JobOutcome outcome) {
-        boolean isLast = outcome.result() == Result.DONE || outcome.result() == Result.GIVEN_UP;
-        if (isLast && store.spilledAttempts().load(outcome.job(), () -> onOutcome(from, outcome))) {
-            return;
-        }
         if (outcome.result() != Result.RUNNING && !outcome.status().hasLease()) {
-            int attempt = isLast ? Integer.MAX_VALUE : outcome.status().deliveries();
+            int attempt = isEnd(outcome) ? Integer.MAX_VALUE : outcome.status().deliveries();
             store.keyQueues().endHold(outcome.job(), from, attempt);
         }
     }

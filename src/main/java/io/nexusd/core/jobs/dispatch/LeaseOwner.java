@@ -59,21 +59,21 @@ public final class LeaseOwner {
 
     /** Answers orders: claims at once, so that the grant keeps its place among inquiries, and reports when disk and replica have them. */
     public void onOrders(NodeId from, LeaseNote request) {
-        if (!loadsAcknowledged(from, request)) {
+        if (isAcknowledgement(request)) {
+            LeaseOrder order = request.getOrders().getOrders(0);
+            JobId job = new JobId(request.getGroups(0), order.getSource(), order.getNumber());
+            store.lateAcknowledgements().load(job, order.getHolder(), () -> decide(from, request));
+        } else {
             decide(from, request);
         }
     }
 
-    /** Returns whether a request is a late acknowledgement of a job on the disk. It is then repeated after the read. */
-    private boolean loadsAcknowledged(NodeId from, LeaseNote request) {
+    private static boolean isAcknowledgement(LeaseNote request) {
         List<LeaseOrder> orders = request.getOrders().getOrdersList();
-        if (orders.size() != 1 || orders.getFirst().getVerb() != Verb.ACKNOWLEDGE || request.getGroupsCount() != 1) {
-            return false;
-        }
-        LeaseOrder order = orders.getFirst();
-        JobId job = new JobId(request.getGroups(0), order.getSource(), order.getNumber());
-        return store.spilledAttempts().wasHeldBy(job, order.getHolder())
-                && store.spilledAttempts().load(job, () -> onOrders(from, request));
+        return orders.size() == 1
+                && orders.getFirst().getVerb() == Verb.ACKNOWLEDGE
+                && orders.getFirst().getHolder() != 0
+                && request.getGroupsCount() == 1;
     }
 
     private void decide(NodeId from, LeaseNote request) {
@@ -131,7 +131,7 @@ public final class LeaseOwner {
         Runnable answer =
                 () -> post.send(from, request.toBuilder().setFlushed(true).addAllRepeatable(repeatable), List.of());
         Runnable awaitCommit = () -> store.durability().awaitSuccess(answer);
-        store.spilledAttempts().whenLoaded(() -> store.whenEndsAreWritten(awaitCommit));
+        store.lateAcknowledgements().whenApplied(() -> store.whenEndsAreWritten(awaitCommit));
     }
 
     private static boolean continuesLease(LeaseOrder order) {

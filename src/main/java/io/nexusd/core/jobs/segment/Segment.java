@@ -25,7 +25,7 @@ public final class Segment {
     private static final int JOB_OVERHEAD_BYTES = 240;
 
     /** The objects and sets of a segment when it is small, and the sets in all parts of a node that grow with its slots. */
-    private static final int OVERHEAD_BYTES = 1000;
+    private static final int OVERHEAD_BYTES = 1024;
 
     private static final int SETS = 12;
 
@@ -33,10 +33,10 @@ public final class Segment {
     private static final int SYNC_BYTES = 500;
 
     /** The further objects and sets at its owner. */
-    private static final int OWNER_BYTES = 550;
+    private static final int OWNER_BYTES = 640;
 
     /** The entries of a segment in the tables and indexes of a node. */
-    private static final int ENTRY_BYTES = 500;
+    private static final int ENTRY_BYTES = 540;
 
     /** The bit of a revision that says that its job is cancelled. A later revision keeps it, and no revision without it is higher. */
     static final long CANCELLED = 1L << 62;
@@ -266,6 +266,12 @@ public final class Segment {
             memory.ids.remove(ids.get(slot));
             ids.set(slot, null);
         }
+        onResized();
+    }
+
+    /** Notes the holder of a lease that has ended without a report. That is no part of the copy, so no other node learns of it. */
+    public void setLateHolder(int slot, long holder) {
+        index.setLateHolder(slot, holder);
         onResized();
     }
 

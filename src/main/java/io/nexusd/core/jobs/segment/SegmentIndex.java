@@ -14,6 +14,7 @@ public final class SegmentIndex {
 
     private final BitSet failed = new BitSet(0);
     private final BitSet delayed = new BitSet(0);
+    private final BitSet attempted = new BitSet(0);
 
     /** The lowest bits of the hashes of the keys. */
     private final BitSet keyBits = new BitSet(0);
@@ -21,6 +22,7 @@ public final class SegmentIndex {
     private final SlotNumbers dueSeconds = SlotNumbers.ofInts();
     private final SlotNumbers keyHashes = SlotNumbers.ofInts();
     private final SlotNumbers orders = SlotNumbers.ofLongs();
+    private final SlotNumbers lateHolders = SlotNumbers.ofLongs();
     private long firstNumber = Long.MAX_VALUE;
     private long lastNumber = Long.MIN_VALUE;
     private long firstOrder = Long.MAX_VALUE;
@@ -58,6 +60,7 @@ public final class SegmentIndex {
 
     void setStatus(int slot, JobStatus status) {
         failed.set(slot, status.isFailed());
+        attempted.set(slot, status.deliveries() > 0);
         delayed.set(slot, status.phase() == JobStatus.Phase.DELAYED && !status.hasLease());
         dueSeconds.set(slot, delayed.get(slot) ? second(status.atNs()) : 0);
         firstDueSecond = delayed.get(slot) ? Math.min(firstDueSecond, dueSecond(slot)) : firstDueSecond;
@@ -73,10 +76,25 @@ public final class SegmentIndex {
         setStatus(slot, JobStatus.NEW);
         orders.set(slot, 0);
         keyHashes.set(slot, 0);
+        lateHolders.set(slot, 0);
     }
 
-    /** Removes the failed and the delayed jobs from a set of slots. */
-    public void retainReady(BitSet slots) {
+    void setLateHolder(int slot, long holder) {
+        lateHolders.set(slot, holder);
+    }
+
+    public long lateHolder(int slot) {
+        return lateHolders.get(slot);
+    }
+
+    /** Whether a worker has had a job. */
+    public boolean wasAttempted(int slot) {
+        return attempted.get(slot);
+    }
+
+    /** Removes the failed, the delayed and the attempted jobs from a set of slots. */
+    public void retainNew(BitSet slots) {
+        slots.andNot(attempted);
         slots.andNot(failed);
         slots.andNot(delayed);
     }
@@ -145,6 +163,6 @@ public final class SegmentIndex {
     }
 
     long bytes() {
-        return dueSeconds.bytes() + keyHashes.bytes() + orders.bytes();
+        return dueSeconds.bytes() + keyHashes.bytes() + orders.bytes() + lateHolders.bytes();
     }
 }

@@ -41,6 +41,7 @@ public final class DiskBacklog {
         final NavigableSet<OwnedSegment> withDelayed =
                 new TreeSet<>(Comparator.<OwnedSegment>comparingInt(owned -> owned.firstDueSecond)
                         .thenComparing(OLDEST_FIRST));
+        final NavigableSet<OwnedSegment> withAttempted = new TreeSet<>(BY_LAST_ATTEMPTED);
 
         /** Whether its last waiting jobs are being read. The jobs that arrive meanwhile keep their bodies, or the reads would never end. */
         boolean isCatchingUp;
@@ -59,6 +60,14 @@ public final class DiskBacklog {
         /** No delayed job is due before this second. */
         int firstDueSecond() {
             return withDelayed.isEmpty() ? Integer.MAX_VALUE : withDelayed.first().firstDueSecond;
+        }
+
+        /** The segments that may have an attempted job with a message number, the newest first. */
+        List<OwnedSegment> mayHaveAttempted(long number) {
+            return withAttempted.reversed().stream()
+                    .takeWhile(owned -> owned.lastAttempted >= number)
+                    .filter(owned -> owned.segment.index().firstNumber() <= number)
+                    .toList();
         }
 
         /** The waiting jobs without an order key. */
@@ -91,6 +100,10 @@ public final class DiskBacklog {
 
     private static final Comparator<OwnedSegment> OLDEST_FIRST =
             Comparator.<OwnedSegment>comparingLong(owned -> owned.position).thenComparingLong(owned -> owned.serial);
+
+    private static final Comparator<OwnedSegment> BY_LAST_ATTEMPTED = Comparator.<OwnedSegment>comparingLong(
+                    owned -> owned.lastAttempted)
+            .thenComparingLong(owned -> owned.serial);
 
     private static final OfGroup NONE = new OfGroup("");
 
@@ -210,13 +223,19 @@ public final class DiskBacklog {
         if (segment.wasOffered(slot) && !owned.known.get(slot) && !owned.failed.get(slot)) {
             set(owned, owned.doubtful, slot, group.withDoubtful);
         }
+        if (segment.index().wasAttempted(slot)) {
+            owned.attempted.set(slot);
+            group.withAttempted.remove(owned);
+            owned.lastAttempted = segment.index().lastNumber();
+            group.withAttempted.add(owned);
+        }
         count(group, owned, slot, 1);
     }
 
     /** Adds many jobs of a segment. Those that only wait for a worker take no time each, since a takeover adds all jobs of a node. */
     void addAll(OwnedSegment owned, BitSet slots) {
         BitSet together = (BitSet) slots.clone();
-        owned.segment.index().retainReady(together);
+        owned.segment.index().retainNew(together);
         // The first job enters the segment into the sets of its group.
         together.clear(Math.max(0, together.nextSetBit(0)));
         BitSet singly = (BitSet) slots.clone();
@@ -236,6 +255,7 @@ public final class DiskBacklog {
     BitSet removeAll(OwnedSegment owned) {
         BitSet all = owned.unloaded();
         BitSet together = (BitSet) owned.waiting.clone();
+        together.andNot(owned.attempted);
         // The last job takes the segment out of the sets of its group.
         together.clear(Math.max(0, together.nextSetBit(0)));
         if (!together.isEmpty()) {
@@ -297,6 +317,7 @@ public final class DiskBacklog {
         clear(owned, owned.delayed, slot, group.withDelayed);
         clear(owned, owned.failed, slot, group.withFailed);
         clear(owned, owned.doubtful, slot, group.withDoubtful);
+        clear(owned, owned.attempted, slot, group.withAttempted);
         if (group.failed == 0) {
             withFailed.remove(group);
         }

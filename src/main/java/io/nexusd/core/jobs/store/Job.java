@@ -67,9 +67,6 @@ public final class Job {
     /** Null unless it is ordered, open and not failed. */
     KeyQueues.KeyQueue keyQueue;
 
-    /** The holder of the last lease that has ended without a report; 0 for none. */
-    long lateHolder;
-
     /** Whether it is delayed at the request of its publisher. */
     boolean isScheduled;
     /** Null once the job is closed, because a queue of leases may still refer to it. */
@@ -128,8 +125,9 @@ public final class Job {
         isTracked = owned.segment.isTracked(slot);
     }
 
+    /** The holder of the last lease that has ended without a report; 0 for none. */
     public long lateHolder() {
-        return lateHolder;
+        return owned.segment.index().lateHolder(slot);
     }
 
     public State state() {

@@ -62,7 +62,7 @@ public final class JobStore {
     private final LeaseWrites leaseWrites;
     private final Outcomes outcomes;
     private final Purges purges;
-    private final SpilledAttempts spilledAttempts;
+    private final LateAcknowledgements lateAcknowledgements;
     private final Screening screening = new Screening(this);
 
     /** The loaded jobs for which no wait has begun. */
@@ -94,7 +94,7 @@ public final class JobStore {
         replication.setOwnership(segments);
         outcomes = new Outcomes(peers, replication);
         purges = new Purges(this, replication.reader());
-        spilledAttempts = new SpilledAttempts(clock, this, replication.reader());
+        lateAcknowledgements = new LateAcknowledgements(this, replication.reader());
         table.onTrackedMoved = outcomes::onMoved;
     }
 
@@ -234,7 +234,6 @@ public final class JobStore {
             return;
         }
         Job job = table.add(copy, owned, slot, screening.take(owned, slot) || mayRun || isInherited);
-        job.lateHolder = spilledAttempts.takeLateHolder(job.id);
         // The segment shares the error text of the store, which is charged only once.
         boolean sharesError = !job.status.error().isEmpty() && job.status.equals(copy.status());
         replication.cache(owned.segment, sharesError ? new Item(slot, item.revision(), job.copy()) : item);
@@ -284,7 +283,6 @@ public final class JobStore {
             replication.uncache(job.owned.segment, job.slot);
         }
         segments.onUnloaded(job.owned, job.slot, copy);
-        spilledAttempts.onUnloaded(job);
         takeTwins(job).forEach(segments::onUnreserved);
     }
 
@@ -318,7 +316,7 @@ public final class JobStore {
         table.close(job, Transition.UNLOAD);
         Job moved = addAgain(copy, job.place());
         moved.receipt = job.receipt;
-        moved.lateHolder = job.lateHolder;
+        moved.owned.segment.setLateHolder(moved.slot, job.lateHolder());
         twins.put(moved, others);
         return moved;
     }
@@ -446,7 +444,7 @@ public final class JobStore {
 
     /** Remembers the holder of a lease that is about to end without a report. */
     public void noteLateHolder(Job job) {
-        job.lateHolder = job.status.lease().holder();
+        job.owned.segment.setLateHolder(job.slot, job.status.lease().holder());
     }
 
     /** Removes a detached job that its worker has done. */
@@ -801,7 +799,6 @@ public final class JobStore {
         }
         table.keyQueues.endHolds(clock.nowNs());
         purges.tick();
-        spilledAttempts.tick();
     }
 
     public void setErrorLimit(long bytes) {
@@ -821,8 +818,8 @@ public final class JobStore {
         return outcomes;
     }
 
-    public SpilledAttempts spilledAttempts() {
-        return spilledAttempts;
+    public LateAcknowledgements lateAcknowledgements() {
+        return lateAcknowledgements;
     }
 
     public KeyQueues keyQueues() {

@@ -22,6 +22,9 @@ final class OwnedSegment {
     /** Those of them that an earlier owner may have granted. */
     final BitSet doubtful = new BitSet(0);
 
+    /** Those of them that a worker has had, and may yet acknowledge. */
+    final BitSet attempted = new BitSet(0);
+
     /** The jobs that this node has had in memory, so that it knows their leases. */
     final BitSet known = new BitSet(0);
 
@@ -39,6 +42,9 @@ final class OwnedSegment {
 
     /** No delayed job on the disk is due before this second. */
     int firstDueSecond = Integer.MAX_VALUE;
+
+    /** No attempted job on the disk has a higher message number. */
+    long lastAttempted;
 
     /** Its place among the segments of its group, which is fixed while it has jobs on disk. */
     long position;

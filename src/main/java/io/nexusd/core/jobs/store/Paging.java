@@ -231,7 +231,7 @@ public final class Paging {
     }
 
     public long bytes() {
-        return backlog.bytes() + store.spilledAttempts().bytes();
+        return backlog.bytes() + store.lateAcknowledgements().bytes();
     }
 
     /** After a takeover, a node has two backlogs in memory. */

@@ -89,6 +89,9 @@ public final class StoreInvariants {
         for (OwnedSegment owned : store.segments().all()) {
             BitSet known = owned.unloaded();
             unloaded += known.cardinality();
+            BitSet attempted = owned.unloaded();
+            attempted.and(owned.attempted);
+            equal("attempted jobs of " + owned.segment, owned.attempted.cardinality(), attempted.cardinality());
             known.or(owned.reserved);
             owned.loaded().forEach(job -> known.set(job.slot));
             BitSet unknown = owned.segment.bodies();
