@@ -46,13 +46,27 @@ class DerivedDefaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"~/data, 1", "$HOME/data, 1", "\"/srv/data\", 1", "./~data, 0", "/srv/~a/$b, 0", "data, 0"})
-    void shouldWarnOfADirectoryThatWasWrittenForAShell(String path, int warnings) {
-        LoadResult loaded = ConfigLoader.parse(new String[0], Map.of("NEXUSD_DATA_DIR", path), dir);
+    @CsvSource({
+        "NEXUSD_DATA_DIR,   ~/data",
+        "NEXUSD_DATA_DIR,   $HOME/data",
+        "NEXUSD_DATA_DIR,   %LOCALAPPDATA%/data",
+        "NEXUSD_DATA_DIR,   \"/srv/data\"",
+        "NEXUSD_APP_SOCKET, ${XDG_RUNTIME_DIR}/nexusd.sock",
+        "NEXUSD_ACL_FILE,   ~/acl.yaml"
+    })
+    void shouldRefuseAPathThatWasWrittenForAShell(String variable, String path) {
+        LoadResult result = ConfigLoader.parse(new String[0], Map.of(variable, path), dir);
 
-        assertThat(((LoadResult.Loaded) loaded).warnings())
-                .hasSize(warnings)
-                .allMatch(warning -> warning.toString().contains("below the working directory"));
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        LoadResult.ShowAndExit.class,
+                        refusal -> assertThat(refusal.stderr()).contains(variable, "absolute path", "put ./ before"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"./~/data", "/srv/~a/$b", "data"})
+    void shouldTakeAnyOtherPathLiterally(String path) {
+        assertThat(settings(Map.of("NEXUSD_DATA_DIR", path)).data().dir()).isEqualTo(path);
     }
 
     @ParameterizedTest

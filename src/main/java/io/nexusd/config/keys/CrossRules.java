@@ -52,21 +52,9 @@ public final class CrossRules {
 
     /** The warnings for keys that others leave without effect, and for values that are probably mistakes. */
     public static List<Problem> warnings(Values values) {
-        return Stream.of(overruledStandby(values), missingDirectory(values), unexpandedDirectory(values))
+        return Stream.of(overruledStandby(values), missingDirectory(values))
                 .flatMap(Optional::stream)
                 .toList();
-    }
-
-    /** Not an error, because an earlier start may have stored data under the literal name. */
-    private static Optional<Problem> unexpandedDirectory(Values values) {
-        return values.find(DataKeys.DIR)
-                .filter(dir -> Stream.of("~", "$", "\"", "'").anyMatch(dir.value()::startsWith))
-                .map(dir -> new Problem(
-                        DataKeys.DIR.path(),
-                        dir.text(),
-                        dir.source(),
-                        "is a directory below the working directory, because ~, variables and quotes are taken"
-                                + " literally; write the absolute path, and move any data there"));
     }
 
     private static Optional<Problem> missingDirectory(Values values) {

@@ -19,6 +19,7 @@ public final class ValueTypes {
     static final String NEVER = "never";
 
     private static final int MAX_INTEGER_LENGTH = 18;
+    private static final String SHELL_SYNTAX = "~$%\"'";
     private static final Pattern PLAIN_INTEGER = Pattern.compile("-?(0|[1-9][0-9]*)");
 
     private static final Pattern INTERFACE = Pattern.compile("[^\\s\\p{Cntrl}/,]{1,64}");
@@ -194,12 +195,21 @@ public final class ValueTypes {
                 });
     }
 
-    /** A path, or empty for none. */
+    /**
+     * A path, or empty for none. One that was written for a shell is refused. Taken literally it would lie below the working directory, and
+     * expanded it would hide the data that an earlier release has stored there.
+     */
     public static ValueType<String> file(String what) {
-        return matching(
-                what + "; empty for none",
-                "has control characters, or is the content of a file",
-                text -> !text.contains("-----BEGIN") && text.chars().noneMatch(Character::isISOControl));
+        return type(what + "; empty for none", text -> {
+            if (text.contains("-----BEGIN") || text.chars().anyMatch(Character::isISOControl)) {
+                return ParseResult.failed("has control characters, or is the content of a file");
+            }
+            return text.isEmpty() || SHELL_SYNTAX.indexOf(text.charAt(0)) < 0
+                    ? ParseResult.of(text)
+                    : ParseResult.failed("begins with " + text.charAt(0) + ", which only a shell interprets; write the"
+                            + " absolute path, or put ./ before the value to keep what an earlier start has stored"
+                            + " under this very name");
+        });
     }
 
     /** A time, or the word never, which stands for the given value. */
