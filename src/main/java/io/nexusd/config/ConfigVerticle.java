@@ -292,7 +292,7 @@ public final class ConfigVerticle extends VerticleBase {
         Snapshot snapshot = content.files();
         EffectiveConfig inForce = current;
         return vertx.executeBlocking(() -> {
-                    Evaluation.Result result = keepingPrincipal(inForce, evaluate(inForce, content));
+                    Evaluation.Result result = keepingIdentity(inForce, evaluate(inForce, content));
                     return new Evaluated(
                             result,
                             result.config().isPresent()
@@ -319,19 +319,24 @@ public final class ConfigVerticle extends VerticleBase {
                 : Evaluation.evaluate(content.sourcesFrom(inForce.sources()), snapshot, inForce.security());
     }
 
-    /** The instance id of a restricted sidecar is derived from its principal, so the other nodes would refuse it under another. */
-    private static Evaluation.Result keepingPrincipal(EffectiveConfig inForce, Evaluation.Result result) {
-        Optional<String> principal =
-                SidecarCertificates.ownPrincipal(inForce.security().tls());
+    private static Evaluation.Result keepingIdentity(EffectiveConfig inForce, Evaluation.Result result) {
         return result.config()
-                .filter(next ->
-                        !SidecarCertificates.ownPrincipal(next.security().tls()).equals(principal))
-                .map(next -> Evaluation.Result.failed(new Problem(
+                .flatMap(next -> otherPrincipal(inForce, next).or(() -> MeshDeparture.problem(inForce, next)))
+                .map(Evaluation.Result::failed)
+                .orElse(result);
+    }
+
+    /** The instance id of a restricted sidecar is derived from its principal, so the other nodes would refuse it under another. */
+    private static Optional<Problem> otherPrincipal(EffectiveConfig inForce, EffectiveConfig next) {
+        return SidecarCertificates.ownPrincipal(next.security().tls())
+                        .equals(SidecarCertificates.ownPrincipal(
+                                inForce.security().tls()))
+                ? Optional.empty()
+                : Optional.of(new Problem(
                         "tls.cert",
                         next.shown(SecurityKeys.TLS_CERT),
                         "",
-                        "changes the principal of this node; restart it to use that certificate")))
-                .orElse(result);
+                        "changes the principal of this node; restart it to use that certificate"));
     }
 
     private void revokeIfLasting(Snapshot rejected) {

@@ -218,7 +218,7 @@ class ReloadIT {
             await("member of cluster blue")
                     .atMost(LIMIT)
                     .until(() -> peers(daemon) == 1 && peers(blue) == 1 && peers(red) == 0);
-            file.unset("cluster.id").write();
+            file.set("cluster.id", "default").write();
             await("member of cluster red")
                     .atMost(LIMIT)
                     .until(() -> peers(daemon) == 1 && peers(red) == 1 && peers(blue) == 0);

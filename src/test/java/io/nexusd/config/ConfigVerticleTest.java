@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigVerticleTest {
     private static final int SCAN_INTERVAL_MS = 20;
@@ -99,6 +101,32 @@ class ConfigVerticleTest {
         assertThat(nextChange(2).before()).isEqualTo(inForce);
         assertThat(effective().getLastReloadProblemsList()).isEmpty();
         assertThat(lastReloadSuccessful()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'cluster.id: default',                     '',                  'mesh.bind: 127.0.0.1'",
+        "'peers.static: 192.0.2.1:5671',            '',                  'mesh.bind: 127.0.0.1'",
+        "'cluster.id: shop\nmesh.bind: 0.0.0.0',    'mesh.bind: 0.0.0.0', 'cluster.id: default'"
+    })
+    void shouldNotLeaveTheMeshBecauseALineIsMissing(String before, String after, String remedy) throws IOException {
+        replaceFile(before + "\n");
+        start(false);
+
+        replaceFile("mesh.port: 7001\n" + after + "\n");
+        reload();
+
+        assertThat(effective().getLastReloadProblemsList())
+                .singleElement()
+                .asString()
+                .contains(remedy);
+        assertThat(changes).isEmpty();
+
+        replaceFile(after + "\n" + remedy + "\n");
+        reload();
+
+        assertThat(effective().getLastReloadProblemsList()).noneMatch(problem -> problem.contains(remedy));
+        nextChange(1);
     }
 
     @Test
